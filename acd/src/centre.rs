@@ -3,12 +3,12 @@
 mod hash;
 mod principals;
 
-use alloc::{boxed::Box, collections::BTreeMap, sync::Arc, vec::Vec};
+use alloc::boxed::Box;
+use alloc::collections::BTreeMap;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
 
-pub use self::hash::StateToHash;
 use crate::agent::Agent;
-use crate::alarm::Alarm;
-use crate::assertion::IdpAssertion;
 use crate::audit_log::AuditTrail;
 use crate::call_leases::CallLeases;
 use crate::catalogue::{CalendarEntry, Skill};
@@ -18,34 +18,31 @@ use crate::config::{
 use crate::contact::{Contact, ContactNames};
 use crate::dedup::{ClosedContact, ClosedContacts, FirstAnswer, RequestDedupTable};
 use crate::digest::Digest;
-use crate::drill::{Drill, Phase};
-use crate::elevation::Elevation;
 use crate::erasure::Erasures;
 use crate::event::Event;
+use crate::features::{Features, dispatch};
 use crate::identity::CertificateSubject;
 use crate::ids::{
-    AgentId, AlarmId, CalendarId, ChoiceId, ContactId, DrillId, NodeId, OfferToken, PrincipalId,
-    QueueId, RequestId, Revision, Seq, SiteId, WebhookId,
+    AgentId, CalendarId, ChoiceId, ContactId, NodeId, OfferToken, PrincipalId, QueueId, RequestId,
+    Revision, Seq, SiteId,
 };
 use crate::island::{IslandMerge, OwnIsland};
 use crate::lines::{LiveCalls, PhoneIndex};
 use crate::matching::{MatchView, Matcher, view};
 use crate::members::{IssuedToken, JoinToken, Recovery};
-use crate::password::{Invitation, Password};
 use crate::queue::Queue;
 use crate::record::Amendment;
 use crate::report::IntervalStats;
 use crate::roles::Principal;
 use crate::roster::Profiles;
-use crate::sign_in::SignInSession;
 use crate::site::{Node, Site};
-use crate::ssh_key::SshKeys;
 use crate::table::{Slot, Table};
 use crate::text::Label;
 use crate::time::{Clocks, LogTime};
 use crate::timers::Timers;
 use crate::timetable::Timetable;
-use crate::webhook::Webhook;
+
+pub use self::hash::StateToHash;
 
 /// The epoch of a cluster that has never been recovered.
 pub const FIRST_EPOCH: u64 = 1;
@@ -105,13 +102,6 @@ pub struct Centre {
     pub(crate) subjects: Table<CertificateSubject>,
     pub(crate) closed: ClosedContacts,
     pub(crate) requests: RequestDedupTable,
-    /// Recent failure drills in id order. Only the last can be running.
-    pub(crate) drills: Vec<Drill>,
-    /// Elevations (grants of time-limited write access) by sequence number. May include expired
-    /// ones.
-    pub(crate) elevations: BTreeMap<Seq, Elevation>,
-    /// The alarms that have been raised and not yet cleared, by id.
-    pub(crate) alarms: BTreeMap<AlarmId, Alarm>,
     /// The recurrence rules from which each calendar's opening hours are computed. The key `None`
     /// holds the rules for the start times of reporting days.
     pub(crate) timetables: BTreeMap<Option<CalendarId>, Timetable>,
@@ -122,18 +112,6 @@ pub struct Centre {
     /// The customers whose personal data has been erased, identified only by keyed hashes of their
     /// ids.
     pub(crate) erasures: Arc<Erasures>,
-    /// The registered SSH keys of users and API keys of integrations.
-    pub(crate) ssh_keys: Arc<SshKeys>,
-    /// The sessions of users who signed in without a client certificate. May include expired
-    /// sessions.
-    pub(crate) sign_ins: Table<SignInSession>,
-    pub(crate) passwords: Table<Password>,
-    /// Single-use invitations for users to set a password. May include expired invitations.
-    pub(crate) invitations: Table<Invitation>,
-    pub(crate) webhooks: BTreeMap<WebhookId, Webhook>,
-    /// The OpenID provider's latest confirmation, for each user, that their account is still valid.
-    /// May include expired assertions.
-    pub(crate) assertions: Table<IdpAssertion>,
     /// The island that this state belongs to while the site is in island mode, or `None` in normal
     /// operation.
     pub(crate) island: Option<OwnIsland>,
@@ -141,6 +119,8 @@ pub struct Centre {
     /// cluster, by the island's epoch.
     pub(crate) merges: BTreeMap<u64, IslandMerge>,
     pub(crate) call_leases: CallLeases,
+    /// The state that is not part of routing. See [`crate::features`].
+    pub(crate) features: Features,
 
     // -- Replica-local state ----------------------------------------------------------------------
     /// The log index and state hash of the last checkpoint. Stored in snapshots so that a replica
@@ -258,7 +238,8 @@ impl Centre {
     /// Returns the log time at which the next timer is due, if any. An otherwise idle leader
     /// proposes a `Tick` command then, so that the timer fires.
     pub fn next_deadline(&self) -> Option<LogTime> {
-        self.timers.next(self.clocks).filter(|_| !self.is_ended_island())
+        let next = dispatch::earliest(self.timers.next(self.clocks), self.features.next_deadline());
+        next.filter(|_| !self.is_ended_island())
     }
 
     /// Returns the log index and state hash of this replica's last checkpoint. Replicas compare
@@ -314,29 +295,6 @@ impl Centre {
     /// expired, in order of issue.
     pub fn tokens(&self) -> impl Iterator<Item = &JoinToken> {
         self.tokens.values().map(|issued| &issued.token)
-    }
-
-    /// Returns the recent failure drills in id order.
-    pub fn drills(&self) -> &[Drill] {
-        &self.drills
-    }
-
-    /// Returns the failure drill with this id, or `None` if it is not among the recent drills that
-    /// the state keeps.
-    pub fn drill(&self, id: DrillId) -> Option<&Drill> {
-        self.drills.iter().find(|drill| drill.id == id)
-    }
-
-    /// Returns the failure drill that has not ended yet, if any. Its site is either still cut off
-    /// or recovering.
-    pub fn running_drill(&self) -> Option<&Drill> {
-        self.drills.last().filter(|drill| drill.ended.is_none())
-    }
-
-    /// Returns the running failure drill if it is still simulating the failure, that is, before its
-    /// recovery phase.
-    pub fn failing_drill(&self) -> Option<&Drill> {
-        self.running_drill().filter(|drill| drill.phase(self.now()) == Phase::Failing)
     }
 
     /// Returns whether `node` has live agent sessions or ingress streams. Scans all agents.
@@ -426,15 +384,6 @@ impl Centre {
         self.sites.by_key(id.as_str())
     }
 
-    /// Returns the active alarms, with shelved (temporarily hidden) alarms last. Each group is
-    /// sorted oldest first.
-    pub fn alarms(&self) -> Vec<&Alarm> {
-        let mut all: Vec<&Alarm> = self.alarms.values().collect();
-        // The sort is stable, so ties stay in id order.
-        all.sort_by_key(|alarm| (alarm.is_shelved(self.clocks.now), alarm.since));
-        all
-    }
-
     /// Iterates over the timetables, the recurrence rules from which reporting days and opening
     /// hours are computed. The timetable for reporting days comes first, then the calendars'
     /// timetables in id order.
@@ -469,11 +418,6 @@ impl Centre {
     /// of their ids.
     pub fn erasures(&self) -> &Arc<Erasures> {
         &self.erasures
-    }
-
-    /// Iterates over the webhooks in id order.
-    pub fn webhooks(&self) -> impl Iterator<Item = &Webhook> {
-        self.webhooks.values()
     }
 
     /// Returns the opening-hours calendar with this id and its revision, if it exists.

@@ -10,9 +10,10 @@ use crate::apply::settle::availability;
 use crate::centre::Centre;
 use crate::channel::Medium;
 use crate::contact::Stage;
+use crate::features::dispatch;
+use crate::level;
 use crate::matching::Availability;
 use crate::roles::{Principal, Role, Roles};
-use crate::{level, limits};
 
 impl Centre {
     /// Checks all invariants, and describes the first violation.
@@ -32,7 +33,7 @@ impl Centre {
     /// - Every non-terminal stage has a deadline.
     /// - No certificate is listed twice or for a node, and an admin with a valid certificate
     ///   remains.
-    /// - Elevations and alarms are within their limits.
+    /// - Each feature's own invariants hold.
     /// - The matcher's classes, lists and ranks follow from the current agents and contacts, so
     ///   that a restore reproduces them.
     pub fn check_invariants(&self) -> Result<(), String> {
@@ -43,7 +44,7 @@ impl Centre {
         self.check_contacts()?;
         self.check_counts()?;
         self.check_certificate_subjects()?;
-        self.check_operations_state()?;
+        dispatch::check_invariants(self)?;
         self.check_matcher_state()
     }
 
@@ -206,17 +207,6 @@ impl Centre {
             return Err("no admin has a valid certificate".into());
         }
         Ok(())
-    }
-
-    fn check_operations_state(&self) -> Result<(), String> {
-        if self.elevations.len() > limits::ELEVATIONS_MAX || self.alarms.len() > limits::ALARMS_MAX
-        {
-            return Err("the number of elevations or alarms exceeds its limit".into());
-        }
-        match self.elevations.keys().all(|number| *number <= self.last_seq) {
-            true => Ok(()),
-            false => Err("an elevation has an unallocated sequence number".into()),
-        }
     }
 
     fn check_matcher_state(&self) -> Result<(), String> {

@@ -86,6 +86,8 @@
 //! - **State**: [`contact`], [`agent`], [`queue`], [`site`] and the other entities, in
 //!   copy-on-write pages ([`table`]). `apply` has the command handlers, one file per topic;
 //!   `matching` pairs contacts with agents; `timers` tracks deadlines.
+//! - **[Features](features)** keep their own state beside the routing core: webhooks, alarms,
+//!   sign-in, SSH keys, elevations and drills.
 //! - **Island mode**: [`island`] lets a partitioned site serve its own callers and merge
 //!   afterwards.
 //! - **Reads**, computed on request: [`board`], [`census`], [`explain`], [`impact`] and
@@ -101,7 +103,6 @@ extern crate alloc;
 mod mutation;
 
 pub mod agent;
-pub mod alarm;
 mod apply;
 mod bits;
 pub mod board;
@@ -117,12 +118,11 @@ pub mod contact;
 pub mod customer_id;
 pub mod dedup;
 mod digest;
-pub mod drill;
-pub mod elevation;
 pub mod erasure;
 mod estimate;
 pub mod event;
 pub mod explain;
+pub mod features;
 pub mod identity;
 pub mod ids;
 pub mod impact;
@@ -138,7 +138,6 @@ pub mod metrics;
 pub use self::customer_id as naming;
 pub mod audit_log;
 mod call_leases;
-pub mod password;
 pub mod preview;
 mod probe;
 pub mod queue;
@@ -152,26 +151,22 @@ mod roster;
 pub mod rules;
 pub mod scope;
 mod shared;
-pub mod sign_in;
 pub mod site;
 pub mod snapshot;
 #[doc(hidden)]
 pub mod sorting;
-pub mod ssh_key;
 pub mod table;
 pub mod text;
 pub mod time;
 mod timers;
 pub mod timetable;
-#[deprecated(since = "0.1.5", note = "renamed to `audit_log`")]
-pub use self::audit_log as trail;
-pub mod assertion;
 #[deprecated(since = "0.1.5", note = "renamed to `assertion`")]
 pub use self::assertion as voucher;
+#[deprecated(since = "0.1.5", note = "renamed to `audit_log`")]
+pub use self::audit_log as trail;
 pub mod event_history;
 #[deprecated(since = "0.1.5", note = "renamed to `event_history`")]
 pub use self::event_history as way;
-pub mod webhook;
 
 /// Re-exports of [`alarm`] and [`elevation`] under one path.
 pub mod duty {
@@ -184,6 +179,12 @@ pub use dedup as memory;
 
 pub use centre::{Centre, FIRST_EPOCH, StateToHash, Tables};
 pub use estimate::{ExpectedWait, Position};
+pub use features::alarms::alarm;
+pub use features::drills::drill;
+pub use features::elevations::elevation;
+pub use features::sign_in::{assertion, password, session as sign_in};
+pub use features::ssh_keys::ssh_key;
+pub use features::webhooks::webhook;
 #[cfg(any(debug_assertions, feature = "mutations"))]
 #[doc(hidden)]
 pub use mutation::Mutation;

@@ -1,7 +1,14 @@
-//! All limits of the state machine, with their sizing rationale.
+//! The limits of the state machine, with their sizing rationale. Each [feature](crate::features)
+//! defines its own limits in its directory.
 //!
 //! Limits apply to new arrivals. A contact that returns to a queue is never rejected.
 
+pub use crate::features::alarms::limits::*;
+pub use crate::features::drills::limits::*;
+pub use crate::features::elevations::limits::*;
+pub use crate::features::sign_in::limits::*;
+pub use crate::features::ssh_keys::limits::*;
+pub use crate::features::webhooks::limits::*;
 use crate::level;
 use crate::time::Millis;
 
@@ -115,21 +122,6 @@ pub const LANGUAGES_MAX: usize = 16;
 /// The maximum number of queues to which the use of one disposition code can be restricted.
 #[doc(alias = "QUEUES_PER_CODE_MAX")]
 pub const QUEUES_PER_CHOICE_MAX: usize = 64;
-/// The maximum number of webhooks, with room for test endpoints. Each webhook takes up to 10 KB of
-/// state, and 4 MiB of in-flight events in a gateway.
-pub const WEBHOOKS_MAX: usize = 16;
-/// The maximum number of event types in a webhook's filter. This is more than the number of types
-/// that exist.
-pub const WEBHOOK_EVENTS_MAX: usize = 64;
-/// Maximum number of queues in a webhook's filter.
-pub const WEBHOOK_QUEUES_MAX: usize = 64;
-/// The maximum number of private IP addresses that one webhook may be configured to connect to.
-pub const WEBHOOK_ADDRESSES_MAX: usize = 16;
-/// The duration of the lease that entitles one gateway to deliver a webhook's events. It outlasts a
-/// leader election, yet is short enough that the webhook's receiver hardly notices the loss of the
-/// gateway's site.
-#[doc(alias = "WEBHOOK_LEASE")]
-pub const WEBHOOK_RESERVED_FOR: Millis = Millis::seconds(20);
 /// Maximum number of users and machines with manually assigned roles. Agents on the roster are
 /// additional.
 pub const PRINCIPALS_MAX: usize = 10_000;
@@ -148,30 +140,6 @@ pub const CERTIFICATES_PER_HOLDER_MAX: usize = 8;
 /// directly with the CA key. Beyond this, all such certificates must be revoked together.
 #[doc(alias = "REVOKED_PER_SUBJECT_MAX")]
 pub const REVOKED_PER_HOLDER_MAX: usize = 16;
-/// The maximum total number of SSH and API keys, equal to the maximum number of principals. They
-/// take 3 MB at 300 B per key.
-pub const SSH_KEYS_MAX: usize = PRINCIPALS_MAX;
-/// Maximum size in bytes of an SSH key. An 8,192-bit RSA key takes 1,400.
-pub const SSH_KEY_BYTES_MAX: usize = 2_048;
-/// The maximum number of sign-in sessions per user, enough for several devices and concurrent
-/// commands. At the limit, a new sign-in evicts the session that expires first.
-pub const SESSIONS_PER_PERSON_MAX: usize = 20;
-/// The maximum total number of sign-in sessions, which take 20 MB at 400 B per session. Assumes
-/// that a third of [`AGENTS_MAX`] agents work at once, some with two sessions.
-pub const SESSIONS_MAX: usize = 50_000;
-/// The maximum duration of a sign-in session, which covers a shift.
-pub const SESSION_MAX: Millis = Millis::hours(12);
-/// The time by which an expired sign-in session is extended while its agent still has contacts.
-/// Extensions repeat for up to [`SESSION_MAX`].
-pub const SESSION_EXTENSION: Millis = Millis::minutes(1);
-/// The maximum time for which an identity provider's confirmation of a user's roles (an IdP
-/// assertion) is valid. A user who is disabled at the provider loses access within this time.
-#[doc(alias = "ASSERTION_TTL_MAX")]
-pub const VOUCHER_MAX: Millis = Millis::minutes(1);
-/// The maximum number of identity provider (IdP) assertions in the state, one per user. They take
-/// 21 MB at a typical 150 B per assertion, or 350 B if it is scoped to three teams.
-#[doc(alias = "ASSERTIONS_MAX")]
-pub const VOUCHERS_MAX: usize = HOLDERS_MAX;
 /// Maximum number of scopes requested from the OpenID provider.
 pub const SCOPES_MAX: usize = 16;
 /// Maximum number of identity provider groups that are mapped to roles.
@@ -182,20 +150,6 @@ pub const GROUPS_MAX: usize = 64;
 /// Their ids take 33 KB in a snapshot item ([`SNAPSHOT_ITEM_BYTES_MAX`]), and another 33 KB in the
 /// largest IdP assertion.
 pub const GROUP_NAMES_MAX: usize = 500;
-/// The maximum number of stored passwords, one per principal. They take 50 MB at 350 B per
-/// password.
-pub const PASSWORDS_MAX: usize = HOLDERS_MAX;
-/// The maximum length in bytes of a password hash. A hash with the usual Argon2id parameters takes
-/// 97 bytes.
-pub const PASSWORD_HASH_BYTES_MAX: usize = 200;
-/// The maximum number of outstanding invitations to choose a password, enough to onboard a large
-/// centre in one day. They take 12 MB at 250 B per invitation.
-pub const INVITATIONS_MAX: usize = 50_000;
-/// The default validity of an invitation to choose a password, which covers a weekend.
-#[doc(alias = "INVITATION_TTL")]
-pub const INVITATION_FOR: Millis = Millis::days(3);
-/// The maximum validity of an invitation to choose a password, which covers a holiday.
-pub const INVITATION_MAX: Millis = Millis::days(30);
 /// The minimum time for which an expired certificate stays registered in the state. Exceeds any
 /// clock skew.
 #[doc(alias = "CERTIFICATE_RETENTION")]
@@ -354,24 +308,6 @@ pub const REPORTING_DAYS_MAX: usize = 800;
 /// queue up to 34 KB.
 pub const SNAPSHOT_ITEM_BYTES_MAX: usize = 128 * 1_024;
 
-// -- Drills -----------------------------------------------------------------------------------
-
-/// The number of failover drills whose reports the state keeps, including a running drill. Each
-/// drill has its own snapshot item of at most 4 KB (256 nodes, a few labels and three sets of
-/// counters).
-pub const DRILLS_KEPT: usize = 32;
-/// Minimum drill duration, long enough for a site to be declared lost on any network.
-pub const DRILL_MIN: Millis = Millis::seconds(10);
-/// Maximum drill duration. For a longer outage, drain the site.
-pub const DRILL_MAX: Millis = Millis::hours(1);
-/// The maximum number of the drilled site's nodes whose Raft logs a drill compares with the
-/// cluster's.
-pub const DRILL_LOGS_MAX: usize = 16;
-/// Minimum number of contacts that must have finished waiting before a drill's service level is
-/// evaluated.
-#[doc(alias = "DRILL_SAMPLE_SIZE_MIN")]
-pub const DRILL_JUDGED_MIN: u32 = 20;
-
 // -- Islands ------------------------------------------------------------------------------------
 
 /// Maximum size in bytes of the items in one batch of an island merge, unless a single item is
@@ -407,27 +343,6 @@ pub const GIVEN_BACK_KEPT: Millis = Millis::days(400);
 /// take 100 KB at 100 B per merge.
 #[doc(alias = "MERGES_MAX")]
 pub const GIVEN_BACK_MAX: usize = 1_000;
-
-// -- Elevations and alarms ------------------------------------------------------------------------
-
-/// The maximum number of unexpired elevations (grants of write access to a console), enough for a
-/// few consoles per site. They take 26 KB at 100 B per elevation.
-pub const ELEVATIONS_MAX: usize = 256;
-/// The maximum number of elevations (grants of write access to a console) per principal, so that
-/// one client cannot use up [`ELEVATIONS_MAX`]. Applies from feature level 5.
-pub const ELEVATIONS_PER_PRINCIPAL_MAX: usize = 32;
-/// The minimum duration of an elevation, which is a console's temporary write access.
-pub const ELEVATION_MIN: Millis = Millis::minutes(1);
-/// The maximum duration of an elevation, which is a console's temporary write access. Covers a
-/// shift.
-pub const ELEVATION_MAX: Millis = Millis::hours(8);
-/// The maximum number of active alarms; operators could not read more. They take 128 KB at 500 B
-/// per alarm.
-pub const ALARMS_MAX: usize = 256;
-/// The minimum time for which an operator can shelve (temporarily suppress) an alarm.
-pub const SHELVED_MIN: Millis = Millis::minutes(1);
-/// The maximum time for which an operator can shelve (temporarily suppress) an alarm.
-pub const SHELVED_MAX: Millis = Millis::days(7);
 
 // -- Deduplication --------------------------------------------------------------------------------
 

@@ -1,16 +1,17 @@
 //! Command rejections, by the state machine or by a node before the command reaches the log. A
 //! rejected command changes nothing.
 //!
-//! A single list declares each rejection's code and message template. Client-facing errors,
-//! translations and the error reference are derived from that list.
+//! Each rejection is declared once with its code and message template, either here or in a
+//! [feature](crate::features). Client-facing errors, translations and the error reference are
+//! derived from these declarations.
 
-mod macros;
+pub(crate) mod macros;
 
 use alloc::{boxed::Box, string::String, vec::Vec};
 use core::fmt;
 
 use self::macros::{FREE_FORM_TEMPLATE, named, refusals};
-use crate::ids::{ContactId, DrillId, NodeId, Revision};
+use crate::ids::{ContactId, NodeId, Revision};
 use crate::roles::Roles;
 use crate::time::LogTime;
 
@@ -38,7 +39,7 @@ impl fmt::Display for ContactNow {
     }
 }
 
-refusals! {
+crate::features::with_feature_rejections! {{
     /// Reason why a command was rejected.
     #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
     #[non_exhaustive]
@@ -366,41 +367,9 @@ refusals! {
             "no admin would be left with a certificate that is good; issue one to another admin first"
         )]
         LastAdmin = "last-admin",
-        /// A drill is already running.
-        #[error("drill {drill} goes on; one at a time")]
-        DrillRunning {
-            /// Id of the running drill.
-            drill: DrillId,
-        } = "drill-running",
-        /// The drill's simulated failure has already ended.
-        #[error("the failure of drill {drill} is over; its city comes back")]
-        DrillOver {
-            /// The drill whose simulated failure has already ended.
-            drill: DrillId,
-        } = "drill-over",
-        /// The drill would cause a real outage.
-        #[error("a drill of {site} would become an outage: {why}")]
-        DrillUnsafe {
-            /// The site that the rejected drill would have isolated.
-            site: String,
-            /// Why the drill would cause a real outage.
-            why: &'static str,
-        } = "drill-unsafe",
-        /// The drill would overload a queue.
-        #[error("a drill would leave more work than hands: queue {queue}")]
-        DrillOverload {
-            /// Id of the first queue that would be understaffed.
-            queue: String,
-        } = "drill-overload",
-        /// The requesting console does not currently have write access (elevation).
-        #[error(
-            "nothing is changed: {why}. To change something for a while, say `:elevate 15m REASON` in the \
-             console"
-        )]
-        NotElevated {
-            /// Why the console has no write access, in human-readable form.
-            why: &'static str,
-        } = "not-elevated",
+    }
+    // The features' rejections are inserted here.
+    {
         /// The request is older than the deduplication window.
         #[error(
             "the request is too old to be told apart from a repeat; look up what is true and ask anew"
@@ -509,7 +478,7 @@ refusals! {
             what: Box<str>,
         } = "bad-snapshot",
     }
-}
+}}
 
 #[cfg(test)]
 mod tests {

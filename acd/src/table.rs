@@ -325,6 +325,27 @@ impl<T: Entity> Table<T> {
         }
     }
 
+    /// Limits the backlog of unhashed changes in a table whose entities have no timers.
+    pub(crate) fn update_cached_hash(&mut self, digest: &mut Digest)
+    where
+        for<'a> T::Names<'a>: Default,
+    {
+        self.drain_changed(|_, _| {});
+        self.hash_oldest(Default::default(), digest);
+    }
+
+    /// Removes the entity with this key, and returns whether it existed.
+    pub(crate) fn remove_key(&mut self, key: &str) -> bool {
+        self.find(key).map(|slot| self.remove(slot)).is_some()
+    }
+
+    /// Removes the entities that match `predicate`, and returns whether there were any.
+    pub(crate) fn remove_where(&mut self, predicate: impl Fn(&T) -> bool) -> bool {
+        let slots: Vec<_> = self.slots().filter(|slot| predicate(self.get(*slot))).collect();
+        slots.iter().for_each(|slot| drop(self.remove(*slot)));
+        !slots.is_empty()
+    }
+
     /// Returns the table's share of the state hash: the wrapping sum of all entities' hashes.
     /// Entities whose rehashing was deferred are hashed on the fly.
     pub(crate) fn sum(&self, names: T::Names<'_>, digest: &mut Digest) -> u128 {
@@ -366,6 +387,31 @@ impl<T: Entity> Table<T> {
     /// Returns a copy-on-write snapshot of the table.
     pub(crate) fn fork(&self) -> Fork<T> {
         Fork { pages: self.pages.clone() }
+    }
+}
+
+/// How to obtain the sum of the hashes of a table's entities, which is that table's contribution to
+/// the state hash.
+#[derive(Clone, Copy)]
+pub(crate) enum HashMode {
+    /// Use the table's cached sum of hashes, and hash only the entities that changed recently.
+    Cached,
+    /// Hash every entity in the table from scratch, ignoring the cached sum.
+    Recompute,
+}
+
+impl HashMode {
+    /// Returns the sum of the hashes of the entities in `table`.
+    pub(crate) fn of<T: Entity>(
+        self,
+        table: &Table<T>,
+        names: T::Names<'_>,
+        digest: &mut Digest,
+    ) -> u128 {
+        match self {
+            Self::Cached => table.sum(names, digest),
+            Self::Recompute => table.recompute_sum(names, digest),
+        }
     }
 }
 

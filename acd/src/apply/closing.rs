@@ -11,6 +11,7 @@ use crate::centre::Centre;
 use crate::contact::{Contact, ContactSegment, Details, Engagement, Stage};
 use crate::dedup::ClosedContact;
 use crate::event::{ContactEvent, Event, OfferEnd, OverflowCause};
+use crate::features::dispatch;
 use crate::ids::{ContactId, PrincipalId, QueueId};
 use crate::level;
 use crate::metrics::QueueCounters;
@@ -191,7 +192,7 @@ impl Centre {
         if self.is_customer(slot) {
             self.queues.get_mut(queue).metrics.count(now, settings, count);
             self.sites.get_mut(site).metrics.count(now, settings, count);
-            self.count_in_drill(count);
+            dispatch::on_wait_counted(self, count);
         }
         self.close(slot, outcome);
     }
@@ -258,7 +259,7 @@ impl Centre {
         let (now, settings) = (self.clocks.now, &self.settings);
         let count = |c: &mut QueueCounters| c.count_overflowed(waited, was_closed);
         self.queues.get_mut(queue).metrics.count(now, settings, count);
-        self.count_in_drill(count);
+        dispatch::on_wait_counted(self, count);
     }
 
     /// Withdraws a contact's unanswered consultations and ends its external ones, because the

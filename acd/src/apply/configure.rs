@@ -14,6 +14,7 @@ use crate::config::{
     SkillOptions, WholeSite, WholeSkill, normalise_customer_attributes,
 };
 use crate::event::{Event, ObjectKind};
+use crate::features::dispatch;
 use crate::ids::{CalendarId, PrincipalId, Revision, SiteId, SkillId};
 use crate::limits;
 use crate::rejection::Rejection;
@@ -150,15 +151,9 @@ impl Centre {
                 let rules = rules.normalise()?;
                 self.amend_queue(&queue, expected, |queue| queue.card = rules)
             }
-            ConfigCommand::PutWebhook { config, secret, expected } => {
-                self.put_webhook(config, secret, expected)
-            }
-            ConfigCommand::DeleteWebhook { webhook, expected } => {
-                self.delete_webhook(&webhook, expected)
-            }
-            ConfigCommand::ReportWebhook { webhook, sender, progress } => {
-                self.report_webhook(&webhook, sender, progress)
-            }
+            ConfigCommand::PutWebhook { .. }
+            | ConfigCommand::DeleteWebhook { .. }
+            | ConfigCommand::ReportWebhook { .. } => dispatch::misrouted(),
         }
     }
 
@@ -180,11 +175,12 @@ impl Centre {
         Ok(Reply::Revised { revision })
     }
 
-    /// Emits the event that a configuration object was deleted.
+    /// Emits the event that a configuration object was deleted, and notifies the features.
     pub(crate) fn emit_deleted(&mut self, kind: ObjectKind, id: &str) -> Outcome {
         self.events.push(Event::Config { kind, id: id.into(), revision: None });
         // Matching classes may refer to the freed slot, which will be reused.
         self.prune_classes = true;
+        dispatch::on_deletion(self, kind, id);
         Ok(Reply::Done)
     }
 

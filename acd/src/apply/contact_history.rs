@@ -101,6 +101,6 @@ impl Centre {
 }
 
 /// Returns a queue's service level target, or no target if the queue was deleted.
-pub(super) fn service_target(queues: &Table<Queue>, queue: &QueueId) -> ServiceTarget {
+pub(crate) fn service_target(queues: &Table<Queue>, queue: &QueueId) -> ServiceTarget {
     queues.by_key(queue.as_str()).map_or(ServiceTarget::NONE, |queue| queue.config.target)
 }

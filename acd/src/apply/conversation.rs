@@ -12,6 +12,7 @@ use crate::command::{BridgeFailure, TransferTarget, WorkCommand};
 use crate::contact::{Contact, Engagement, Stage};
 use crate::event::{ContactEvent, NotReadyReason, OfferEnd};
 use crate::event_history::{HistoryEvent, SimpleEvent};
+use crate::features::dispatch;
 use crate::ids::{ContactId, OfferToken, PrincipalId, SessionEpoch};
 use crate::metrics::{OutgoingCounters, QueueCounters};
 use crate::record::Outcome as Ending;
@@ -344,7 +345,7 @@ impl Centre {
                 .get_mut(engagement.agent)
                 .metrics
                 .count(now, settings, |c| c.count_answered());
-            self.count_in_drill(answer);
+            dispatch::on_wait_counted(self, answer);
         } else if self.contacts.get(slot).is_outbound_to_customer() {
             self.count_outbound(queue, engagement.agent, OutgoingCounters::count_reached);
         }

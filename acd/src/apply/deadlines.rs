@@ -9,6 +9,7 @@ use crate::command::{Command, Subject};
 use crate::contact::{Contact, Stage};
 use crate::event::{AgentEvent, Alarm, Event, OfferEnd};
 use crate::event_history::{HistoryEvent, SimpleEvent};
+use crate::features::dispatch;
 use crate::ids::QueueId;
 use crate::record::Outcome;
 use crate::report::IntervalStats;
@@ -29,6 +30,7 @@ impl Centre {
         }
         self.entry.fired = true;
         self.flush_interval_stats();
+        dispatch::fire_due(self);
         for _ in 0..limits::DEADLINES_PER_ENTRY_MAX {
             let Some(due) = self.timers.pop_due(self.clocks) else {
                 break;

@@ -12,6 +12,7 @@ use crate::centre::Centre;
 use crate::config::limit;
 use crate::erasure::Erasure;
 use crate::event::OfferEnd;
+use crate::features::dispatch;
 use crate::ids::ContactId;
 use crate::limits;
 use crate::record::{ContactRecord, Outcome as Ending};
@@ -50,6 +51,7 @@ impl Centre {
         if let Some(customer) = customers.first() {
             contacts.iter().for_each(|contact| self.erase_live(contact, *customer));
         }
+        dispatch::on_erasure(self, &customers, contacts);
         Ok(Reply::Done)
     }
 

@@ -1,22 +1,20 @@
-//! Issuing and revoking client certificates and other credentials.
+//! Issuing and revoking client certificates.
 
 use alloc::format;
-use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::sign_ins::wrong_key_kind;
 use super::{Outcome, unknown_object};
 use crate::apply::configure::check_revision;
 use crate::centre::Centre;
 use crate::command::IdentityCommand;
 use crate::config::limit;
 use crate::event::Event;
+use crate::features::dispatch;
 use crate::identity::{ANY_SIGNING_TIME, Certificate, CertificateSubject, Unlisted};
 use crate::ids::{PrincipalId, Revision};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::roles::{Role, Roles};
-use crate::ssh_key::{PublicKey, SshKey};
 use crate::time::LogTime;
 use crate::{level, limits};
 
@@ -37,52 +35,12 @@ impl Centre {
                 check_not_node(&principal)?;
                 self.revoke(&principal, serial, expected)
             }
-            IdentityCommand::PutSshKey { principal, key, name, expires } => {
-                check_not_node(&principal)?;
-                let added = self.clocks.now;
-                self.put_ssh_key(SshKey { key, principal, name, added, expires })
-            }
-            IdentityCommand::DeleteSshKey { key } => self.delete_ssh_key(&key),
-            IdentityCommand::Invite { principal, invitation, expires } => {
-                check_not_node(&principal)?;
-                self.invite(principal, invitation, expires)
-            }
-            IdentityCommand::DeletePassword { principal } => {
-                check_not_node(&principal)?;
-                self.delete_password(&principal)
-            }
-            IdentityCommand::Vouch { principal, roles, limits, until } => {
-                check_not_node(&principal)?;
-                self.put_idp_assertion(principal, roles, limits, until)
-            }
+            _ => dispatch::misrouted(),
         }
-    }
-
-    fn put_ssh_key(&mut self, key: SshKey) -> Outcome {
-        if key.key.is_session() || key.key.is_invitation() {
-            return Err(wrong_key_kind());
-        }
-        self.check_principal_active(&key.principal)?;
-        let now = self.certificate_time();
-        if let Some(expires) = key.expires.filter(|expires| *expires <= now) {
-            let (value, min, max) = (expires.0, now.0.saturating_add(1), limits::STAMP_MAX);
-            return Err(Rejection::OutOfRange { what: "end of a key", value, min, max });
-        }
-        let before = self.ssh_keys.find(&key.key);
-        let changes_hands = before.is_some_and(|before| before.principal != key.principal);
-        let count = self.ssh_keys.len() + usize::from(before.is_none());
-        limit("SSH keys", count, limits::SSH_KEYS_MAX)?;
-        let principal = key.principal.clone();
-        if changes_hands {
-            self.end_sessions(|session| session.ssh_key.as_ref() == Some(&key.key));
-        }
-        Arc::make_mut(&mut self.ssh_keys).insert(key);
-        self.events.push(Event::Identity { principal, revoked: changes_hands });
-        Ok(Reply::Done)
     }
 
     /// Rejects a new credential for an unknown or revoked principal.
-    pub(super) fn check_principal_active(&self, principal: &PrincipalId) -> Result<(), Rejection> {
+    pub(crate) fn check_principal_active(&self, principal: &PrincipalId) -> Result<(), Rejection> {
         // A mistyped name would admit a user without any permissions.
         if self.permanent_roles(principal).is_empty() {
             return Err(unknown_object("principal", principal.as_str()));
@@ -90,17 +48,6 @@ impl Centre {
         match self.is_revoked(principal) {
             true => Err(Rejection::IdentityRevoked { principal: principal.as_str().into() }),
             false => Ok(()),
-        }
-    }
-
-    fn delete_ssh_key(&mut self, key: &PublicKey) -> Outcome {
-        match Arc::make_mut(&mut self.ssh_keys).remove(key) {
-            Some(SshKey { principal, .. }) => {
-                self.end_sessions(|session| session.ssh_key.as_ref() == Some(key));
-                self.events.push(Event::Identity { principal, revoked: true });
-                Ok(Reply::Done)
-            }
-            None => Err(unknown_object("SSH key", key.as_str())),
         }
     }
 
@@ -205,7 +152,7 @@ impl Centre {
         let revised = self.put_subject(subject)?;
         if serial.is_none() {
             // A stolen key must not become valid again with the next certificate.
-            self.remove_credentials(principal);
+            dispatch::on_revocation(self, principal);
         }
         Ok(revised)
     }
@@ -218,7 +165,7 @@ impl Centre {
         }
         let had_certificates = self.supports_level(level::STRICT_CREDENTIALS)
             && self.invalidate_certificates(principal);
-        if self.remove_credentials(principal) || had_certificates {
+        if dispatch::on_revocation(self, principal) || had_certificates {
             self.events.push(Event::Identity { principal: principal.clone(), revoked: true });
         }
     }
@@ -257,22 +204,6 @@ impl Centre {
             drop(self.store_subject(after));
         }
         were_any
-    }
-
-    /// Removes a principal's keys, password, sessions and IdP assertion. Returns whether it had any
-    /// keys, password or sessions.
-    fn remove_credentials(&mut self, principal: &PrincipalId) -> bool {
-        let had_sessions = self.end_sessions(|session| session.principal == *principal);
-        let had_password = self.drop_password(principal);
-        let assertion = self.assertions.find(principal.as_str());
-        assertion.into_iter().for_each(|slot| drop(self.assertions.remove(slot)));
-        let own_keys = self.ssh_keys.iter().filter(|key| key.principal == *principal);
-        let own_keys: Vec<_> = own_keys.map(|key| key.key.clone()).collect();
-        if !own_keys.is_empty() {
-            let keys = Arc::make_mut(&mut self.ssh_keys);
-            own_keys.iter().for_each(|key| drop(keys.remove(key)));
-        }
-        had_sessions || had_password || !own_keys.is_empty()
     }
 
     fn subject_or_new(&self, principal: &PrincipalId) -> CertificateSubject {
@@ -377,7 +308,7 @@ fn invalidates_certificate(before: &CertificateSubject, after: &CertificateSubje
 
 /// Rejects a credential command for a node's principal (`node-…`), because node certificates are
 /// issued separately.
-fn check_not_node(principal: &PrincipalId) -> Result<(), Rejection> {
+pub(crate) fn check_not_node(principal: &PrincipalId) -> Result<(), Rejection> {
     match principal.as_str().starts_with("node-") {
         true => Err(Rejection::NodeIdentity { name: principal.as_str().into() }),
         false => Ok(()),

@@ -3,14 +3,13 @@
 use super::redact_for_audit;
 use crate::agent::Presence;
 use crate::centre::Centre;
-use crate::command::{
-    AgentCommand, Command, ConfigCommand, ContactCommand, OperationsCommand, Put, SiteCommand,
-};
+use crate::command::{AgentCommand, Command, ConfigCommand, ContactCommand, Put, SiteCommand};
 use crate::config::Object;
-use crate::ids::{AgentId, Seq};
+use crate::features::dispatch;
+use crate::ids::AgentId;
+use crate::level;
 use crate::time::Millis;
 use crate::timetable::rules_of;
-use crate::{level, limits};
 
 impl Centre {
     /// Returns the command that would undo `command` if it succeeded now, or `None` if it is
@@ -22,11 +21,11 @@ impl Centre {
             return Some(Put { rules: self.feature_level, object, expected: None }.into());
         }
         match command {
+            _ if dispatch::is_feature_command(command) => dispatch::undo(self, command),
             // A revocation is never undone; a new credential is issued instead.
-            Command::Cluster(_) | Command::Work(_) | Command::Identity(_) => None,
-            // Aborting needs the drill id, which is not assigned yet, and would not undo the
-            // measurements.
-            Command::Drill(_) => None,
+            Command::Cluster(_) | Command::Work(_) | Command::Identity(_) | Command::Duty(_) => {
+                None
+            }
             Command::Contact(ContactCommand::Move { contact, .. }) => {
                 let queue = self.contacts.by_key(contact.as_str())?.queue;
                 let to = self.queues.get(queue).id().clone();
@@ -42,7 +41,7 @@ impl Centre {
             Command::Agent(_) => None,
             Command::Site(site) => self.inverse_of_site(site).map(Command::Site),
             Command::Config(config) => self.inverse_of_config(config),
-            Command::Duty(operation) => self.inverse_of_operations(operation).map(Command::Duty),
+            _ => dispatch::misrouted(),
         }
     }
 
@@ -51,14 +50,8 @@ impl Centre {
     /// changes. The result is never executed.
     pub(crate) fn prior_state(&self, command: &Command) -> Option<Command> {
         use ConfigCommand as C;
-        let webhook = |id| {
-            let config = self.webhooks.get(id)?.config.clone();
-            Some(C::PutWebhook { config, secret: None, expected: None })
-        };
         let before = match command {
             _ if !self.supports_level(level::AUDIT_CHAIN) => None,
-            Command::Config(C::PutWebhook { config, .. }) => webhook(&config.id),
-            Command::Config(C::DeleteWebhook { webhook: id, .. }) => webhook(id),
             Command::Config(C::MoveAgent { agent, .. }) => {
                 let old = self.agents.by_key(agent.as_str())?;
                 let home_site =
@@ -71,7 +64,7 @@ impl Centre {
                     expected: None,
                 })
             }
-            _ => None,
+            _ => dispatch::prior_state(self, command),
         };
         Some(redact_for_audit(before?.into(), self.feature_level))
     }
@@ -104,32 +97,6 @@ impl Centre {
             }
             _ => return None,
         })
-    }
-
-    fn inverse_of_operations(&self, command: &OperationsCommand) -> Option<OperationsCommand> {
-        match command {
-            // The elevation will draw the next sequence number; nothing else draws one first.
-            OperationsCommand::Elevate { .. } => {
-                Some(OperationsCommand::StepDown { elevation: Seq(self.last_seq.0 + 1) })
-            }
-            OperationsCommand::ShelveAlarm { alarm, .. } => {
-                let until = self.alarms.get(alarm)?.shelved_until;
-                let rest = until.map_or(Millis::ZERO, |until| until.since(self.clocks.now));
-                // Drop a remainder shorter than the minimum shelving time.
-                let duration = if rest < limits::SHELVED_MIN { Millis::ZERO } else { rest };
-                Some(OperationsCommand::ShelveAlarm { alarm: alarm.clone(), duration })
-            }
-            // Acknowledgements cannot be undone, and a dropped elevation must be requested again.
-            OperationsCommand::AcknowledgeAlarm { .. }
-            | OperationsCommand::StepDown { .. }
-            | OperationsCommand::SignIn { .. }
-            | OperationsCommand::SignOut { .. }
-            | OperationsCommand::SetPassword { .. }
-            | OperationsCommand::Read { .. }
-            | OperationsCommand::Access { .. }
-            | OperationsCommand::RaiseAlarm { .. }
-            | OperationsCommand::ClearAlarm { .. } => None,
-        }
     }
 
     fn inverse_of_site(&self, command: &SiteCommand) -> Option<SiteCommand> {
@@ -305,12 +272,8 @@ impl Centre {
                 let teams = self.agents.by_key(agent.as_str())?.teams.clone();
                 C::PutTeams { agent: agent.clone(), teams, expected }
             }
-            C::PutWebhook { config, .. } if !self.webhooks.contains_key(&config.id) => {
-                C::DeleteWebhook { webhook: config.id.clone(), expected }
-            }
-            // The audit log holds neither the secret nor the full URL.
             C::PutWebhook { .. } | C::DeleteWebhook { .. } | C::ReportWebhook { .. } => {
-                return None;
+                dispatch::misrouted()
             }
         };
         Some(inverse.into())

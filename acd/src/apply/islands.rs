@@ -7,10 +7,11 @@ use super::{Outcome, unknown_object};
 use crate::agent::{Agent, Presence};
 use crate::centre::Centre;
 use crate::channel::{Channel, Medium};
-use crate::command::{ClusterCommand, Command, IdentityCommand, OperationsCommand, SiteCommand};
+use crate::command::{ClusterCommand, Command, SiteCommand};
 use crate::contact::{Contact, Engagement, Stage};
 use crate::dedup::RequestDedupTable;
 use crate::event::SiteState;
+use crate::features::dispatch;
 use crate::ids::{NodeId, PrincipalId, Seq, SiteId};
 use crate::island::{Island, OwnIsland, island_seq_base};
 use crate::level;
@@ -89,9 +90,10 @@ impl Centre {
                     | S::Lost { .. }
                     | S::CaughtUp { .. }
             ),
-            Command::Identity(command) => matches!(command, IdentityCommand::Vouch { .. }),
-            Command::Duty(command) => !matches!(command, OperationsCommand::SetPassword { .. }),
-            Command::Config(_) | Command::Drill(_) => false,
+            _ if dispatch::is_feature_command(command) => dispatch::is_allowed_on_island(command),
+            // Reads of customer data are audited on an island too.
+            Command::Duty(_) => true,
+            _ => false,
         };
         match is_its_own {
             true => Ok(()),
@@ -149,15 +151,11 @@ impl Centre {
     }
 
     /// Discards the state that an island does not need because only the cluster maintains it, such
-    /// as drills, join tokens and elevations.
+    /// as join tokens.
     fn discard_cluster_state(&mut self) {
-        self.drills.clear();
         self.tokens.clear();
-        self.elevations.clear();
-        self.webhooks.clear();
         self.requests = RequestDedupTable::default();
-        let invitations: Vec<_> = self.invitations.slots().collect();
-        invitations.into_iter().for_each(|slot| drop(self.invitations.remove(slot)));
+        dispatch::on_island_start(self);
     }
 
     /// When island mode starts, moves the sessions of agents whose phones are at `site` to that

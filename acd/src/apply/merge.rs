@@ -25,16 +25,15 @@ use crate::agent::{Agent, Presence};
 use crate::centre::Centre;
 use crate::codec::decode_record;
 use crate::codec::stored::{Stored, malformed};
-use crate::command::{Command, OperationsCommand};
 use crate::contact::{Contact, ContactSegment, Details, Engagement, Stage};
 use crate::dedup::ClosedContact;
 use crate::event::{AgentEvent, ContactEvent, Event, OfferEnd};
+use crate::features::{Merged, dispatch};
 use crate::ids::{ContactId, PrincipalId, Seq};
 use crate::island::{Island, IslandMerge};
 use crate::record::{AgentRecord, Amended, Amendment, AuditRecord, ContactRecord, Record};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
-use crate::sign_in::SignInSession;
 use crate::table::Slot;
 use crate::{level, limits};
 
@@ -105,7 +104,7 @@ impl Centre {
                 }
                 Record::Amendment(amendment) => self.merge_amendment(*amendment),
                 Record::Agent(state) => self.merge_agent_record(*state),
-                Record::Audit(entry) => self.merge_audit_entry(entry),
+                Record::Audit(entry) => self.merge_audit_entry(&progress.island, entry),
                 Record::Tally(stats) => Arc::make_mut(&mut self.stats).add_times(&stats),
             },
             Item::ClosedContact(closed) => {
@@ -116,9 +115,7 @@ impl Centre {
                 progress.live += u32::from(self.merge_live_contact(&progress.island, contact)?);
             }
             Item::Agent(agent) => self.merge_agent(&progress.island, agent)?,
-            Item::SignInSession(session) => {
-                self.merge_session(Stored::from_stored(session, "IslandItem.sign_in_session")?);
-            }
+            item => dispatch::on_island_merge(self, &progress.island, Merged::FeatureItem(&item)),
         }
         Ok(())
     }
@@ -220,7 +217,8 @@ impl Centre {
             return false;
         };
         Arc::make_mut(&mut self.stats).add_earlier_contact(&record);
-        self.count_merged_record(island, &record, local.as_ref());
+        let merged = Merged::ClosedContact { record: &record, copy: local.as_ref() };
+        dispatch::on_island_merge(self, island, merged);
         let input = local.as_ref().and_then(|local| self.remote_agent_input(local));
         let input = input.map(|input| without_recorded(input, &record));
         let what = ContactEvent::Closed(record);
@@ -297,7 +295,8 @@ impl Centre {
             return Ok(false);
         };
         self.check_contact_limit()?;
-        self.count_merged_contact(island, &contact, local.as_ref());
+        let merged = Merged::LiveContact { contact: &contact, copy: local.as_ref() };
+        dispatch::on_island_merge(self, island, merged);
         let was_released =
             |with: &Engagement| local.as_ref().is_some_and(|it| self.was_released(it, with.token));
         let resumed = contact.stage.engagement().filter(was_released);
@@ -434,34 +433,12 @@ impl Centre {
         Ok(())
     }
 
-    /// Appends an audit entry that was recorded in island mode to the cluster's audit log. If the
-    /// entry records a sign-out, also ends that sign-in session in the cluster.
-    fn merge_audit_entry(&mut self, mut entry: Box<AuditRecord>) {
-        if let (None, Command::Duty(OperationsCommand::SignOut { session })) =
-            (&entry.refused, &entry.command)
-            && let Some(slot) = self.sign_ins.find(session.as_str())
-        {
-            self.sign_ins.remove(slot);
-        }
+    /// Appends an audit entry that was recorded in island mode to the cluster's audit log.
+    fn merge_audit_entry(&mut self, island: &Island, mut entry: Box<AuditRecord>) {
+        dispatch::on_island_merge(self, island, Merged::AuditEntry(&entry));
         let retention = self.retention.audit;
         self.audit_trail.append(&mut entry, retention, retention);
         self.events.push(Event::Audit(entry));
-    }
-
-    /// Merges a sign-in session from an island into the cluster, if its principal is still allowed
-    /// to sign in.
-    fn merge_session(&mut self, session: SignInSession) {
-        let now = self.certificate_time();
-        let who = &session.principal;
-        let is_past = self.subject(who).is_some_and(|subject| subject.is_past(session.began));
-        let may_come = !is_past
-            && !self.is_revoked(who)
-            && (session.vouched || !self.permanent_roles(who).is_empty());
-        let has_room = self.sign_ins.len() < limits::SESSIONS_MAX
-            && self.sign_in_session(&session.key).is_none();
-        if may_come && has_room && now < self.end_of(&session, now) {
-            self.sign_ins.insert(session);
-        }
     }
 }
 

@@ -28,25 +28,23 @@
 pub(crate) mod admission;
 mod agent_states;
 mod agents;
-mod assertions;
 mod callbacks;
 mod closing;
 mod cluster;
 mod codes;
-mod configure;
+pub(crate) mod configure;
 mod configure_queue;
 mod consultations;
-mod contact_history;
+pub(crate) mod contact_history;
 mod conversation;
 mod cross_site;
+mod data_access;
 mod deadlines;
 mod double_calls;
-mod drill_islands;
-mod drills;
 mod enqueue;
 mod erasure;
 mod external_consultations;
-mod identities;
+pub(crate) mod identities;
 mod ingress;
 mod inverse;
 mod island_calls;
@@ -60,9 +58,7 @@ mod nodes;
 mod notes;
 mod numbers;
 mod offers;
-mod operations;
 mod outbound;
-mod passwords;
 mod phones;
 mod recovery;
 mod relay;
@@ -71,40 +67,41 @@ mod roster;
 mod scheduled_callbacks;
 mod scopes;
 pub(crate) mod settle;
-mod sign_ins;
 mod sites;
 mod timetables;
 mod transfers;
 mod waiting;
-mod webhooks;
 mod whole;
 
-use alloc::{boxed::Box, string::ToString, vec::Vec};
+use alloc::boxed::Box;
+use alloc::string::ToString;
+use alloc::vec::Vec;
 
 use crate::agent::Agent;
 use crate::centre::{Centre, EntryProgress};
+use crate::codec::fast_decode;
 use crate::codec::fast_decode::{FastCommand, QuickSubmission};
-use crate::codec::{self, fast_decode};
 use crate::command::{
-    ClusterCommand, Command, ConfigCommand, ContactCommand, OperationsCommand, Request, Submission,
+    ClusterCommand, Command, ContactCommand, OperationsCommand, Request, Submission,
 };
 use crate::config::Phone;
 use crate::contact::Contact;
 use crate::dedup::{DedupEntry, FirstAnswer};
 use crate::event::{AgentEvent, ContactEvent, Event};
 use crate::event_history::HistoryEvent;
+use crate::features::{Sender, dispatch};
 use crate::ids::{AgentId, ContactId, PrincipalId, QueueId, SessionEpoch, SiteId};
 use crate::queue::Queue;
 use crate::record::AuditRecord;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::request_quota::{RequestAccount, RequestCharge, is_fenced};
-use crate::roles::{self, Principal, Role, Roles};
+use crate::roles::{Principal, Role, Roles};
 use crate::site::Site;
 use crate::table::Slot;
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
-use crate::{audit_log, level};
+use crate::{audit_log, codec, level, roles};
 
 /// The result of a command: a reply or a rejection.
 pub(crate) type Outcome = Result<Reply, Rejection>;
@@ -137,9 +134,8 @@ impl Centre {
         if self.is_ended_island() {
             return;
         }
-        self.measure_log_stall();
         self.prune_expired();
-        self.prune_ended_sessions();
+        dispatch::on_entry(self);
     }
 
     /// Applies one command of the current log entry.
@@ -189,8 +185,7 @@ impl Centre {
     }
 
     /// Runs a command handler, then matches waiting contacts with available agents, updates the
-    /// timers and updates the measurements of a running drill. Appends the resulting events to
-    /// `events`.
+    /// timers and notifies the features. Appends the resulting events to `events`.
     fn run_and_settle(
         &mut self,
         events: &mut Vec<Event>,
@@ -201,7 +196,7 @@ impl Centre {
         let outcome = handler(self);
         self.settle();
         self.schedule_changed();
-        self.measure_drill(before);
+        dispatch::on_events(self, before);
         self.entry.commands = self.entry.commands.saturating_add(1);
         core::mem::swap(&mut self.events, events);
         outcome
@@ -212,7 +207,7 @@ impl Centre {
         core::mem::swap(&mut self.events, events);
         let before = self.events.len();
         self.fire_due();
-        self.measure_drill(before);
+        dispatch::on_events(self, before);
         self.hash_changed();
         core::mem::swap(&mut self.events, events);
     }
@@ -373,10 +368,13 @@ impl Centre {
                 outcome
             }
             Command::Site(command) => self.site_command(command),
+            _ if dispatch::is_feature_command(&command) => {
+                dispatch::apply(self, Sender { principal, reason }, command)
+            }
             Command::Config(command) => self.config_command(command),
             Command::Identity(command) => self.identity_command(command),
-            Command::Drill(command) => self.drill_command(principal, reason, command),
-            Command::Duty(command) => self.operations_command(principal, reason, command),
+            Command::Duty(command) => self.record_data_access(command),
+            _ => dispatch::misrouted(),
         }
     }
 
@@ -575,22 +573,29 @@ pub(crate) fn unknown_object(kind: &'static str, id: &str) -> Rejection {
 /// Removes secrets from a command before it is written to the audit log.
 ///
 /// A customer erasure keeps its hashed customer ids, which can prove the erasure of a known
-/// customer, but loses the hash key, which would allow guessing ids. Password hashes and webhook
-/// secrets are removed, and webhook URLs are redacted.
+/// customer, but loses the hash key, which would allow guessing ids. Features redact their own
+/// commands.
 fn redact_for_audit(mut command: Command, level: u32) -> Command {
     match &mut command {
         Command::Cluster(ClusterCommand::Erase { key, contacts, .. }) => {
             *key = 0;
             contacts.clear();
         }
-        Command::Duty(OperationsCommand::SetPassword { password, .. }) => *password = None,
         Command::Duty(OperationsCommand::Access { key, .. }) => *key = None,
-        Command::Config(ConfigCommand::PutWebhook { config, secret, .. }) => {
-            config.url =
-                if level >= level::AUDIT_CHAIN { config.url.veiled() } else { config.url.server() };
-            *secret = None;
-        }
-        _ => {}
+        other => dispatch::redact(other, level),
     }
     command
+}
+
+/// Rejects a duration outside `min..=max`. `what` names the duration in the rejection.
+pub(crate) fn check_range(
+    what: &'static str,
+    is: Millis,
+    min: Millis,
+    max: Millis,
+) -> Result<(), Rejection> {
+    if (min..=max).contains(&is) {
+        return Ok(());
+    }
+    Err(Rejection::OutOfRange { what, value: is.0, min: min.0, max: max.0 })
 }

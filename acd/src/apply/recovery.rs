@@ -7,6 +7,7 @@ use crate::centre::Centre;
 use crate::command::{ClusterCommand, Command};
 use crate::contact::{Contact, Stage};
 use crate::event::{Event, OfferEnd};
+use crate::features::dispatch;
 use crate::ids::{NodeId, PrincipalId, Seq, SiteId};
 use crate::level;
 use crate::limits::{NODES_LEFT_OUT, NUMBERS_LEFT_OUT};
@@ -109,9 +110,7 @@ impl Centre {
         };
         let site = self.site_to_join(site, NodeRole::Voter)?;
 
-        // The drill's initiator and isolated nodes are gone, and a single node cannot be
-        // partitioned.
-        self.close_drill(node);
+        dispatch::on_recovery(self, node);
 
         // All connections are gone, including this node's, since it was down too.
         let present: Vec<NodeId> = self.nodes.keys().copied().collect();
@@ -131,13 +130,6 @@ impl Centre {
             }
             self.events.push(Event::TokenEnded { token });
         }
-
-        // Write access granted before the recovery may no longer be appropriate.
-        self.elevations.clear();
-        self.end_sessions(|_| true);
-        // Invitations may have been redeemed in the lost entries.
-        let invitations: Vec<_> = self.invitations.slots().collect();
-        invitations.into_iter().for_each(|slot| drop(self.invitations.remove(slot)));
 
         if new_authority {
             let holders: Vec<_> = self.subjects.slots().collect();

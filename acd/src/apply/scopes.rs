@@ -7,6 +7,7 @@ use crate::centre::Centre;
 use crate::command::{Command, ConfigCommand, ContactCommand, ScopeHandling, Subject};
 use crate::config::Assignment;
 use crate::contact::Contact;
+use crate::features::dispatch;
 use crate::ids::{PrincipalId, QueueId, SiteId};
 use crate::rejection::Rejection;
 use crate::roles::{CUSTOMER_ACTION_ROLES, Roles, UNSCOPED_ROLES};
@@ -55,6 +56,9 @@ impl Centre {
         let is_within = match terms.limit {
             ScopeHandling::Own => true,
             ScopeHandling::Whole => false,
+            ScopeHandling::Within if dispatch::is_feature_command(command) => {
+                dispatch::is_in_scope(self, &scope, command)
+            }
             ScopeHandling::Within => {
                 self.covers_subject(&scope, terms.subject)
                     && self.covers_destination(&scope, command)
@@ -86,7 +90,7 @@ impl Centre {
     /// An unknown contact or agent passes, so that the command's handler can report it. Closed
     /// contacts pass too: the node that received the command has checked the scope against their
     /// stored records.
-    fn covers_subject(&self, scope: &Scope, subject: Subject<'_>) -> bool {
+    pub(crate) fn covers_subject(&self, scope: &Scope, subject: Subject<'_>) -> bool {
         match subject {
             Subject::Contact(id) => {
                 let contact = self.contacts.by_key(id.as_str());

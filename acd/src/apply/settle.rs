@@ -2,6 +2,7 @@
 
 use alloc::vec::Vec;
 
+use crate::matching::MatchView;
 use crate::agent::Agent;
 use crate::centre::Centre;
 use crate::channel::Media;
@@ -9,7 +10,7 @@ use crate::contact::{Contact, ContactNames};
 use crate::event::{Event, SiteState};
 use crate::level;
 use crate::matching::fit::SupplyKey;
-use crate::matching::{Availability, MatchView, view};
+use crate::matching::{Availability, view};
 use crate::table::Slot;
 use crate::timers::DeadlineOwner;
 
@@ -232,29 +233,17 @@ impl Centre {
     /// with more than `Entity::UNHASHED_MAX` changed entities, hashes those that changed longest
     /// ago.
     pub(crate) fn hash_changed(&mut self) {
-        // These tables have no timers. Changes to the others were collected with their timers after
-        // each command.
-        self.skills.drain_changed(|_, _| {});
-        self.principals.drain_changed(|_, _| {});
-        self.subjects.drain_changed(|_, _| {});
-        self.sign_ins.drain_changed(|_, _| {});
-        self.passwords.drain_changed(|_, _| {});
-        self.invitations.drain_changed(|_, _| {});
-        self.assertions.drain_changed(|_, _| {});
         let digest = &mut self.digest;
         let names = ContactNames { queues: &self.queues, agents: &self.agents, sites: &self.sites };
         self.contacts.hash_oldest(names, digest);
         self.agents.hash_oldest(&self.sites, digest);
         self.queues.hash_oldest((), digest);
         self.sites.hash_oldest((), digest);
-        self.skills.hash_oldest((), digest);
+        self.skills.update_cached_hash(digest);
         self.calendars.hash_oldest((), digest);
-        self.principals.hash_oldest((), digest);
-        self.subjects.hash_oldest((), digest);
-        self.sign_ins.hash_oldest((), digest);
-        self.passwords.hash_oldest((), digest);
-        self.invitations.hash_oldest((), digest);
-        self.assertions.hash_oldest((), digest);
+        self.principals.update_cached_hash(digest);
+        self.subjects.update_cached_hash(digest);
+        self.features.update_cached_hashes(digest);
     }
 }
 

@@ -5,11 +5,10 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use crate::centre::Centre;
+use crate::features::sign_in::SignInFork;
 use crate::identity::CertificateSubject;
 use crate::ids::PrincipalId;
-use crate::password::{Invitation, Password};
 use crate::roles::Principal;
-use crate::sign_in::SignInSession;
 use crate::ssh_key::SshKeys;
 use crate::table::Fork;
 
@@ -21,9 +20,7 @@ pub struct Identities {
     subjects: Fork<CertificateSubject>,
     principals: Fork<Principal>,
     ssh_keys: Arc<SshKeys>,
-    sign_ins: Fork<SignInSession>,
-    passwords: Fork<Password>,
-    invitations: Fork<Invitation>,
+    sign_in: SignInFork,
 }
 
 impl Centre {
@@ -33,10 +30,8 @@ impl Centre {
         Identities {
             subjects: self.subjects.fork(),
             principals: self.principals.fork(),
-            ssh_keys: self.ssh_keys.clone(),
-            sign_ins: self.sign_ins.fork(),
-            passwords: self.passwords.fork(),
-            invitations: self.invitations.fork(),
+            ssh_keys: self.ssh_keys().clone(),
+            sign_in: self.fork_sign_in(),
         }
     }
 }
@@ -49,9 +44,7 @@ impl Identities {
         let names = holders.map(|subject| &subject.id);
         let names = names.chain(self.principals.iter().map(|principal| &principal.id));
         let names = names.chain(self.ssh_keys.iter().map(|key| &key.principal));
-        let names = names.chain(self.sign_ins.iter().map(|session| &session.principal));
-        let names = names.chain(self.passwords.iter().map(|password| &password.principal));
-        let names = names.chain(self.invitations.iter().map(|invitation| &invitation.principal));
+        let names = names.chain(self.sign_in.principals());
         let mut first: BTreeSet<&PrincipalId> = BTreeSet::new();
         for name in names.filter(|name| name.as_str() > after) {
             first.insert(name);

@@ -19,7 +19,7 @@ use crate::members::Recovery;
 use crate::queue::Queue;
 use crate::report::IntervalStats;
 use crate::site::Site;
-use crate::table::{Entity, Fork, PartialHashSum, Table};
+use crate::table::{Fork, HashMode, PartialHashSum};
 
 /// An immutable fork of the state that can be hashed on another thread.
 ///
@@ -53,25 +53,6 @@ impl StateToHash {
             self.stats.hash(digest),
         ];
         parts.into_iter().fold(self.rest, u128::wrapping_add)
-    }
-}
-
-/// How to obtain the sum of the hashes of a table's entities, which is that table's contribution to
-/// the state hash.
-#[derive(Clone, Copy)]
-enum HashMode {
-    /// Use the table's cached sum of hashes, and hash only the entities that changed recently.
-    Cached,
-    /// Hash every entity in the table from scratch, ignoring the cached sum.
-    Recompute,
-}
-
-impl HashMode {
-    fn of<T: Entity>(self, table: &Table<T>, names: T::Names<'_>, digest: &mut Digest) -> u128 {
-        match self {
-            Self::Cached => table.sum(names, digest),
-            Self::Recompute => table.recompute_sum(names, digest),
-        }
     }
 }
 
@@ -132,32 +113,25 @@ impl Centre {
             mode.of(&self.calendars, (), digest),
             mode.of(&self.principals, (), digest),
             mode.of(&self.subjects, (), digest),
-            mode.of(&self.sign_ins, (), digest),
-            mode.of(&self.passwords, (), digest),
-            mode.of(&self.invitations, (), digest),
-            mode.of(&self.assertions, (), digest),
+            self.features.hash(mode, digest),
         ];
         tables.into_iter().fold(self.small_state_hash(), u128::wrapping_add)
     }
 
-    /// Hashes the state that is not in tables: single values and small collections, such as drills.
+    /// Hashes the state that is not in tables: single values and small collections, such as codes.
     fn small_state_hash(&self) -> u128 {
-        let drills = self.drills_hash();
-        let rest = self.globals_hash().wrapping_add(drills).wrapping_add(self.operations_hash());
+        let rest = self.globals_hash();
         // Empty collections add zero, so that hashes stay compatible with older states.
         let mut digest = Digest::default();
         let timetables = self.timetables.values().map(|timetable| timetable.hash(&mut digest));
         let rest = timetables.fold(rest, u128::wrapping_add);
         let choices = self.codes.values().map(|entry| entry.hash(&mut digest));
         let rest = choices.fold(rest, u128::wrapping_add);
-        let webhooks = self.webhooks.values().map(|webhook| webhook.hash(&mut digest));
-        let rest = webhooks.fold(rest, u128::wrapping_add);
         let provider = self.provider.as_ref().map_or(0, |provider| provider.hash(&mut digest));
         rest.wrapping_add(provider)
             .wrapping_add(self.customer_attributes_hash())
             .wrapping_add(self.audit_trail.hash())
             .wrapping_add(self.erasures.hash(&mut digest))
-            .wrapping_add(self.ssh_keys.hash())
             .wrapping_add(self.call_leases.hash(&mut digest))
             .wrapping_add(self.islands_hash())
     }
@@ -183,22 +157,6 @@ impl Centre {
             out.str(attribute.as_str());
         });
         out.finish()
-    }
-
-    /// Returns the drills' contribution to the state hash. This is 0 if there are none, so that the
-    /// hashes of older clusters are unchanged.
-    fn drills_hash(&self) -> u128 {
-        let mut digest = Digest::default();
-        self.drills.iter().fold(0, |sum: u128, drill| sum.wrapping_add(drill.hash(&mut digest)))
-    }
-
-    /// Returns the contribution of elevations and alarms to the state hash. This is 0 if there are
-    /// none, so that the hashes of older clusters are unchanged.
-    fn operations_hash(&self) -> u128 {
-        let mut digest = Digest::default();
-        let elevations = self.elevations.values().map(|entry| entry.hash(&mut digest));
-        let sum = elevations.fold(0, u128::wrapping_add);
-        self.alarms.values().map(|alarm| alarm.hash(&mut digest)).fold(sum, u128::wrapping_add)
     }
 
     fn globals_hash(&self) -> u128 {

@@ -1,18 +1,19 @@
 //! Protobuf conversion of commands and submissions.
 
-use alloc::{format, vec::Vec};
+use alloc::format;
+use alloc::vec::Vec;
 
 use proto::stored::v1;
 use proto::stored::v1::config_command::put;
 
-use super::stored::{Stored, malformed, missing_oneof, required, stored_messages, stored_words};
+use super::stored::{
+    Stored, malformed, missing_oneof, required, stored_commands, stored_messages, stored_words,
+};
 use crate::channel::Channel;
-use crate::command::AccessKind;
-use crate::command::CompletedNumber;
 use crate::command::{
-    AgentCommand, BridgeFailure, CheckpointVote, ClusterCommand, Command, ConfigCommand,
-    ContactCommand, DrillCommand, Enqueue, HeldContact, IdentityCommand, LeaderChoice,
-    ListenerPhone, MonitorMode as Overhearing, NewSession, OperationsCommand as DutyCommand, Put,
+    AccessKind, AgentCommand, BridgeFailure, CheckpointVote, ClusterCommand, Command,
+    CompletedNumber, ConfigCommand, ContactCommand, Enqueue, HeldContact, IdentityCommand,
+    LeaderChoice, ListenerPhone, MonitorMode as Overhearing, OperationsCommand as DutyCommand, Put,
     Request, SiteCommand, Submission, TransferTarget, WorkCommand,
 };
 use crate::config::{
@@ -20,7 +21,7 @@ use crate::config::{
     QueueOptions, Requirement, Requirements, SettingsOptions, SiteOptions, SkillOptions, in_range,
     limit, normalise_requirements,
 };
-use crate::drill::{DrillPlan, LogCheck, Scenario, StopRule};
+use crate::features::with_command_groups;
 use crate::ids::{AgentId, ContactId, NodeId, QueueId, SiteId};
 use crate::limits;
 use crate::rejection::Rejection;
@@ -51,7 +52,7 @@ stored_messages! {
 /// Implements the conversion between [`Command`] and a protobuf `oneof` that has one variant per
 /// command group.
 macro_rules! stored_groups {
-    ($module:ident { $($group:ident),+ }) => {
+    ($module:ident: $($(#[$doc:meta])* $group:ident $(($inner:ty))?,)+) => {
         impl Stored<Option<v1::$module::Command>> for Command {
             fn to_stored(&self) -> Option<v1::$module::Command> {
                 Some(match self {
@@ -74,67 +75,12 @@ macro_rules! stored_groups {
         }
     };
 }
-stored_groups!(submission { Cluster, Contact, Work, Agent, Site, Config, Identity, Drill, Duty });
-stored_groups!(any_command { Cluster, Contact, Work, Agent, Site, Config, Identity, Drill, Duty });
-
-/// Implements [`Stored`] to convert between a command enum, such as `WorkCommand`, and the protobuf
-/// message of the same name.
-///
-/// The syntax is `Group in module { Variant { fields; field as other_name } }`. A field may be
-/// followed by `=> check`, as in [`stored_messages`]. A variant that wraps its own type is named
-/// after `wraps`.
-macro_rules! stored_commands {
-    ($group:ident in $module:ident $(wraps $wrapped:ident)? {
-        $($variant:ident {
-            $($same:ident $(=> $check:path)?),*
-            $(; $($field:ident as $wire:ident $(=> $wire_check:path)?),+)?
-        })+
-    }) => {
-        impl Stored<v1::$group> for $group {
-            fn to_stored(&self) -> v1::$group {
-                use v1::$module as wire;
-                let command = match self {
-                    $(Self::$wrapped(inner) => wire::Command::$wrapped(inner.to_stored()),)?
-                    $(Self::$variant { $($same,)* $($($field),+)? } => {
-                        wire::Command::$variant(wire::$variant {
-                            $($same: Stored::to_stored($same),)*
-                            $($($wire: Stored::to_stored($field),)+)?
-                        })
-                    })+
-                };
-                v1::$group { command: Some(command) }
-            }
-
-            fn from_stored(stored: v1::$group, _: &'static str) -> Result<Self, Rejection> {
-                use super::stored::read_field;
-                use v1::$module as wire;
-                let missing = || missing_oneof(concat!(stringify!($group), ".command"));
-                Ok(match stored.command.ok_or_else(missing)? {
-                    $(wire::Command::$wrapped(inner) => {
-                        Self::$wrapped(Stored::from_stored(inner, stringify!($wrapped))?)
-                    })?
-                    $(wire::Command::$variant(wire::$variant {
-                        $($same,)* $($($wire),+)?
-                    }) => Self::$variant {
-                        $($same: read_field!(
-                            $same,
-                            concat!(stringify!($variant), ".", stringify!($same))
-                            $(, $check)?
-                        ),)*
-                        $($($field: read_field!(
-                            $wire,
-                            concat!(stringify!($variant), ".", stringify!($wire))
-                            $(, $wire_check)?
-                        ),)+)?
-                    },)+
-                })
-            }
-        }
-
-        #[cfg(test)]
-        super::stored::variants! { $group { $($wrapped,)? $($variant),+ } }
-    };
-}
+with_command_groups! { stored_groups! {
+    submission: Cluster, Contact, Work, Agent, Site, Config, Identity, Duty,
+}}
+with_command_groups! { stored_groups! {
+    any_command: Cluster, Contact, Work, Agent, Site, Config, Identity, Duty,
+}}
 
 // -- Leader commands ------------------------------------------------------------------------------
 
@@ -492,15 +438,6 @@ stored_commands! {
 }
 
 stored_commands! {
-    DrillCommand in drill_command {
-        Start { plan, expected }
-        Isolate { plan, expected }
-        Abort { drill, why }
-        End { drill, logs => limited_logs }
-    }
-}
-
-stored_commands! {
     DutyCommand in duty_command {
         Elevate { ; duration as duration_ms }
         StepDown { elevation }
@@ -523,35 +460,4 @@ stored_words! {
 fn limited_criteria(filter: Vec<Label>) -> Result<Vec<Label>, Rejection> {
     limit("criteria of a search", filter.len(), AccessKind::CRITERIA_MAX)?;
     Ok(filter)
-}
-
-stored_messages! {
-    NewSession { key, ssh_key, vouched; expires as expires_ms }
-    DrillPlan { scenario, objective, stop, overload; duration as duration_ms }
-    StopRule { service_level; longest_wait as longest_wait_ms }
-    LogCheck { node, index, same }
-}
-
-impl Stored<Option<v1::drill_plan::Scenario>> for Scenario {
-    fn to_stored(&self) -> Option<v1::drill_plan::Scenario> {
-        let Self::SiteLoss { site } = self;
-        Some(v1::drill_plan::Scenario::SiteLoss(v1::SiteLoss { site: site.to_stored() }))
-    }
-
-    fn from_stored(
-        stored: Option<v1::drill_plan::Scenario>,
-        at: &'static str,
-    ) -> Result<Self, Rejection> {
-        let v1::drill_plan::Scenario::SiteLoss(v1::SiteLoss { site }) =
-            stored.ok_or_else(|| missing_oneof(at))?;
-        Ok(Self::SiteLoss { site: SiteId::new(&site)? })
-    }
-}
-
-pub(crate) fn limited_logs(logs: Vec<LogCheck>) -> Result<Vec<LogCheck>, Rejection> {
-    limit("nodes of a drill", logs.len(), limits::DRILL_LOGS_MAX)?;
-    if !logs.is_sorted_by(|a, b| a.node < b.node) {
-        return Err(malformed("LogCheck.node does not rise".into()));
-    }
-    Ok(logs)
 }

@@ -6,7 +6,8 @@ use alloc::vec::Vec;
 
 use proto::stored::v1;
 
-use super::record::{any_duration, any_duration_or_none};
+use super::record::any_duration;
+use super::record::any_duration_or_none;
 use super::stored::{
     Stored, missing_oneof, required, stored_messages, stored_words, unknown_enum_value,
 };
@@ -25,7 +26,6 @@ use crate::limits;
 use crate::rejection::Rejection;
 use crate::scope::{RoleLimit, Scope};
 use crate::time::Millis;
-use crate::webhook::{MissedEvents, WebhookConfig, WebhookProgress};
 
 stored_messages! {
     QueueConfig {
@@ -77,11 +77,6 @@ stored_messages! {
     Translation { language, name }
     ChoiceEntry { config, revision, options }
     WholeChoice { config, options }
-    WebhookConfig { id, url, events, queues, addresses }
-    WebhookProgress {
-        epoch, index, waiting, failure, gone, tested, test_failure, missed; upto as upto_ms
-    }
-    MissedEvents { ; from as from_ms, to as to_ms, told as told_ms }
     WholeSettings { config, days, keep => or_default, provider, customer_attributes, options }
     Settings {
         ;

@@ -31,7 +31,7 @@ mod fast_encode_tests;
 #[cfg(test)]
 mod record_tests;
 #[cfg(test)]
-mod samples;
+pub(crate) mod samples;
 #[cfg(test)]
 mod tests;
 

@@ -4,8 +4,10 @@
 //! converts in both directions. A field that is missing or mismatched on either side is a compile
 //! error.
 
+use alloc::boxed::Box;
+use alloc::format;
 use alloc::string::{String, ToString};
-use alloc::{boxed::Box, format, vec::Vec};
+use alloc::vec::Vec;
 use core::net::IpAddr;
 
 use bytes::Bytes;
@@ -18,15 +20,12 @@ use crate::ids::{
     WebhookId,
 };
 use crate::limits;
-use crate::password::PasswordHash;
 use crate::rejection::Rejection;
 use crate::roles::{Role, Roles};
 use crate::site::NodeRole;
-use crate::ssh_key::PublicKey;
 use crate::text::{Address, Attributes, Label, Notes};
 use crate::time::{AttendedTime, LogTime, Millis};
 use crate::timetable::Rules;
-use crate::webhook::WebhookSecret;
 
 /// A value that converts to and from `M`, its stored form, which is a protobuf message or field
 /// type.
@@ -112,6 +111,69 @@ macro_rules! stored_messages {
 }
 pub(crate) use stored_messages;
 
+/// Implements [`Stored`] to convert between a command enum, such as `WorkCommand`, and the protobuf
+/// message of the same name.
+///
+/// The syntax is `Group in module { Variant { fields; field as other_name } }`. A field may be
+/// followed by `=> check`, as in [`stored_messages`]. A variant that wraps its own type is named
+/// after `wraps`.
+macro_rules! stored_commands {
+    ($group:ident in $module:ident $(wraps $wrapped:ident)? {
+        $($variant:ident {
+            $($same:ident $(=> $check:path)?),*
+            $(; $($field:ident as $wire:ident $(=> $wire_check:path)?),+)?
+        })+
+    }) => {
+        impl $crate::codec::stored::Stored<proto::stored::v1::$group> for $group {
+            fn to_stored(&self) -> proto::stored::v1::$group {
+                use proto::stored::v1::$module as wire;
+                let command = match self {
+                    $(Self::$wrapped(inner) => wire::Command::$wrapped(inner.to_stored()),)?
+                    $(Self::$variant { $($same,)* $($($field),+)? } => {
+                        wire::Command::$variant(wire::$variant {
+                            $($same: $crate::codec::stored::Stored::to_stored($same),)*
+                            $($($wire: $crate::codec::stored::Stored::to_stored($field),)+)?
+                        })
+                    })+
+                };
+                proto::stored::v1::$group { command: Some(command) }
+            }
+
+            fn from_stored(
+                stored: proto::stored::v1::$group,
+                _: &'static str,
+            ) -> Result<Self, $crate::rejection::Rejection> {
+                use $crate::codec::stored::{missing_oneof, read_field};
+                use proto::stored::v1::$module as wire;
+                let missing = || missing_oneof(concat!(stringify!($group), ".command"));
+                Ok(match stored.command.ok_or_else(missing)? {
+                    $(wire::Command::$wrapped(inner) => {
+                        Self::$wrapped($crate::codec::stored::Stored::from_stored(inner, stringify!($wrapped))?)
+                    })?
+                    $(wire::Command::$variant(wire::$variant {
+                        $($same,)* $($($wire),+)?
+                    }) => Self::$variant {
+                        $($same: read_field!(
+                            $same,
+                            concat!(stringify!($variant), ".", stringify!($same))
+                            $(, $check)?
+                        ),)*
+                        $($($field: read_field!(
+                            $wire,
+                            concat!(stringify!($variant), ".", stringify!($wire))
+                            $(, $wire_check)?
+                        ),)+)?
+                    },)+
+                })
+            }
+        }
+
+        #[cfg(test)]
+        $crate::codec::stored::variants! { $group { $($wrapped,)? $($variant),+ } }
+    };
+}
+pub(crate) use stored_commands;
+
 /// Implements [`Stored`] for `Option<Message>` so that decoding rejects `None`. Used for required
 /// message fields, since protobuf treats every message field as optional.
 macro_rules! required {
@@ -165,33 +227,29 @@ impl<T: Stored<M>, M> Stored<Vec<M>> for Vec<T> {
 
 // -- Text ---------------------------------------------------------------------------------------
 
+/// Implements [`Stored`] for string types that have `new` and `as_str`.
 macro_rules! stored_text {
     ($($type:ident),+) => {$(
-        impl Stored<String> for $type {
-            fn to_stored(&self) -> String {
+        impl $crate::codec::stored::Stored<alloc::string::String> for $type {
+            fn to_stored(&self) -> alloc::string::String {
                 self.as_str().into()
             }
 
-            fn from_stored(stored: String, _: &'static str) -> Result<Self, Rejection> {
+            fn from_stored(
+                stored: alloc::string::String,
+                _: &'static str,
+            ) -> Result<Self, $crate::rejection::Rejection> {
                 Self::new(&stored)
             }
         }
     )+};
 }
+pub(crate) use stored_text;
+
 stored_text!(QueueId, AgentId, SiteId, SkillId, CalendarId, PrincipalId, ContactId, AlarmId);
 stored_text!(TeamId);
-stored_text!(ChoiceId, ChoiceKey, Language, PublicKey, PasswordHash, WebhookId, EventName);
+stored_text!(ChoiceId, ChoiceKey, Language, WebhookId, EventName);
 stored_text!(Label, Notes, Address, Rules, PhoneName, PhoneNumber, CardUrl, WebUrl);
-
-impl Stored<String> for WebhookSecret {
-    fn to_stored(&self) -> String {
-        self.reveal().into()
-    }
-
-    fn from_stored(stored: String, _: &'static str) -> Result<Self, Rejection> {
-        Self::new(&stored)
-    }
-}
 
 impl Stored<String> for IpAddr {
     fn to_stored(&self) -> String {
@@ -351,10 +409,10 @@ pub(crate) use stored_words;
 macro_rules! variants {
     ($type:ident { $($variant:ident),+ $(,)? }) => {
         impl $type {
-            pub(in crate::codec) const VARIANTS: &'static [&'static str] =
+            pub(crate) const VARIANTS: &'static [&'static str] =
                 &[$(concat!(stringify!($type), "::", stringify!($variant))),+];
 
-            pub(in crate::codec) fn variant(&self) -> &'static str {
+            pub(crate) fn variant(&self) -> &'static str {
                 match self {
                     $(Self::$variant { .. } => {
                         concat!(stringify!($type), "::", stringify!($variant))

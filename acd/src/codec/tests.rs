@@ -47,6 +47,10 @@ fn decoding_matches_previous_release_until_upgrade_is_finalised() {
         same.map(|other| other.command.since()).min() > Some(3)
     };
     let (mut later, known): (Vec<_>, Vec<_>) = samples.iter().partition(is_later);
+    // A newer group of commands is skipped as a whole, like any newer field of a submission.
+    later.retain(|later| {
+        known.iter().any(|known| discriminant(&known.command) == discriminant(&later.command))
+    });
     later.dedup_by_key(|later| variant(&later.command));
     let read = |parts: &[&[u8]]| decode_submission_at_level(3, &parts.concat());
     let commands = older::LATER.iter().filter(|(path, _)| path.len() == 2);

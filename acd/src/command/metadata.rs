@@ -2,19 +2,19 @@
 //! scope handling.
 //!
 //! Version checks, authorisation, scopes, deadlines, the audit log, the node API and the CLI all
-//! use this table. A new command does not compile without a row.
+//! use this table. A [feature](crate::features) declares the metadata of its own commands.
 
 use super::{
-    AgentCommand, ClusterCommand, Command, ConfigCommand, ContactCommand, DrillCommand,
+    AccessKind, AgentCommand, ClusterCommand, Command, ConfigCommand, ContactCommand,
     IdentityCommand, OperationsCommand, Put, SiteCommand, Subject, TransferTarget, WorkCommand,
 };
 use crate::config::{CodeList, Object, ScreenPopRules};
+use crate::features::dispatch;
 use crate::level;
 use crate::roles::Role::{
-    self, Admin, Agent, Gateway, Ingress, Listener, Node, Operator, Supervisor, Viewer, Wallboard,
+    Admin, Agent, Gateway, Ingress, Listener, Node, Operator, Supervisor, Viewer, Wallboard,
 };
-use crate::roles::{AGENT_ACTION_ROLES, CUSTOMER_ACTION_ROLES, Roles};
-use crate::time::Millis;
+use crate::roles::{AGENT_ACTION_ROLES, CUSTOMER_ACTION_ROLES, Role, Roles};
 
 /// The properties of a command that do not depend on its sender, such as its audit name, feature
 /// level and required roles.
@@ -93,11 +93,10 @@ const OFFLINE_BOOTSTRAP_REASON: &str = "a cluster begins offline";
 const JOIN_TOKEN_REASON: &str = "nodes join by tokens, and go when they have been retired";
 const ISLAND_API_REASON: &str = "islands begin by Islands.Begin, and end by Islands.End";
 const LIVENESS_REPORT_REASON: &str = "what is heard of sites and nodes only the leader reports";
-const ALARM_REPORT_REASON: &str = "what is wrong only the leader reports";
 
 /// Returns the metadata of a high-volume, unaudited command from an ingress, agent, gateway or
 /// node.
-fn unaudited_metadata<'a>(since: u32, roles: Roles) -> CommandMetadata<'a> {
+pub(crate) fn unaudited_metadata<'a>(since: u32, roles: Roles) -> CommandMetadata<'a> {
     CommandMetadata {
         name: None,
         since,
@@ -113,7 +112,7 @@ fn unaudited_metadata<'a>(since: u32, roles: Roles) -> CommandMetadata<'a> {
 
 /// Returns the metadata of a command that only nodes may submit. `why` is the error message for any
 /// other sender.
-fn node_only_metadata<'a>(since: u32, why: &'static str) -> CommandMetadata<'a> {
+pub(crate) fn node_only_metadata<'a>(since: u32, why: &'static str) -> CommandMetadata<'a> {
     CommandMetadata {
         limit: ScopeHandling::Whole,
         sent_by: SentBy::Nodes(why),
@@ -122,7 +121,11 @@ fn node_only_metadata<'a>(since: u32, why: &'static str) -> CommandMetadata<'a> 
 }
 
 /// Returns the metadata of an administrative command that affects the whole centre.
-fn centre_wide_metadata<'a>(name: &'static str, since: u32, roles: &[Role]) -> CommandMetadata<'a> {
+pub(crate) fn centre_wide_metadata<'a>(
+    name: &'static str,
+    since: u32,
+    roles: &[Role],
+) -> CommandMetadata<'a> {
     CommandMetadata {
         name: Some(name),
         limit: ScopeHandling::Whole,
@@ -132,12 +135,20 @@ fn centre_wide_metadata<'a>(name: &'static str, since: u32, roles: &[Role]) -> C
 
 /// Returns the metadata of an administrative command that a scoped principal may use on the queues,
 /// agents and contacts within its scope.
-fn scoped_admin_metadata<'a>(
+pub(crate) fn scoped_admin_metadata<'a>(
     name: &'static str,
     since: u32,
     roles: &[Role],
 ) -> CommandMetadata<'a> {
     CommandMetadata { limit: ScopeHandling::Within, ..centre_wide_metadata(name, since, roles) }
+}
+
+/// Returns the metadata of an audited command that concerns only the sender's own account or reads.
+pub(crate) fn own_account_metadata<'a>(name: &'static str, since: u32) -> CommandMetadata<'a> {
+    // Wallboards have no sessions and read no customer data.
+    let roles = [Viewer, Supervisor, Operator, Admin, Agent, Listener, Ingress, Gateway];
+    let metadata = centre_wide_metadata(name, since, &roles).without_elevation();
+    CommandMetadata { limit: ScopeHandling::Own, ..metadata }
 }
 
 impl<'a> CommandMetadata<'a> {
@@ -147,16 +158,21 @@ impl<'a> CommandMetadata<'a> {
         self.name.is_some()
     }
 
-    fn with_subject(self, subject: impl Into<Subject<'a>>) -> Self {
+    pub(crate) fn with_subject(self, subject: impl Into<Subject<'a>>) -> Self {
         Self { subject: subject.into(), ..self }
     }
 
-    fn via_dedicated_method(self, why: &'static str) -> Self {
+    pub(crate) fn via_dedicated_method(self, why: &'static str) -> Self {
         Self { sent_by: SentBy::Method(why), ..self }
     }
 
-    fn nodes_only(self, why: &'static str) -> Self {
+    pub(crate) fn nodes_only(self, why: &'static str) -> Self {
         Self { sent_by: SentBy::Nodes(why), ..self }
+    }
+
+    /// Exempts the command from the console's need for an elevation.
+    pub(crate) fn without_elevation(self) -> Self {
+        Self { takes_elevation: false, ..self }
     }
 
     fn advancing_time(self) -> Self {
@@ -168,15 +184,16 @@ impl Command {
     /// Returns the command's metadata, such as its audit name, feature level and required roles.
     pub fn metadata(&self) -> CommandMetadata<'_> {
         match self {
-            Self::Cluster(command) => cluster_terms(command),
-            Self::Contact(command) => contact_terms(command),
-            Self::Work(command) => work_terms(command),
-            Self::Agent(command) => of_agent(command).with_subject(command.subject()),
+            Self::Cluster(command) => cluster_metadata(command),
+            Self::Contact(command) => contact_metadata(command),
+            Self::Work(command) => work_metadata(command),
+            Self::Agent(command) => agent_metadata(command).with_subject(command.subject()),
             Self::Site(command) => site_metadata(command).with_subject(command.subject()),
+            _ if dispatch::is_feature_command(self) => dispatch::metadata(self),
             Self::Config(command) => config_metadata(command),
-            Self::Identity(command) => identity_terms(command),
-            Self::Drill(command) => drill_terms(command),
-            Self::Duty(command) => operations_terms(command),
+            Self::Identity(command) => certificate_metadata(command),
+            Self::Duty(command) => data_access_metadata(command),
+            _ => dispatch::misrouted(),
         }
     }
 
@@ -192,7 +209,7 @@ impl Command {
     }
 }
 
-fn cluster_terms(command: &ClusterCommand) -> CommandMetadata<'_> {
+fn cluster_metadata(command: &ClusterCommand) -> CommandMetadata<'_> {
     use ClusterCommand as C;
     match command {
         C::Tick | C::Checkpoint { .. } => node_only_metadata(level::BASE, LEADER_ONLY_REASON),
@@ -247,7 +264,7 @@ fn cluster_terms(command: &ClusterCommand) -> CommandMetadata<'_> {
     }
 }
 
-fn contact_terms(command: &ContactCommand) -> CommandMetadata<'_> {
+fn contact_metadata(command: &ContactCommand) -> CommandMetadata<'_> {
     use ContactCommand as C;
     match command {
         C::Enqueue(enqueue) => {
@@ -295,7 +312,7 @@ fn contact_terms(command: &ContactCommand) -> CommandMetadata<'_> {
     }
 }
 
-fn work_terms(command: &WorkCommand) -> CommandMetadata<'_> {
+fn work_metadata(command: &WorkCommand) -> CommandMetadata<'_> {
     use WorkCommand as W;
     let since = match command {
         // Older binaries cannot decode a number as the target.
@@ -320,7 +337,7 @@ fn work_terms(command: &WorkCommand) -> CommandMetadata<'_> {
     unaudited_metadata(since, AGENT_ACTION_ROLES)
 }
 
-fn of_agent(command: &AgentCommand) -> CommandMetadata<'_> {
+fn agent_metadata(command: &AgentCommand) -> CommandMetadata<'_> {
     use AgentCommand as A;
     match command {
         A::LogIn { .. }
@@ -459,12 +476,6 @@ fn config_metadata(command: &ConfigCommand) -> CommandMetadata<'_> {
         C::PutTimetable { of: Some(calendar), .. } => {
             added("timetable put", level::TIMETABLES, Supervisor).with_subject(calendar)
         }
-        C::PutWebhook { config, .. } => {
-            added("webhook add", level::WEBHOOKS, Admin).with_subject(&config.id)
-        }
-        C::DeleteWebhook { webhook, .. } => {
-            added("webhook remove", level::WEBHOOKS, Admin).with_subject(webhook)
-        }
         C::PutCallbacks { queue, .. } => {
             added("queue callbacks", level::CALLBACK_RETRIES, Supervisor).with_subject(queue)
         }
@@ -488,16 +499,15 @@ fn config_metadata(command: &ConfigCommand) -> CommandMetadata<'_> {
             };
             added(name, level::CODE_LISTS, Supervisor).with_subject(choice)
         }
-        C::ReportWebhook { .. } => CommandMetadata {
-            limit: ScopeHandling::Whole,
-            ..unaudited_metadata(level::WEBHOOKS, Roles::of(&[Gateway]))
-        },
+        C::PutWebhook { .. } | C::DeleteWebhook { .. } | C::ReportWebhook { .. } => {
+            dispatch::misrouted()
+        }
     }
 }
 
 /// Returns the lowest feature level that supports all of `roles`. Older binaries cannot decode
 /// newer roles.
-fn min_level_for_roles(roles: impl IntoIterator<Item = Roles>) -> u32 {
+pub(crate) fn min_level_for_roles(roles: impl IntoIterator<Item = Roles>) -> u32 {
     let since = roles.into_iter().map(|roles| match roles {
         roles if roles.contains(Wallboard) => level::WALLBOARDS,
         roles if roles.contains(Listener) => level::RECORDING,
@@ -513,128 +523,48 @@ fn put_code_audit_name(list: CodeList) -> &'static str {
     }
 }
 
-fn identity_terms(command: &IdentityCommand) -> CommandMetadata<'_> {
+fn certificate_metadata(command: &IdentityCommand) -> CommandMetadata<'_> {
     use IdentityCommand as I;
-    let (name, since, subject) = match command {
-        I::Issue { principal, instead, .. } => (
-            if *instead { "identity rotate" } else { "identity issue" },
-            level::CERTIFICATES,
-            principal.into(),
-        ),
-        I::Renew { principal, .. } => {
-            return centre_wide_metadata("identity renew", level::CERTIFICATE_RENEWAL, &[Node])
-                .nodes_only("certificates are renewed by GatewayCertificates.Renew")
-                .with_subject(principal);
-        }
-        I::Revoke { principal, .. } => ("identity revoke", level::CERTIFICATES, principal.into()),
-        I::PutSshKey { principal, key, .. } if key.is_api_key() => {
-            ("identity key add", level::API_KEYS, principal.into())
-        }
-        I::PutSshKey { principal, .. } => {
-            ("identity ssh-key add", level::API_KEYS, principal.into())
-        }
-        I::DeleteSshKey { key } if key.is_api_key() => {
-            ("identity key revoke", level::API_KEYS, Subject::Other(key.as_str()))
-        }
-        I::DeleteSshKey { key } => {
-            ("identity ssh-key revoke", level::API_KEYS, Subject::Other(key.as_str()))
-        }
-        I::Invite { principal, .. } => ("identity invite", level::SIGN_IN, principal.into()),
-        I::DeletePassword { principal } => {
-            ("identity delete-password", level::SIGN_IN, principal.into())
-        }
-        // Not audited: there are several per user per minute, and the sign-in is audited. Only
-        // nodes may report the provider's response, not gateways.
-        I::Vouch { roles, limits, .. } => {
-            let all = limits.iter().map(|limit| limit.roles).chain([*roles]);
-            let why = "only nodes tell for whom the OpenID provider vouches";
-            return node_only_metadata(min_level_for_roles(all).max(level::SIGN_IN), why);
-        }
-    };
-    centre_wide_metadata(name, since, &[Admin]).with_subject(subject)
-}
-
-fn drill_terms(command: &DrillCommand) -> CommandMetadata<'_> {
+    let by_admin = |name| centre_wide_metadata(name, level::CERTIFICATES, &[Admin]);
     match command {
-        DrillCommand::Start { plan, .. } => {
-            centre_wide_metadata("drill run", level::DRILLS, &[Operator, Admin])
-                .via_dedicated_method("drills begin by Administration.SteerDrill")
-                .with_subject(plan.site())
+        I::Issue { principal, instead, .. } => {
+            by_admin(if *instead { "identity rotate" } else { "identity issue" })
+                .with_subject(principal)
         }
-        DrillCommand::Isolate { plan, .. } => {
-            centre_wide_metadata("drill run", level::ISLANDS, &[Operator, Admin])
-                .via_dedicated_method("drills begin by Administration.SteerDrill")
-                .with_subject(plan.site())
+        I::Renew { principal, .. } => {
+            centre_wide_metadata("identity renew", level::CERTIFICATE_RENEWAL, &[Node])
+                .nodes_only("certificates are renewed by GatewayCertificates.Renew")
+                .with_subject(principal)
         }
-        DrillCommand::Abort { .. } => {
-            centre_wide_metadata("drill abort", level::DRILLS, &[Operator, Admin, Node])
-        }
-        DrillCommand::End { .. } => {
-            node_only_metadata(level::DRILLS, "that a drill is over only the leader reports")
-        }
+        I::Revoke { principal, .. } => by_admin("identity revoke").with_subject(principal),
+        _ => dispatch::misrouted(),
     }
 }
 
-fn operations_terms(command: &OperationsCommand) -> CommandMetadata<'_> {
-    use OperationsCommand as D;
-    let on_duty = |name, since| centre_wide_metadata(name, since, &[Supervisor, Operator, Admin]);
-    let for_oneself = |terms| CommandMetadata { limit: ScopeHandling::Own, ..terms };
-    let for_anybody = |name| {
-        // Wallboards have no sessions and read no customer data.
-        let anybody = [Viewer, Supervisor, Operator, Admin, Agent, Listener, Ingress, Gateway];
-        for_oneself(centre_wide_metadata(name, level::SIGN_IN, &anybody))
-    };
-    let terms = match command {
-        D::Elevate { .. } => for_oneself(on_duty("elevate", level::ELEVATION)),
-        D::StepDown { .. } => for_oneself(on_duty("step down", level::ELEVATION)),
-        // Shelving hides an alarm from all users, so these are centre-wide.
-        D::AcknowledgeAlarm { alarm } => {
-            on_duty("alarm acknowledge", level::ALARMS).with_subject(alarm)
-        }
-        D::ShelveAlarm { alarm, duration: Millis::ZERO } => {
-            on_duty("alarm unshelve", level::ALARMS).with_subject(alarm)
-        }
-        D::ShelveAlarm { alarm, .. } => on_duty("alarm shelve", level::ALARMS).with_subject(alarm),
-        D::RaiseAlarm { .. } | D::ClearAlarm { .. } => {
-            node_only_metadata(level::ALARMS, ALARM_REPORT_REASON)
-        }
-        D::SignIn { session, .. } => {
-            let terms =
-                for_anybody("sign in").nodes_only("only the SSH log-in of a node reports sign-ins");
-            match session {
-                Some(_) => terms,
-                // The use of a key. See `roles::needed_at` for earlier feature levels.
-                None => CommandMetadata { roles: terms.roles.with(Wallboard), ..terms },
-            }
-        }
-        D::SignOut { .. } => for_anybody("sign out"),
-        D::SetPassword { .. } => for_anybody("choose a password")
-            .nodes_only("passwords are chosen by SignIn.WithInvitation"),
-        D::Read { contact, customer, .. } => {
-            let terms = |name| {
-                CommandMetadata { since: level::AUDIT_CHAIN, ..for_anybody(name) }
-                    .nodes_only("nodes tell who reads what")
+/// Returns the metadata of a command that records a read of customer data in the audit log.
+fn data_access_metadata(command: &OperationsCommand) -> CommandMetadata<'_> {
+    let (name, since, contact) = match command {
+        OperationsCommand::Read { contact, customer, .. } => {
+            let name = match contact {
+                Some(_) if *customer => "customer show",
+                Some(_) => "contact show",
+                None => "report contacts",
             };
-            match contact {
-                Some(contact) if *customer => terms("customer show").with_subject(contact),
-                Some(contact) => terms("contact show").with_subject(contact),
-                None => terms("report contacts"),
-            }
+            (name, level::AUDIT_CHAIN, contact)
         }
-        D::Access { kind, contact, .. } => {
+        OperationsCommand::Access { kind, contact, .. } => {
             let name = match (kind, contact) {
-                (super::AccessKind::Record, _) => "contact show",
-                (super::AccessKind::Customer, _) => "customer show",
-                (super::AccessKind::Search, _) => "report contacts",
-                (super::AccessKind::Export, Some(_)) => "customer export",
-                (super::AccessKind::Export, None) => "contact export",
+                (AccessKind::Record, _) => "contact show",
+                (AccessKind::Customer, _) => "customer show",
+                (AccessKind::Search, _) => "report contacts",
+                (AccessKind::Export, Some(_)) => "customer export",
+                (AccessKind::Export, None) => "contact export",
             };
-            let subject = contact.as_ref().map_or(Subject::Centre, Subject::Contact);
-            CommandMetadata { since: level::ACCESS_AUDIT, subject, ..for_anybody(name) }
-                .nodes_only("nodes tell who reads what")
+            (name, level::ACCESS_AUDIT, contact)
         }
+        _ => dispatch::misrouted(),
     };
-    // Only shelving needs an elevation, because it hides an alarm from others. Acknowledging does
-    // not, and neither does elevating.
-    CommandMetadata { takes_elevation: matches!(command, D::ShelveAlarm { .. }), ..terms }
+    own_account_metadata(name, since)
+        .nodes_only("nodes tell who reads what")
+        .with_subject(contact.as_ref().map_or(Subject::Centre, Subject::Contact))
 }

@@ -5,9 +5,8 @@ mod cluster;
 mod completion;
 mod config;
 mod contact;
-mod drill;
 mod identity;
-mod metadata;
+pub(crate) mod metadata;
 mod operations;
 mod put;
 mod site;
@@ -22,6 +21,7 @@ pub use self::MonitorMode as Overhearing;
 pub use self::OperationsCommand as DutyCommand;
 #[deprecated(since = "0.1.5", note = "renamed to `ScopeHandling`")]
 pub use self::ScopeHandling as Limit;
+pub use crate::features::drills::DrillCommand;
 pub use agent::AgentCommand;
 pub use cluster::{CheckpointVote, ClusterCommand, LeaderChoice};
 pub use completion::CompletedNumber;
@@ -29,7 +29,6 @@ pub use config::ConfigCommand;
 pub use contact::{
     BridgeFailure, ContactCommand, Enqueue, HeldContact, ListenerPhone, MonitorMode,
 };
-pub use drill::DrillCommand;
 pub use identity::IdentityCommand;
 pub use metadata::{CommandMetadata, ScopeHandling, SentBy};
 pub use operations::{AccessKind, NewSession, OperationsCommand};
@@ -44,10 +43,25 @@ use crate::ids::{PrincipalId, RequestId, Seq, SessionEpoch};
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
 
-/// A command that changes the contact centre's replicated state. Each variant is a group of related
-/// commands.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Command {
+/// Declares [`Command`] from its groups, with a conversion from each group.
+macro_rules! commands {
+    ($($(#[$doc:meta])+ $group:ident($inner:ty),)+) => {
+        /// A command that changes the contact centre's replicated state. Each variant is a group of
+        /// related commands, and a [feature](crate::features) can add its own.
+        #[derive(Clone, Debug, PartialEq)]
+        pub enum Command {
+            $($(#[$doc])+ $group($inner),)+
+        }
+
+        $(impl From<$inner> for Command {
+            fn from(inner: $inner) -> Self {
+                Self::$group(inner)
+            }
+        })+
+    };
+}
+
+crate::features::with_command_groups! { commands! {
     /// A command that acts on the cluster itself, such as its log time or checkpoints. Mostly sent
     /// by the leader.
     Cluster(ClusterCommand),
@@ -63,12 +77,10 @@ pub enum Command {
     Config(ConfigCommand),
     /// A change to the credentials of a user or machine. Sent by administrators.
     Identity(IdentityCommand),
-    /// A command that starts, aborts or ends a failure drill. Sent by operators and the leader.
-    Drill(DrillCommand),
     /// A command that grants temporary write access, manages alarms or sign-ins, or audits a read
     /// of customer data. Sent by users and nodes.
     Duty(OperationsCommand),
-}
+}}
 
 /// The idempotency key of an administrative request. A retry gets the original reply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -128,18 +140,3 @@ impl Submission {
         }
     }
 }
-
-macro_rules! into_command {
-    ($($inner:ident => $variant:ident),*) => {
-        $(impl From<$inner> for Command {
-            fn from(inner: $inner) -> Self {
-                Command::$variant(inner)
-            }
-        })*
-    };
-}
-into_command!(
-    ClusterCommand => Cluster, ContactCommand => Contact, WorkCommand => Work,
-    AgentCommand => Agent, SiteCommand => Site, ConfigCommand => Config,
-    IdentityCommand => Identity, DrillCommand => Drill, OperationsCommand => Duty
-);

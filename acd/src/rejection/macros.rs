@@ -87,6 +87,23 @@ macro_rules! refusals {
 }
 pub(super) use refusals;
 
+/// Invokes `refusals!` with the core's rejections and those of the features in the list.
+///
+/// Each feature's macro appends its variants and calls back with the rest of the list.
+macro_rules! collect_rejections {
+    ([$module:ident::$rejections:ident, $($rest:tt)*] $($collected:tt)*) => {
+        $crate::features::$module::rejections::$rejections! { [$($rest)*] $($collected)* }
+    };
+    (
+        []
+        { $(#[$about:meta])+ pub enum Rejection { $($before:tt)* } { $($after:tt)* } }
+        $($features:tt)*
+    ) => {
+        refusals! { $(#[$about])+ pub enum Rejection { $($before)* $($features)* $($after)* } }
+    };
+}
+pub(crate) use collect_rejections;
+
 /// The message template of rejections whose message is free-form text. Such rejections report no
 /// placeholder values.
 pub(super) const FREE_FORM_TEMPLATE: &str = "{why}";

@@ -11,7 +11,8 @@ use prost::Message;
 use proto::stored::v1;
 use v1::island_item::Item;
 
-use super::{agent, contact, decode_optional_unbounded_time, decode_unbounded_time, tally};
+use super::{decode_optional_unbounded_time, decode_unbounded_time};
+use super::{agent, contact, tally};
 use crate::agent::{Agent, Presence, SessionPhone, TransferWrapUp};
 use crate::centre::Centre;
 use crate::codec::FORMAT_VERSION;
@@ -21,7 +22,7 @@ use crate::island::{Island, IslandMerge as GivenBack, OwnIsland};
 use crate::rejection::Rejection;
 use crate::report::IntervalStats;
 use crate::site::Site;
-use crate::table::{Entity, Fork};
+use crate::table::Fork;
 use crate::time::{AttendedTime, Clocks, LogTime, Millis};
 
 stored_messages! {
@@ -31,7 +32,7 @@ stored_messages! {
 }
 
 impl Centre {
-    /// Returns the live contacts, agents and sign-in sessions to merge into the cluster from an
+    /// Returns the live contacts, agents and feature state to merge into the cluster from an
     /// island that ended at `ended_at`. Records are not included.
     pub(crate) fn items_to_merge(&self, island: &Island, ended_at: LogTime) -> Vec<Item> {
         let end = Clocks { now: ended_at, ..self.clocks }.attended();
@@ -65,11 +66,8 @@ impl Centre {
         workers.sort_by_key(|agent| agent.seq);
         let workers = workers.into_iter().map(|agent| Item::Agent(write_agent(agent, &sites, end)));
 
-        let mut sessions: Vec<_> = self.sign_ins.iter().collect();
-        sessions.retain(|session| session.began >= island.began);
-        sessions.sort_by_key(|session| session.key());
-        let sessions = sessions.into_iter().map(|session| Item::SignInSession(session.to_stored()));
-        times.chain(closed).chain(live).chain(workers).chain(sessions).collect()
+        let features = self.features.export_from_island(island);
+        times.chain(closed).chain(live).chain(workers).chain(features).collect()
     }
 
     /// Decodes a live contact that is being merged from a site in island mode. The agents and other

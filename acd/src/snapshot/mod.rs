@@ -28,7 +28,6 @@
 mod agent;
 mod contact;
 mod dedup;
-mod drills;
 mod holders;
 mod island;
 mod members;
@@ -47,8 +46,6 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use crate::agent::Agent;
-use crate::alarm::Alarm;
-use crate::assertion::IdpAssertion;
 use crate::audit_log::AuditTrail;
 use crate::call_leases::CallLeases;
 use crate::catalogue::{CalendarEntry, Skill};
@@ -57,31 +54,39 @@ use crate::chunks::Chunks;
 use crate::config::{CodeEntry, CodeList, Provider, Retention, Settings, SettingsOptions};
 use crate::contact::Contact;
 use crate::dedup::{ClosedEntry, DedupEntry};
-use crate::drill::Drill;
-use crate::elevation::Elevation;
 use crate::erasure::Erasures;
+use crate::features::FeatureForks;
 use crate::identity::CertificateSubject;
-use crate::ids::{AlarmId, CalendarId, ChoiceId, NodeId, PrincipalId, Revision, Seq, WebhookId};
+use crate::ids::{CalendarId, ChoiceId, NodeId, PrincipalId, Revision, Seq};
 use crate::island::{IslandMerge, OwnIsland};
 use crate::members::{IssuedToken, Recovery};
-use crate::password::{Invitation, Password};
 use crate::queue::Queue;
 use crate::rejection::Rejection;
 use crate::report::IntervalStats;
 use crate::roles::Principal;
-use crate::sign_in::SignInSession;
 use crate::site::{Node, Site};
-use crate::ssh_key::SshKeys;
 use crate::table::Fork;
 use crate::text::Label;
 use crate::time::{Clocks, LogTime, Millis};
 use crate::timetable::Timetable;
-use crate::webhook::Webhook;
 
 pub use read::Restorer;
+pub(crate) use read::insert_restored;
+pub(crate) use write::sorted_by_id;
 
 /// The only snapshot format version that this binary reads and writes.
 pub const FORMAT_VERSION: u32 = 1;
+
+/// The field numbers in `SnapshotItem` of the core's optional items. Optional items, which include
+/// those of all features, follow the other items in the order of their field numbers.
+mod field {
+    pub(super) const TIMETABLE: u32 = 19;
+    pub(super) const CODE: u32 = 20;
+    pub(super) const STATS: u32 = 21;
+    pub(super) const ERASURE: u32 = 22;
+    pub(super) const MERGE: u32 = 29;
+    pub(super) const CALL_LEASE: u32 = 30;
+}
 
 /// An immutable point-in-time copy of the state, which can be sent to another thread and written
 /// there.
@@ -99,21 +104,13 @@ pub struct Snapshot {
     contacts: Fork<Contact>,
     closed: Chunks<ClosedEntry>,
     requests: Vec<Arc<DedupEntry>>,
-    drills: Vec<Drill>,
-    elevations: BTreeMap<Seq, Elevation>,
-    alarms: BTreeMap<AlarmId, Alarm>,
     timetables: BTreeMap<Option<CalendarId>, Timetable>,
     codes: BTreeMap<(CodeList, ChoiceId), CodeEntry>,
     stats: Arc<IntervalStats>,
     erasures: Arc<Erasures>,
-    ssh_keys: Arc<SshKeys>,
-    sign_ins: Fork<SignInSession>,
-    passwords: Fork<Password>,
-    invitations: Fork<Invitation>,
-    webhooks: BTreeMap<WebhookId, Webhook>,
-    assertions: Fork<IdpAssertion>,
     merges: BTreeMap<u64, IslandMerge>,
     call_leases: CallLeases,
+    features: FeatureForks,
     state_to_hash: StateToHash,
 }
 
@@ -183,22 +180,14 @@ impl Centre {
             subjects,
             closed,
             requests,
-            drills,
-            elevations,
-            alarms,
             timetables,
             codes,
             stats,
             erasures,
-            ssh_keys,
-            sign_ins,
-            passwords,
-            invitations,
-            webhooks,
-            assertions,
             island,
             merges,
             call_leases,
+            features,
             checkpoint,
             timers: _,
             matcher: _,
@@ -267,21 +256,13 @@ impl Centre {
             contacts: contacts.fork(),
             closed,
             requests,
-            drills: drills.clone(),
-            elevations: elevations.clone(),
-            alarms: alarms.clone(),
             timetables: timetables.clone(),
             codes: codes.clone(),
             stats: stats.clone(),
             erasures: erasures.clone(),
-            ssh_keys: ssh_keys.clone(),
-            sign_ins: sign_ins.fork(),
-            passwords: passwords.fork(),
-            invitations: invitations.fork(),
-            webhooks: webhooks.clone(),
-            assertions: assertions.fork(),
             merges: merges.clone(),
             call_leases: call_leases.clone(),
+            features: features.fork(),
             state_to_hash: self.state_to_hash(),
         }
     }
@@ -298,7 +279,7 @@ impl Centre {
 }
 
 /// Creates a `Rejection::BadSnapshot` with the given description.
-fn bad(description: impl Into<String>) -> Rejection {
+pub(crate) fn bad(description: impl Into<String>) -> Rejection {
     Rejection::BadSnapshot { what: Box::from(description.into()) }
 }
 
@@ -306,18 +287,20 @@ fn bad(description: impl Into<String>) -> Rejection {
 
 /// Decodes a stored timestamp without a range check, because times computed by the state machine
 /// may exceed the limit that applies to commands.
-fn decode_unbounded_time(ms: u64) -> Result<LogTime, Rejection> {
+pub(crate) fn decode_unbounded_time(ms: u64) -> Result<LogTime, Rejection> {
     Ok(LogTime(ms))
 }
 
 /// Decodes an optional stored timestamp without a range check, because times computed by the state
 /// machine may exceed the limit that applies to commands.
-fn decode_optional_unbounded_time(ms: Option<u64>) -> Result<Option<LogTime>, Rejection> {
+pub(crate) fn decode_optional_unbounded_time(
+    ms: Option<u64>,
+) -> Result<Option<LogTime>, Rejection> {
     Ok(ms.map(LogTime))
 }
 
 /// Decodes a stored duration without a range check, because totals accumulated by the state machine
 /// may exceed the limit that applies to commands.
-fn decode_unbounded_duration(ms: u64) -> Result<Millis, Rejection> {
+pub(crate) fn decode_unbounded_duration(ms: u64) -> Result<Millis, Rejection> {
     Ok(Millis(ms))
 }

@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 use proto::stored::v1;
 
 use super::{Globals, decode_optional_unbounded_time, decode_unbounded_time, members};
-use crate::assertion::{IdpAssertion as Voucher, normalise_limits};
 use crate::audit_log::AuditTrail;
 use crate::catalogue::{CalendarEntry, Skill};
 use crate::codec::command::{limited_contact_ids, limited_recordings};
@@ -20,17 +19,13 @@ use crate::erasure::Erasure;
 use crate::event::SiteState;
 use crate::ids::{NodeId, PrincipalId, Revision, Seq};
 use crate::limits;
-use crate::password::{Invitation, Password};
 use crate::queue::{Closure, Queue, SiteCredit, config_hash};
 use crate::rejection::Rejection;
 use crate::roles::Principal;
 use crate::scope::Scope;
-use crate::sign_in::SignInSession;
 use crate::site::{CutOff, Drain, Site};
-use crate::ssh_key::SshKey;
 use crate::text::Label;
 use crate::time::{Clocks, LogTime, Millis};
-use crate::webhook::{Webhook, WebhookConfig};
 
 // -- Globals --------------------------------------------------------------------------------------
 
@@ -147,19 +142,6 @@ impl Stored<v1::Centre> for Globals {
 
 stored_messages! {
     Erasure { customer, index, recordings => limited_recordings, contacts => limited_contact_ids }
-    SshKey { principal, key, name; added as added_ms, expires as expires_ms }
-    SignInSession {
-        key, principal, way, ssh_key, vouched;
-        began as began_ms => decode_unbounded_time,
-        expires as expires_ms => decode_unbounded_time,
-    }
-    Password { principal, hash; chosen as chosen_ms => decode_unbounded_time }
-    Invitation { key, principal, used; expires as expires_ms => decode_unbounded_time }
-    Webhook {
-        config => WebhookConfig::normalise, secret, revision, progress, sender;
-        reserved as reserved_ms => decode_unbounded_time,
-    }
-    Voucher { principal, roles, limits => normalise_limits; until as until_ms => decode_unbounded_time }
 }
 
 // -- Sites ----------------------------------------------------------------------------------------

@@ -11,36 +11,26 @@ use proto::stored::v1;
 use v1::snapshot_item::Item;
 use xxhash_rust::xxh3::Xxh3;
 
-use super::{FORMAT_VERSION, Globals, agent, bad, contact, members, objects, tally};
-use crate::alarm::Alarm;
-use crate::assertion::IdpAssertion;
+use super::{FORMAT_VERSION, Globals, agent, bad, contact, field, members, objects, tally};
 use crate::call_leases::CallLease;
 use crate::catalogue::{CalendarEntry, Skill};
 use crate::centre::Centre;
 use crate::codec::stored::{Stored, missing_oneof};
 use crate::config::{CodeEntry, CodeList, limit};
 use crate::dedup::{ClosedContact, DedupEntry};
-use crate::drill::Drill;
-use crate::elevation::Elevation;
 use crate::erasure::Erasure;
+use crate::features::ItemKey;
 use crate::identity::CertificateSubject;
-use crate::ids::{
-    AlarmId, CalendarId, ChoiceId, ContactId, DrillId, NodeId, PrincipalId, RequestId, Seq,
-    SkillId, WebhookId,
-};
+use crate::ids::{CalendarId, ChoiceId, ContactId, NodeId, PrincipalId, RequestId, Seq, SkillId};
 use crate::island::IslandMerge;
-use crate::limits;
-use crate::password::{Invitation, Password};
 use crate::queue::Queue;
 use crate::rejection::Rejection;
 use crate::roles::Principal;
-use crate::sign_in::SignInSession;
 use crate::site::Site;
-use crate::ssh_key::{PublicKey, SshKey};
 use crate::table::{Entity, Table};
 use crate::time::LogTime;
 use crate::timetable::Timetable;
-use crate::webhook::Webhook;
+use crate::{features, limits};
 
 /// Incrementally restores a centre from a snapshot that arrives in arbitrary chunks.
 ///
@@ -83,9 +73,15 @@ enum ItemSortKey {
     /// the snapshot.
     Closed(LogTime, u64),
     Answer(RequestId),
-    Drill(DrillId),
-    Elevation(Seq),
-    Alarm(AlarmId),
+    /// An optional item, ordered by its field number in `SnapshotItem` and then by its own key.
+    Optional(u32, OptionalKey),
+    Trailer,
+}
+
+/// The sort key of an optional snapshot item among the items of its kind.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum OptionalKey {
+    Feature(ItemKey),
     Timetable(Option<CalendarId>),
     Code(CodeList, ChoiceId),
     /// A snapshot item that holds some of the interval statistics, ordered by position in the
@@ -94,19 +90,12 @@ enum ItemSortKey {
     /// A snapshot item that records the erasure of a customer's data, ordered by the hash of the
     /// customer's id.
     Erasure(u128),
-    SshKey(PublicKey),
-    SignInSession(PublicKey),
-    Password(PrincipalId),
-    Invitation(PublicKey),
-    Webhook(WebhookId),
-    Assertion(PrincipalId),
     /// A snapshot item that holds the progress of merging a site's island-mode state into the
     /// cluster, ordered by the island's epoch.
     Merge(u64),
     /// A snapshot item that records until when a customer is assumed to be on a call, ordered by
     /// the hash of the customer's id and then by contact id.
     CallLease(u64, ContactId),
-    Trailer,
 }
 
 /// The sizes in bytes of a length-prefixed snapshot item: the prefix alone, and the total.
@@ -263,7 +252,7 @@ impl PartialSnapshot {
             Item::Site(stored) => {
                 let site = Site::from_stored(stored, "Site")?;
                 let seq = centre.check_allocated(site.seq)?;
-                insert(&mut centre.sites, site, "sites", limits::SITES_MAX)?;
+                insert_restored(&mut centre.sites, site, "sites", limits::SITES_MAX)?;
                 ItemSortKey::Site(seq)
             }
             Item::Node(stored) => {
@@ -279,19 +268,24 @@ impl PartialSnapshot {
             Item::Skill(stored) => {
                 let skill = Skill::from_stored(stored, "Skill")?;
                 let id = skill.id.clone();
-                insert(&mut centre.skills, skill, "skills", limits::SKILLS_MAX)?;
+                insert_restored(&mut centre.skills, skill, "skills", limits::SKILLS_MAX)?;
                 ItemSortKey::Skill(id)
             }
             Item::Calendar(stored) => {
                 let calendar = CalendarEntry::from_stored(stored, "CalendarEntry")?;
                 let seq = centre.check_allocated(calendar.seq)?;
-                insert(&mut centre.calendars, calendar, "calendars", limits::CALENDARS_MAX)?;
+                insert_restored(
+                    &mut centre.calendars,
+                    calendar,
+                    "calendars",
+                    limits::CALENDARS_MAX,
+                )?;
                 ItemSortKey::Calendar(seq)
             }
             Item::Queue(stored) => {
                 let queue = Queue::from_stored(stored, "Queue")?;
                 let seq = centre.check_allocated(queue.seq)?;
-                insert(&mut centre.queues, queue, "queues", limits::QUEUES_MAX)?;
+                insert_restored(&mut centre.queues, queue, "queues", limits::QUEUES_MAX)?;
                 ItemSortKey::Queue(seq)
             }
             Item::Agent(stored) => {
@@ -299,13 +293,18 @@ impl PartialSnapshot {
                 let tables = agent::Tables { queues, sites, skills };
                 let agent = agent::read(stored, tables, profiles)?;
                 let seq = centre.check_allocated(agent.seq)?;
-                insert(&mut centre.agents, agent, "agents", limits::AGENTS_MAX)?;
+                insert_restored(&mut centre.agents, agent, "agents", limits::AGENTS_MAX)?;
                 ItemSortKey::Agent(seq)
             }
             Item::Principal(stored) => {
                 let principal = Principal::from_stored(stored, "Principal")?;
                 let id = principal.id.clone();
-                insert(&mut centre.principals, principal, "principals", limits::PRINCIPALS_MAX)?;
+                insert_restored(
+                    &mut centre.principals,
+                    principal,
+                    "principals",
+                    limits::PRINCIPALS_MAX,
+                )?;
                 ItemSortKey::Principal(id)
             }
             Item::Ingress(stored) => {
@@ -316,7 +315,7 @@ impl PartialSnapshot {
             Item::Holder(stored) => {
                 let subject = CertificateSubject::from_stored(stored, "Holder")?;
                 let id = subject.id.clone();
-                insert(&mut centre.subjects, subject, "holders", limits::HOLDERS_MAX)?;
+                insert_restored(&mut centre.subjects, subject, "holders", limits::HOLDERS_MAX)?;
                 ItemSortKey::Subject(id)
             }
             Item::Contact(stored) => {
@@ -324,7 +323,7 @@ impl PartialSnapshot {
                 let tables = contact::Tables { queues, agents, sites, principals };
                 let contact = contact::read(stored, tables)?;
                 let seq = centre.check_allocated(contact.seq)?;
-                insert(&mut centre.contacts, contact, "contacts", limits::CONTACTS_MAX)?;
+                insert_restored(&mut centre.contacts, contact, "contacts", limits::CONTACTS_MAX)?;
                 ItemSortKey::Contact(seq)
             }
             Item::ClosedContact(stored) => {
@@ -347,30 +346,6 @@ impl PartialSnapshot {
                 centre.requests.insert(answered, &mut centre.digest);
                 ItemSortKey::Answer(id)
             }
-            Item::Drill(stored) => {
-                let drill = Drill::from_stored(stored, "Drill")?;
-                limit("drills", centre.drills.len() + 1, limits::DRILLS_KEPT)?;
-                if centre.drills.last().is_some_and(|before| before.ended.is_none()) {
-                    return Err(bad("a drill follows one that goes on"));
-                }
-                let id = drill.id;
-                centre.drills.push(drill);
-                ItemSortKey::Drill(id)
-            }
-            Item::Elevation(stored) => {
-                let elevation = Elevation::from_stored(stored, "Elevation")?;
-                let number = centre.check_allocated(elevation.number)?;
-                limit("elevations", centre.elevations.len() + 1, limits::ELEVATIONS_MAX)?;
-                centre.elevations.insert(number, elevation);
-                ItemSortKey::Elevation(number)
-            }
-            Item::Alarm(stored) => {
-                let alarm = Alarm::from_stored(stored, "Alarm")?;
-                limit("alarms", centre.alarms.len() + 1, limits::ALARMS_MAX)?;
-                let id = alarm.id.clone();
-                centre.alarms.insert(id.clone(), alarm);
-                ItemSortKey::Alarm(id)
-            }
             Item::Timetable(stored) => {
                 let timetable = Timetable::from_stored(stored, "Timetable")?;
                 let of = timetable.of.clone();
@@ -378,7 +353,7 @@ impl PartialSnapshot {
                     return Err(bad("a timetable of a calendar that is not there"));
                 }
                 centre.timetables.insert(of.clone(), timetable);
-                ItemSortKey::Timetable(of)
+                ItemSortKey::Optional(field::TIMETABLE, OptionalKey::Timetable(of))
             }
             Item::Choice(stored) => {
                 let entry = CodeEntry::from_stored(stored, "ChoiceEntry")?;
@@ -389,81 +364,41 @@ impl PartialSnapshot {
                 }
                 centre.codes.insert((list, id.clone()), entry);
                 limit("breaks and dispositions", centre.codes.len(), 2 * limits::CHOICES_MAX)?;
-                ItemSortKey::Code(list, id)
+                ItemSortKey::Optional(field::CODE, OptionalKey::Code(list, id))
             }
             Item::Tally(stored) => {
                 tally::read(stored, &mut centre.stats)?;
-                ItemSortKey::Stats(self.items)
+                ItemSortKey::Optional(field::STATS, OptionalKey::Stats(self.items))
             }
             Item::Erasure(stored) => {
                 let erasure = Erasure::from_stored(stored, "Erasure")?;
                 let customer = erasure.customer;
                 Arc::make_mut(&mut centre.erasures).insert(erasure);
                 limit("customers who were erased", centre.erasures.len(), limits::ERASURES_MAX)?;
-                ItemSortKey::Erasure(customer)
-            }
-            Item::SshKey(stored) => {
-                let key = SshKey::from_stored(stored, "SshKey")?;
-                let public = key.key.clone();
-                Arc::make_mut(&mut centre.ssh_keys).insert(key);
-                limit("SSH keys", centre.ssh_keys.len(), limits::SSH_KEYS_MAX)?;
-                ItemSortKey::SshKey(public)
-            }
-            Item::SignInSession(stored) => {
-                let session = SignInSession::from_stored(stored, "SignInSession")?;
-                let key = session.key.clone();
-                let max = limits::SESSIONS_MAX;
-                insert(&mut centre.sign_ins, session, "sessions of people", max)?;
-                ItemSortKey::SignInSession(key)
-            }
-            Item::Password(stored) => {
-                let password = Password::from_stored(stored, "Password")?;
-                let principal = password.principal.clone();
-                let max = limits::PASSWORDS_MAX;
-                insert(&mut centre.passwords, password, "passwords of people", max)?;
-                ItemSortKey::Password(principal)
-            }
-            Item::Invitation(stored) => {
-                let invitation = Invitation::from_stored(stored, "Invitation")?;
-                let key = invitation.key.clone();
-                let max = limits::INVITATIONS_MAX;
-                insert(&mut centre.invitations, invitation, "invitations of people", max)?;
-                ItemSortKey::Invitation(key)
-            }
-            Item::Webhook(stored) => {
-                let webhook = Webhook::from_stored(stored, "Webhook")?;
-                let id = webhook.config.id.clone();
-                centre.webhooks.insert(id.clone(), webhook);
-                limit("webhooks", centre.webhooks.len(), limits::WEBHOOKS_MAX)?;
-                ItemSortKey::Webhook(id)
-            }
-            Item::Voucher(stored) => {
-                let assertion = IdpAssertion::from_stored(stored, "Voucher")?;
-                let principal = assertion.principal.clone();
-                let max = limits::VOUCHERS_MAX;
-                insert(
-                    &mut centre.assertions,
-                    assertion,
-                    "people who sign in by the provider",
-                    max,
-                )?;
-                ItemSortKey::Assertion(principal)
+                ItemSortKey::Optional(field::ERASURE, OptionalKey::Erasure(customer))
             }
             Item::GivenBack(stored) => {
                 let merge = IslandMerge::from_stored(stored, "GivenBack")?;
                 let epoch = merge.island.epoch;
                 centre.merges.insert(epoch, merge);
                 limit("islands", centre.merges.len(), limits::GIVEN_BACK_MAX)?;
-                ItemSortKey::Merge(epoch)
+                ItemSortKey::Optional(field::MERGE, OptionalKey::Merge(epoch))
             }
             Item::OpenLine(stored) => {
                 let line = CallLease::from_stored(stored, "OpenLine")?;
-                let position = ItemSortKey::CallLease(line.customer, line.contact.clone());
+                let position = ItemSortKey::Optional(
+                    field::CALL_LEASE,
+                    OptionalKey::CallLease(line.customer, line.contact.clone()),
+                );
                 centre.call_leases.insert(line);
                 limit("open lines", centre.call_leases.len(), limits::OPEN_LINES_MAX)?;
                 position
             }
             Item::Trailer(_) => unreachable!("the trailer is handled above"),
+            item => {
+                let (kind, key) = features::restore(centre, item)?;
+                ItemSortKey::Optional(kind as u32, OptionalKey::Feature(key))
+            }
         };
         self.advance(position)
     }
@@ -553,12 +488,14 @@ impl Centre {
 
     /// Checks that a sequence number read from a snapshot has already been allocated, so that it
     /// cannot be allocated again.
-    fn check_allocated(&self, seq: Seq) -> Result<Seq, Rejection> {
+    pub(crate) fn check_allocated(&self, seq: Seq) -> Result<Seq, Rejection> {
         if seq > self.last_seq { Err(bad("a number that has not been drawn")) } else { Ok(seq) }
     }
 }
 
-fn insert<T: Entity>(
+/// Inserts an entity from a snapshot into `table`, rejecting a duplicate or more than `max`
+/// entities. `what` names the entities in the rejection.
+pub(crate) fn insert_restored<T: Entity>(
     table: &mut Table<T>,
     entity: T,
     what: &'static str,

@@ -7,9 +7,10 @@ use proto::stored::v1;
 use v1::snapshot_item::Item;
 use xxhash_rust::xxh3::Xxh3;
 
-use super::{FORMAT_VERSION, Snapshot, agent, contact, members, objects, tally};
+use super::{FORMAT_VERSION, Snapshot, agent, contact, field, members, objects, tally};
 use crate::codec::stored::Stored;
 use crate::dedup::ClosedEntry;
+use crate::features::ItemKind;
 use crate::limits;
 use crate::table::{Entity, Fork};
 
@@ -37,21 +38,13 @@ impl Snapshot {
             contacts,
             closed,
             requests,
-            drills,
-            elevations,
-            alarms,
             timetables,
             codes,
             stats,
             erasures,
-            ssh_keys,
-            sign_ins,
-            passwords,
-            invitations,
-            webhooks,
-            assertions,
             merges,
             call_leases,
+            features,
             state_to_hash,
         } = self;
         let mut out = Writer::new(sink);
@@ -94,50 +87,32 @@ impl Snapshot {
         for first in requests {
             out.write_item(Item::FirstAnswer((**first).to_stored()));
         }
-        for drill in drills {
-            out.write_item(Item::Drill(drill.to_stored()));
-        }
-        for elevation in elevations.values() {
-            out.write_item(Item::Elevation(elevation.to_stored()));
-        }
-        for alarm in alarms.values() {
-            out.write_item(Item::Alarm(alarm.to_stored()));
-        }
-        for timetable in timetables.values() {
-            out.write_item(Item::Timetable(timetable.to_stored()));
-        }
-        for choice in codes.values() {
-            out.write_item(Item::Choice(choice.to_stored()));
-        }
-        for part in tally::write(stats) {
-            out.write_item(Item::Tally(part));
-        }
-        for erasure in erasures.iter() {
-            out.write_item(Item::Erasure(erasure.to_stored()));
-        }
-        for key in ssh_keys.iter() {
-            out.write_item(Item::SshKey(key.to_stored()));
-        }
-        for session in sorted_by_id(sign_ins) {
-            out.write_item(Item::SignInSession(session.to_stored()));
-        }
-        for password in sorted_by_id(passwords) {
-            out.write_item(Item::Password(password.to_stored()));
-        }
-        for invitation in sorted_by_id(invitations) {
-            out.write_item(Item::Invitation(invitation.to_stored()));
-        }
-        for webhook in webhooks.values() {
-            out.write_item(Item::Webhook(webhook.to_stored()));
-        }
-        for assertion in sorted_by_id(assertions) {
-            out.write_item(Item::Voucher(assertion.to_stored()));
-        }
-        for merge in merges.values() {
-            out.write_item(Item::GivenBack(merge.to_stored()));
-        }
-        for line in call_leases.iter() {
-            out.write_item(Item::OpenLine(line.to_stored()));
+        let last = ItemKind::ALL.iter().map(|kind| *kind as u32).fold(field::CALL_LEASE, u32::max);
+        let mut write = |item| out.write_item(item);
+        for number in 1..=last {
+            match number {
+                field::TIMETABLE => timetables
+                    .values()
+                    .map(Stored::to_stored)
+                    .map(Item::Timetable)
+                    .for_each(&mut write),
+                field::CODE => {
+                    codes.values().map(Stored::to_stored).map(Item::Choice).for_each(&mut write)
+                }
+                field::STATS => {
+                    tally::write(stats).into_iter().map(Item::Tally).for_each(&mut write)
+                }
+                field::ERASURE => {
+                    erasures.iter().map(Stored::to_stored).map(Item::Erasure).for_each(&mut write)
+                }
+                field::MERGE => {
+                    merges.values().map(Stored::to_stored).map(Item::GivenBack).for_each(&mut write)
+                }
+                field::CALL_LEASE => {
+                    call_leases.iter().for_each(|lease| write(Item::OpenLine(lease.to_stored())))
+                }
+                _ => features.write(number, &mut write),
+            }
         }
         out.finish(state_to_hash.state_hash());
     }
@@ -149,7 +124,8 @@ fn sorted_by_number<T: Entity>(table: &Fork<T>, number: impl Fn(&T) -> u64) -> V
     all.into_iter().map(|(_, entity)| entity).collect()
 }
 
-fn sorted_by_id<T: Entity>(table: &Fork<T>) -> Vec<&T> {
+/// Returns the entities of `table` in the order of their keys.
+pub(crate) fn sorted_by_id<T: Entity>(table: &Fork<T>) -> Vec<&T> {
     let mut all: Vec<&T> = table.iter().collect();
     all.sort_by_key(|entity| entity.key());
     all

@@ -1,15 +1,15 @@
 //! Sample cluster, site and drill commands.
 
-use alloc::{vec, vec::Vec};
+use alloc::vec;
+use alloc::vec::Vec;
 
 use bytes::Bytes;
 
 use super::config::opening_hours;
 use super::values::{EXPECTED_REVISION, TIMESTAMP, calendar, contact, label, principal, site};
-use crate::command::{CheckpointVote, ClusterCommand, DrillCommand, LeaderChoice, SiteCommand};
+use crate::command::{CheckpointVote, ClusterCommand, LeaderChoice, SiteCommand};
 use crate::config::{ReturnMode, SiteConfig};
-use crate::drill::{DrillPlan, LogCheck, Scenario, StopRule};
-use crate::ids::{DrillId, NodeId, Revision, Seq};
+use crate::ids::{NodeId, Revision, Seq};
 use crate::island::Island;
 use crate::site::NodeRole;
 use crate::text::Address;
@@ -131,34 +131,6 @@ pub(super) fn sites() -> Vec<SiteCommand> {
             S::CancelDrain { site: site.clone(), expected },
             S::Return { site: site.clone(), expected },
         ]);
-    }
-    samples
-}
-
-pub(super) fn drills() -> Vec<DrillCommand> {
-    let drill = DrillId(3);
-    let log = |node, same| LogCheck { node: NodeId(node), index: 7, same };
-    let logs = vec![log(1, Some(true)), log(2, Some(false)), log(3, None)];
-    let mut samples = vec![
-        DrillCommand::Abort { drill, why: label() },
-        DrillCommand::End { drill, logs },
-        DrillCommand::End { drill, logs: vec![] },
-    ];
-    for set in [true, false] {
-        let stop = StopRule {
-            longest_wait: set.then_some(Millis::seconds(60)),
-            service_level: set.then_some(80),
-        };
-        let plan = DrillPlan {
-            scenario: Scenario::SiteLoss { site: site() },
-            duration: Millis::minutes(2),
-            objective: set.then(label),
-            stop,
-            overload: set,
-        };
-        let expected = set.then_some(Revision(4));
-        samples.push(DrillCommand::Start { plan: plan.clone(), expected });
-        samples.push(DrillCommand::Isolate { plan, expected });
     }
     samples
 }

@@ -1,7 +1,7 @@
 //! Sample configuration commands and objects.
 
-use alloc::{vec, vec::Vec};
-use core::net::IpAddr;
+use alloc::vec;
+use alloc::vec::Vec;
 
 use super::values::{
     EXPECTED_REVISION, TIMESTAMP, agent, calendar, label, phone, principal, queue, requirements,
@@ -17,13 +17,12 @@ use crate::config::{
     SkillOptions, Step, Strategy, Translation, WebUrl, WholeAgent, WholeCalendar, WholeChoice,
     WholePrincipal, WholeQueue, WholeSettings, WholeSite, WholeSkill,
 };
-use crate::ids::{ChoiceId, EventName, Revision, SiteId, TeamId, WebhookId};
+use crate::ids::{ChoiceId, Revision, SiteId, TeamId};
 use crate::roles::{Role, Roles};
 use crate::scope::Scope;
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
 use crate::timetable::Rules;
-use crate::webhook::{MissedEvents, WebhookConfig, WebhookProgress, WebhookSecret};
 
 pub(super) fn config() -> Vec<ConfigCommand> {
     use ConfigCommand as C;
@@ -111,18 +110,6 @@ pub(super) fn config() -> Vec<ConfigCommand> {
                 expected,
             },
             C::PutCard { queue: queue(), rules: screen_pop(set), expected },
-            C::PutWebhook {
-                config: webhook(set),
-                secret: set
-                    .then(|| WebhookSecret::new("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw").unwrap()),
-                expected,
-            },
-            C::DeleteWebhook { webhook: webhook(set).id, expected },
-            C::ReportWebhook {
-                webhook: webhook(set).id,
-                sender: label(),
-                progress: set.then(webhook_progress),
-            },
         ]);
     }
     samples
@@ -182,32 +169,6 @@ fn screen_pop(is_page: bool) -> ScreenPopRules {
     let addresses = vec!["10.3.0.7".parse().unwrap(), "fd00::7".parse().unwrap()];
     let look_up = (!is_page).then_some(LookUp { url, within: Millis(300), addresses });
     ScreenPopRules { page, look_up }
-}
-
-/// Returns a sample webhook that is fully populated if `populated`, and minimal otherwise.
-fn webhook(populated: bool) -> WebhookConfig {
-    let addresses = ["10.1.2.3", "fd00::1"].map(|address| address.parse::<IpAddr>().unwrap());
-    WebhookConfig {
-        id: WebhookId::new("crm").unwrap(),
-        url: WebUrl::new("https://crm.example/hook?from=qc").unwrap(),
-        events: if populated { vec![EventName::new("contact.closed").unwrap()] } else { vec![] },
-        queues: if populated { vec![queue()] } else { vec![] },
-        addresses: if populated { addresses.into() } else { vec![] },
-    }
-}
-
-fn webhook_progress() -> WebhookProgress {
-    WebhookProgress {
-        epoch: 1,
-        index: 4_242,
-        upto: TIMESTAMP,
-        waiting: 7,
-        failure: Some(label()),
-        gone: true,
-        tested: Revision(2),
-        test_failure: Some(label()),
-        missed: Some(MissedEvents { from: TIMESTAMP, to: TIMESTAMP, told: Some(TIMESTAMP) }),
-    }
 }
 
 /// Returns a fully populated sample break reason code if `is_break` is set, and a sample

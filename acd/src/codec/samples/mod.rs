@@ -5,35 +5,36 @@ mod cluster;
 mod config;
 mod contacts;
 mod records;
-mod values;
+pub(crate) mod values;
 
 use alloc::vec::Vec;
 
 use self::access::{identities, operations_commands};
-use self::cluster::{cluster, drills, sites};
+use self::cluster::{cluster, sites};
 use self::config::config;
 use self::contacts::{agents, contacts, work};
-pub(super) use self::records::{agent_records, audit_records, contact_records, history_chunks};
-pub(super) use self::values::{
-    EPOCH, TIMESTAMP, TOKEN, agent, alarm, calendar, contact, label, notes, number, phone,
-    principal, queue, site,
-};
 use self::values::{attributes, requirements};
 use crate::channel::Channel;
 use crate::command::{
-    AgentCommand, ClusterCommand, Command, ConfigCommand, ContactCommand, DrillCommand, Enqueue,
-    IdentityCommand, OperationsCommand, Request, SiteCommand, Submission, WorkCommand,
+    AgentCommand, ClusterCommand, Command, ConfigCommand, ContactCommand, Enqueue, IdentityCommand,
+    OperationsCommand, Request, SiteCommand, Submission, WorkCommand,
 };
 use crate::config::Priority;
 use crate::ids::{RequestId, Seq};
 use crate::time::Millis;
 
+pub(super) use self::records::{agent_records, audit_records, contact_records, history_chunks};
+pub(super) use self::values::{
+    EPOCH, TIMESTAMP, TOKEN, agent, alarm, calendar, contact, label, notes, number, phone,
+    principal, queue, site,
+};
+
 macro_rules! groups {
-    ($($group:ident($inner:ident)),+ $(,)?) => {
+    ($($(#[$doc:meta])* $group:ident($inner:ty),)+) => {
         /// Returns the names of all command variants. A test uses the list to check that every
         /// command has a sample.
         pub(super) fn variants() -> Vec<&'static str> {
-            [$($inner::VARIANTS),+].concat()
+            [$(<$inner>::VARIANTS),+].concat()
         }
 
         pub(super) fn variant(command: &Command) -> &'static str {
@@ -44,11 +45,11 @@ macro_rules! groups {
     };
 }
 
-groups! {
+crate::features::with_command_groups! { groups! {
     Cluster(ClusterCommand), Contact(ContactCommand), Work(WorkCommand), Agent(AgentCommand),
-    Site(SiteCommand), Drill(DrillCommand), Config(ConfigCommand), Identity(IdentityCommand),
+    Site(SiteCommand), Config(ConfigCommand), Identity(IdentityCommand),
     Duty(OperationsCommand),
-}
+}}
 
 /// Returns an enqueue submission with its optional fields set.
 pub(super) fn enqueue() -> Submission {
@@ -90,10 +91,10 @@ pub(super) fn submissions() -> Vec<Submission> {
     commands.extend(work().into_iter().map(Command::from));
     commands.extend(agents().into_iter().map(Command::from));
     commands.extend(sites().into_iter().map(Command::from));
-    commands.extend(drills().into_iter().map(Command::from));
     commands.extend(config().into_iter().map(Command::from));
     commands.extend(identities().into_iter().map(Command::from));
     commands.extend(operations_commands().into_iter().map(Command::from));
+    commands.extend(crate::features::dispatch::samples());
     let mut full = enqueue();
     full.request = full.request.map(|from| Request { elevation: Some(Seq(5)), ..from });
     commands

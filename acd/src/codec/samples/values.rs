@@ -11,6 +11,7 @@ use crate::ids::{
     SessionEpoch, SiteId, SkillId, TeamId,
 };
 use crate::scope::Scope;
+use crate::ssh_key::PublicKey;
 use crate::text::{Attributes, Label, Notes};
 use crate::time::LogTime;
 
@@ -81,7 +82,11 @@ pub(super) fn attributes() -> Attributes {
     Attributes::new(&v1::Attributes { items }.encode_to_vec()).unwrap()
 }
 
-pub(super) fn scope() -> Scope {
+pub(crate) fn scope() -> Scope {
     let teams = vec![TeamId::new("night").unwrap()];
     Scope { teams, queues: vec![queue()], sites: vec![site()] }
+}
+
+pub(crate) fn ssh_key() -> PublicKey {
+    PublicKey::new("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAA").unwrap()
 }

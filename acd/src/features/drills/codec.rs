@@ -1,19 +1,60 @@
-//! Snapshot encoding of drills.
+//! Protobuf conversion of drills and their commands.
 
 use alloc::vec::Vec;
 
 use proto::stored::v1;
 
-use super::{bad, decode_optional_unbounded_time, decode_unbounded_time};
-use crate::codec::command::limited_logs;
-use crate::codec::stored::Stored;
+use crate::codec::stored::{Stored, malformed, missing_oneof, stored_commands, stored_messages};
+use crate::command::DrillCommand;
 use crate::config::limit;
-use crate::drill::{Aborted, Drill, DrillMeasurements, NewLeader};
-use crate::ids::{ContactId, DrillId, NodeId};
+use crate::drill::{
+    Aborted, Drill, DrillMeasurements, DrillPlan, LogCheck, NewLeader, Scenario, StopRule,
+};
+use crate::ids::{ContactId, DrillId, NodeId, SiteId};
 use crate::limits;
 use crate::metrics::QueueCounters;
 use crate::rejection::Rejection;
+use crate::snapshot::{bad, decode_optional_unbounded_time, decode_unbounded_time};
 use crate::time::{LogTime, Millis};
+
+stored_commands! {
+    DrillCommand in drill_command {
+        Start { plan, expected }
+        Isolate { plan, expected }
+        Abort { drill, why }
+        End { drill, logs => limited_logs }
+    }
+}
+
+stored_messages! {
+    DrillPlan { scenario, objective, stop, overload; duration as duration_ms }
+    StopRule { service_level; longest_wait as longest_wait_ms }
+    LogCheck { node, index, same }
+}
+
+impl Stored<Option<v1::drill_plan::Scenario>> for Scenario {
+    fn to_stored(&self) -> Option<v1::drill_plan::Scenario> {
+        let Self::SiteLoss { site } = self;
+        Some(v1::drill_plan::Scenario::SiteLoss(v1::SiteLoss { site: site.to_stored() }))
+    }
+
+    fn from_stored(
+        stored: Option<v1::drill_plan::Scenario>,
+        at: &'static str,
+    ) -> Result<Self, Rejection> {
+        let v1::drill_plan::Scenario::SiteLoss(v1::SiteLoss { site }) =
+            stored.ok_or_else(|| missing_oneof(at))?;
+        Ok(Self::SiteLoss { site: SiteId::new(&site)? })
+    }
+}
+
+fn limited_logs(logs: Vec<LogCheck>) -> Result<Vec<LogCheck>, Rejection> {
+    limit("nodes of a drill", logs.len(), limits::DRILL_LOGS_MAX)?;
+    if !logs.is_sorted_by(|a, b| a.node < b.node) {
+        return Err(malformed("LogCheck.node does not rise".into()));
+    }
+    Ok(logs)
+}
 
 impl Stored<v1::Drill> for Drill {
     fn to_stored(&self) -> v1::Drill {

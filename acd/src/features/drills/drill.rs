@@ -6,7 +6,7 @@
 //!
 //! The state machine does nothing to the drilled site. Its nodes isolate themselves, the leader
 //! loses contact with them, and the cluster reacts as to a real loss. The state holds only the
-//! preconditions and a report derived from events and log time (`apply/drills.rs`). The end of the
+//! preconditions and a report derived from events and log time (`measurements.rs`). The end of the
 //! failure phase follows from log time, so it needs no log entry.
 
 use alloc::format;

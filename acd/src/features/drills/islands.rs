@@ -3,7 +3,7 @@
 //! The island does not know when the drill ends. So the cluster counts the island's contacts from
 //! their histories as it merges them, each wait in the phase of the drill in which it ended.
 
-use super::contact_history::service_target;
+use crate::apply::contact_history::service_target;
 use crate::centre::Centre;
 use crate::channel::Channel;
 use crate::contact::{Contact, Stage};
@@ -43,7 +43,10 @@ impl Centre {
     ) {
         let is_counted =
             self.supports_level(level::ISLAND_DRILL_REPORTS) && record.consult_of.is_none();
-        let Some(drill) = drill_of(&mut self.drills, island).filter(|_| is_counted) else { return };
+        let Some(drill) = drill_of(&mut self.features.drills.recent, island).filter(|_| is_counted)
+        else {
+            return;
+        };
         let ContactRecord { arrived, channel, ref queue, ref way, .. } = *record;
         let last_counted_answer = copy.and_then(|copy| copy.answered);
         MergedHistory { arrived, channel, queue, events: way, last_counted_answer }
@@ -69,7 +72,10 @@ impl Centre {
     ) {
         let is_counted =
             self.supports_level(level::ISLAND_DRILL_REPORTS) && contact.consult_of().is_none();
-        let Some(drill) = drill_of(&mut self.drills, island).filter(|_| is_counted) else { return };
+        let Some(drill) = drill_of(&mut self.features.drills.recent, island).filter(|_| is_counted)
+        else {
+            return;
+        };
         let history = MergedHistory {
             arrived: contact.arrived,
             channel: contact.channel,

@@ -138,6 +138,11 @@ impl fmt::Debug for PublicKey {
     }
 }
 
+/// Returns the rejection for a key of the wrong kind, such as a session key in place of an SSH key.
+pub(crate) fn wrong_key_kind() -> Rejection {
+    Rejection::Malformed { what: "the key is of another kind".into() }
+}
+
 /// A registered SSH key or API key, and the principal who owns it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SshKey {

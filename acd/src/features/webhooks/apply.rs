@@ -1,7 +1,7 @@
 //! Webhook configuration and delivery leases.
 
-use super::configure::check_revision;
-use super::{Outcome, unknown_object};
+use crate::apply::configure::check_revision;
+use crate::apply::{Outcome, unknown_object};
 use crate::centre::Centre;
 use crate::config::limit;
 use crate::event::ObjectKind;
@@ -21,7 +21,7 @@ impl Centre {
     ) -> Outcome {
         let config = config.normalise()?;
         let id = config.id.clone();
-        let old = self.webhooks.get(&id);
+        let old = self.features.webhooks.by_id.get(&id);
         check_revision(id.as_str(), expected, old.map(|existing| existing.revision))?;
         for queue in &config.queues {
             self.find_queue(queue)?;
@@ -38,7 +38,7 @@ impl Centre {
                 ..old
             },
             None => {
-                limit("webhooks", self.webhooks.len() + 1, limits::WEBHOOKS_MAX)?;
+                limit("webhooks", self.features.webhooks.by_id.len() + 1, limits::WEBHOOKS_MAX)?;
                 let (epoch, index, upto) = (self.epoch(), self.entry.index, self.clocks.now);
                 let progress = WebhookProgress { epoch, index, upto, ..WebhookProgress::default() };
                 let (sender, reserved) = (None, upto);
@@ -46,15 +46,19 @@ impl Centre {
             }
         };
         let revision = webhook.revision;
-        self.webhooks.insert(id.clone(), webhook);
+        self.features.webhooks.by_id.insert(id.clone(), webhook);
         self.emit_revised(ObjectKind::Webhook, id.as_str(), revision)
     }
 
     pub(super) fn delete_webhook(&mut self, id: &WebhookId, expected: Option<Revision>) -> Outcome {
-        let existing =
-            self.webhooks.get(id).ok_or_else(|| unknown_object("webhook", id.as_str()))?;
+        let existing = self
+            .features
+            .webhooks
+            .by_id
+            .get(id)
+            .ok_or_else(|| unknown_object("webhook", id.as_str()))?;
         check_revision(id.as_str(), expected, Some(existing.revision))?;
-        self.webhooks.remove(id);
+        self.features.webhooks.by_id.remove(id);
         self.emit_deleted(ObjectKind::Webhook, id.as_str())
     }
 
@@ -68,8 +72,12 @@ impl Centre {
         progress: Option<WebhookProgress>,
     ) -> Outcome {
         let now = self.clocks.now;
-        let existing =
-            self.webhooks.get_mut(id).ok_or_else(|| unknown_object("webhook", id.as_str()))?;
+        let existing = self
+            .features
+            .webhooks
+            .by_id
+            .get_mut(id)
+            .ok_or_else(|| unknown_object("webhook", id.as_str()))?;
         if existing.sender.as_ref() != Some(&sender) {
             let by = existing.sender.as_ref().filter(|_| now < existing.reserved);
             if let Some(by) = by {

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::{Outcome, unknown_object};
+use crate::apply::{Outcome, unknown_object};
 use crate::assertion::{IdpAssertion, normalise_limits};
 use crate::centre::Centre;
 use crate::config::limit;
@@ -18,7 +18,7 @@ use crate::time::LogTime;
 impl Centre {
     /// Stores the identity provider's (IdP's) assertion that a user holds `roles` until `until`. If
     /// the user has no assertion yet, also scans all assertions to remove expired ones.
-    pub(super) fn put_idp_assertion(
+    pub(in crate::features::sign_in) fn put_idp_assertion(
         &mut self,
         principal: PrincipalId,
         roles: Roles,
@@ -47,16 +47,19 @@ impl Centre {
         let longest = if self.replay { until } else { now.plus(VOUCHER_MAX) };
         let until = until.min(longest);
         let assertion = IdpAssertion { principal: principal.clone(), roles, limits, until };
-        let Some(existing) = self.assertions.find(principal.as_str()) else {
-            let all = self.assertions.slots();
-            let over: Vec<_> = all.filter(|slot| self.assertions.get(*slot).until <= now).collect();
-            let count = self.assertions.len() - over.len() + 1;
+        let Some(existing) = self.features.sign_in.assertions.find(principal.as_str()) else {
+            let all = self.features.sign_in.assertions.slots();
+            let over: Vec<_> = all
+                .filter(|slot| self.features.sign_in.assertions.get(*slot).until <= now)
+                .collect();
+            let count = self.features.sign_in.assertions.len() - over.len() + 1;
             limit("people who sign in by the provider", count, VOUCHERS_MAX)?;
-            over.into_iter().for_each(|slot| drop(self.assertions.remove(slot)));
-            self.assertions.insert(assertion);
+            over.into_iter().for_each(|slot| drop(self.features.sign_in.assertions.remove(slot)));
+            self.features.sign_in.assertions.insert(assertion);
             return Ok(Reply::Done);
         };
-        let before = core::mem::replace(self.assertions.get_mut(existing), assertion);
+        let before =
+            core::mem::replace(self.features.sign_in.assertions.get_mut(existing), assertion);
         if before.until > now && before.roles.iter().any(|role| !roles.contains(role)) {
             self.events.push(Event::Identity { principal, revoked: true });
         }

@@ -2,23 +2,23 @@
 
 use alloc::vec::Vec;
 
-use super::sign_ins::wrong_key_kind;
-use super::{Outcome, unknown_object};
+use crate::apply::{Outcome, unknown_object};
 use crate::centre::Centre;
 use crate::config::limit;
 use crate::event::Event;
+use crate::features::sign_in::SignIn;
 use crate::ids::PrincipalId;
 use crate::password::{Invitation, Password, PasswordHash};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::roles::OF_MACHINES;
-use crate::ssh_key::PublicKey;
+use crate::ssh_key::{PublicKey, wrong_key_kind};
 use crate::time::LogTime;
 use crate::{level, limits};
 
 impl Centre {
     /// Invites a user to choose a password. Also scans all invitations to remove expired ones.
-    pub(super) fn invite(
+    pub(in crate::features::sign_in) fn invite(
         &mut self,
         principal: PrincipalId,
         key: PublicKey,
@@ -39,22 +39,28 @@ impl Centre {
             return Err(Rejection::OutOfRange { what: "end of an invitation", value, min, max });
         }
         let is_over = |existing: &Invitation| existing.expires <= now || existing.key == key;
-        let all = self.invitations.slots();
-        let over: Vec<_> = all.filter(|slot| is_over(self.invitations.get(*slot))).collect();
-        let count = self.invitations.len() - over.len() + 1;
+        let all = self.features.sign_in.invitations.slots();
+        let over: Vec<_> =
+            all.filter(|slot| is_over(self.features.sign_in.invitations.get(*slot))).collect();
+        let count = self.features.sign_in.invitations.len() - over.len() + 1;
         limit("invitations of people", count, limits::INVITATIONS_MAX)?;
-        over.into_iter().for_each(|slot| drop(self.invitations.remove(slot)));
+        over.into_iter().for_each(|slot| drop(self.features.sign_in.invitations.remove(slot)));
         // Clamp the expiry to allow for clock skew.
         let longest = if self.replay { expires } else { now.plus(limits::INVITATION_MAX) };
         let expires = expires.min(longest);
         let invited = principal.clone();
-        self.invitations.insert(Invitation { key, principal: invited, expires, used: false });
+        self.features.sign_in.invitations.insert(Invitation {
+            key,
+            principal: invited,
+            expires,
+            used: false,
+        });
         self.events.push(Event::Identity { principal, revoked: false });
         Ok(Reply::Done)
     }
 
     /// Sets a user's password by redeeming an invitation.
-    pub(super) fn set_password(
+    pub(in crate::features::sign_in) fn set_password(
         &mut self,
         principal: &PrincipalId,
         key: &PublicKey,
@@ -67,21 +73,33 @@ impl Centre {
             invitation.filter(|existing| existing.principal == *principal && !existing.used);
         let invitation =
             invitation.cloned().ok_or_else(|| unknown_object("invitation", key.as_str()))?;
-        let is_first = self.passwords.by_key(principal.as_str()).is_none();
-        let count = self.passwords.len() + usize::from(is_first);
+        let is_first = self.features.sign_in.passwords.by_key(principal.as_str()).is_none();
+        let count = self.features.sign_in.passwords.len() + usize::from(is_first);
         limit("passwords of people", count, limits::PASSWORDS_MAX)?;
         self.drop_password(principal);
         let (principal, chosen) = (principal.clone(), self.clocks.now);
-        self.passwords.insert(Password { principal: principal.clone(), hash, chosen });
-        self.invitations.insert(Invitation { used: true, ..invitation });
+        self.features.sign_in.passwords.insert(Password {
+            principal: principal.clone(),
+            hash,
+            chosen,
+        });
+        self.features.sign_in.invitations.insert(Invitation { used: true, ..invitation });
         self.events.push(Event::Identity { principal, revoked: true });
         Ok(Reply::Done)
     }
 
-    pub(super) fn delete_password(&mut self, principal: &PrincipalId) -> Outcome {
-        let is_invited =
-            || self.invitations.iter().any(|existing| existing.principal == *principal);
-        if self.passwords.by_key(principal.as_str()).is_none() && !is_invited() {
+    pub(in crate::features::sign_in) fn delete_password(
+        &mut self,
+        principal: &PrincipalId,
+    ) -> Outcome {
+        let is_invited = || {
+            self.features
+                .sign_in
+                .invitations
+                .iter()
+                .any(|existing| existing.principal == *principal)
+        };
+        if self.features.sign_in.passwords.by_key(principal.as_str()).is_none() && !is_invited() {
             return Err(unknown_object("password of", principal.as_str()));
         }
         self.drop_password(principal);
@@ -93,17 +111,13 @@ impl Centre {
     ///
     /// Also ends the user's sessions, which anyone who knew the password could hold. Sessions based
     /// on an SSH key or on the OpenID provider continue.
-    pub(super) fn drop_password(&mut self, principal: &PrincipalId) -> bool {
-        let had_sessions = self.end_sessions(|session| {
+    pub(in crate::features::sign_in) fn drop_password(&mut self, principal: &PrincipalId) -> bool {
+        let SignIn { sessions, passwords, invitations, .. } = &mut self.features.sign_in;
+        let had_sessions = sessions.remove_where(|session| {
             session.principal == *principal && session.ssh_key.is_none() && !session.vouched
         });
-        let all = self.invitations.slots();
-        let invitations = all.filter(|slot| self.invitations.get(*slot).principal == *principal);
-        let invitations: Vec<_> = invitations.collect();
-        let was_invited = !invitations.is_empty();
-        invitations.into_iter().for_each(|slot| drop(self.invitations.remove(slot)));
-        let password = self.passwords.find(principal.as_str());
-        password.into_iter().for_each(|slot| drop(self.passwords.remove(slot)));
-        had_sessions || was_invited || password.is_some()
+        let was_invited = invitations.remove_where(|invitation| invitation.principal == *principal);
+        let had_password = passwords.remove_key(principal.as_str());
+        had_sessions || was_invited || had_password
     }
 }

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::{Outcome, unknown_object};
+use crate::apply::{Outcome, unknown_object};
 use crate::centre::Centre;
 use crate::command::NewSession;
 use crate::config::limit;
@@ -11,7 +11,7 @@ use crate::ids::PrincipalId;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::sign_in::SignInSession;
-use crate::ssh_key::PublicKey;
+use crate::ssh_key::{PublicKey, wrong_key_kind};
 use crate::table::Slot;
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
@@ -20,7 +20,7 @@ use crate::{level, limits};
 impl Centre {
     /// Signs a principal in, opening `session` if one is given. Also scans all sessions to remove
     /// expired ones.
-    pub(super) fn sign_in(
+    pub(in crate::features::sign_in) fn sign_in(
         &mut self,
         principal: &PrincipalId,
         method: Label,
@@ -48,8 +48,8 @@ impl Centre {
             return Err(unknown_object("word of the OpenID provider for", principal.as_str()));
         }
         let (mut gone, mut own_sessions) = (Vec::new(), Vec::new());
-        for slot in self.sign_ins.slots() {
-            let existing = self.sign_ins.get(slot);
+        for slot in self.features.sign_in.sessions.slots() {
+            let existing = self.features.sign_in.sessions.get(slot);
             if self.end_of(existing, now) <= now || existing.key == key {
                 gone.push(slot);
             } else if existing.principal == *principal {
@@ -58,16 +58,16 @@ impl Centre {
         }
         let makes_room = own_sessions.len() >= limits::SESSIONS_PER_PERSON_MAX;
         gone.extend(own_sessions.iter().min().filter(|_| makes_room).map(|(_, _, first)| *first));
-        let count = self.sign_ins.len() - gone.len() + 1;
+        let count = self.features.sign_in.sessions.len() - gone.len() + 1;
         limit("sessions of people", count, limits::SESSIONS_MAX)?;
 
-        gone.into_iter().for_each(|slot| drop(self.sign_ins.remove(slot)));
+        gone.into_iter().for_each(|slot| drop(self.features.sign_in.sessions.remove(slot)));
         if makes_room {
             self.events.push(Event::Identity { principal: principal.clone(), revoked: true });
         }
         // Clamp the expiry to allow for clock skew.
         let longest = if self.replay { expires } else { now.plus(limits::SESSION_MAX) };
-        self.sign_ins.insert(SignInSession {
+        self.features.sign_in.sessions.insert(SignInSession {
             key,
             principal: principal.clone(),
             way: method,
@@ -81,43 +81,60 @@ impl Centre {
 
     /// Ends one of the principal's sign-in sessions, identified by its public key. Fails if the
     /// principal has no such session.
-    pub(super) fn sign_out(&mut self, principal: &PrincipalId, session: &PublicKey) -> Outcome {
-        let is_theirs =
-            |slot: &Slot<SignInSession>| self.sign_ins.get(*slot).principal == *principal;
-        let Some(slot) = self.sign_ins.find(session.as_str()).filter(is_theirs) else {
+    pub(in crate::features::sign_in) fn sign_out(
+        &mut self,
+        principal: &PrincipalId,
+        session: &PublicKey,
+    ) -> Outcome {
+        let is_theirs = |slot: &Slot<SignInSession>| {
+            self.features.sign_in.sessions.get(*slot).principal == *principal
+        };
+        let Some(slot) = self.features.sign_in.sessions.find(session.as_str()).filter(is_theirs)
+        else {
             return Err(unknown_object("session", session.as_str()));
         };
-        self.sign_ins.remove(slot);
+        self.features.sign_in.sessions.remove(slot);
         self.events.push(Event::Identity { principal: principal.clone(), revoked: true });
         Ok(Reply::Done)
     }
 
     /// Removes expired sign-in sessions once a minute. A session is extended while its agent is
     /// busy, so an expired one could otherwise become valid again with the agent's next contact.
-    pub(super) fn prune_ended_sessions(&mut self) {
+    pub(in crate::features::sign_in) fn prune_ended_sessions(&mut self) {
         let minute = |at: LogTime| at.0 / Millis::minutes(1).0;
         let now = self.certificate_time();
         if self.supports_level(level::SESSION_EXTENSION)
             && minute(self.entry.previous) < minute(now)
         {
-            let over =
-                |slot: &Slot<SignInSession>| self.end_of(self.sign_ins.get(*slot), now) <= now;
-            let over: Vec<_> = self.sign_ins.slots().filter(over).collect();
-            over.into_iter().for_each(|slot| drop(self.sign_ins.remove(slot)));
+            let over = |slot: &Slot<SignInSession>| {
+                self.end_of(self.features.sign_in.sessions.get(*slot), now) <= now
+            };
+            let over: Vec<_> = self.features.sign_in.sessions.slots().filter(over).collect();
+            over.into_iter().for_each(|slot| drop(self.features.sign_in.sessions.remove(slot)));
         }
     }
 
-    /// Ends the sign-in sessions that match `predicate`. Returns whether there were any.
-    pub(super) fn end_sessions(&mut self, predicate: impl Fn(&SignInSession) -> bool) -> bool {
-        let all = self.sign_ins.slots();
-        let gone: Vec<_> = all.filter(|slot| predicate(self.sign_ins.get(*slot))).collect();
-        let were_any = !gone.is_empty();
-        gone.into_iter().for_each(|slot| drop(self.sign_ins.remove(slot)));
-        were_any
+    /// Ends the sign-in sessions that were opened with the SSH key `key`.
+    pub(crate) fn end_sessions_of_key(&mut self, key: &PublicKey) {
+        self.features
+            .sign_in
+            .sessions
+            .remove_where(|session| session.ssh_key.as_ref() == Some(key));
     }
-}
 
-/// Returns the rejection for a key of the wrong kind, such as a session key in place of an SSH key.
-pub(super) fn wrong_key_kind() -> Rejection {
-    Rejection::Malformed { what: "the key is of another kind".into() }
+    /// Merges a sign-in session from an island into the cluster, if its principal is still allowed
+    /// to sign in.
+    pub(in crate::features::sign_in) fn merge_session(&mut self, session: SignInSession) {
+        let now = self.certificate_time();
+        let who = &session.principal;
+        let is_past = self.subject(who).is_some_and(|subject| subject.is_past(session.began));
+        let may_come = !is_past
+            && !self.is_revoked(who)
+            && (session.vouched || !self.permanent_roles(who).is_empty());
+        let has_room = self.features.sign_in.sessions.len() < limits::SESSIONS_MAX
+            && self.sign_in_session(&session.key).is_none();
+        if may_come && has_room && now < self.end_of(&session, now) {
+            self.features.sign_in.sessions.insert(session);
+        }
+    }
 }

@@ -1,0 +1,197 @@
+//! The core's calls into the features. A command goes to the feature that owns it, and a hook goes
+//! to every feature. [`Feature`] documents each call.
+//!
+//! All calls are static, so a hook that a feature leaves empty costs nothing.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use proto::stored::v1::island_item::Item as IslandItem;
+
+use super::{Features, Merged, Sender, for_each_feature, route};
+use crate::apply::Outcome;
+use crate::centre::Centre;
+use crate::command::{Command, CommandMetadata};
+use crate::digest::Digest;
+use crate::event::ObjectKind;
+use crate::ids::{ContactId, NodeId, PrincipalId};
+use crate::island::Island;
+use crate::metrics::QueueCounters;
+use crate::scope::Scope;
+use crate::table::HashMode;
+use crate::time::LogTime;
+
+/// Ends a `match` whose remaining commands or snapshot items have another owner.
+///
+/// # Panics
+///
+/// Always. It is reached only if a `match` disagrees with the list of features, which the tests
+/// with a sample of every command detect.
+#[track_caller]
+pub(crate) fn misrouted() -> ! {
+    unreachable!("the list of features routes this to another owner")
+}
+
+// -- Commands -------------------------------------------------------------------------------------
+
+/// Returns whether a feature, rather than the core, handles `command`.
+pub(crate) fn is_feature_command(command: &Command) -> bool {
+    route!(command, |_F| true, false)
+}
+
+pub(crate) fn metadata(command: &Command) -> CommandMetadata<'_> {
+    route!(command, |F| F::metadata(command), misrouted())
+}
+
+pub(crate) fn apply(centre: &mut Centre, sender: Sender<'_>, command: Command) -> Outcome {
+    route!(command, |F| F::apply(centre, sender, command), misrouted())
+}
+
+pub(crate) fn undo(centre: &Centre, command: &Command) -> Option<Command> {
+    route!(command, |F| F::undo(centre, command), misrouted())
+}
+
+pub(crate) fn prior_state(centre: &Centre, command: &Command) -> Option<Command> {
+    route!(command, |F| F::prior_state(centre, command), None)
+}
+
+pub(crate) fn redact(command: &mut Command, level: u32) {
+    route!(command, |F| F::redact(command, level), ())
+}
+
+pub(crate) fn is_in_scope(centre: &Centre, scope: &Scope, command: &Command) -> bool {
+    route!(command, |F| F::is_in_scope(centre, scope, command), misrouted())
+}
+
+pub(crate) fn is_allowed_on_island(command: &Command) -> bool {
+    route!(command, |F| F::is_allowed_on_island(command), misrouted())
+}
+
+/// Returns the sample commands of all features.
+#[cfg(test)]
+pub(crate) fn samples() -> Vec<Command> {
+    let mut samples = Vec::new();
+    for_each_feature!(|F| samples.extend(F::samples()));
+    samples
+}
+
+// -- Hooks ----------------------------------------------------------------------------------------
+
+pub(crate) fn on_island_start(centre: &mut Centre) {
+    for_each_feature!(|F| F::on_island_start(centre));
+}
+
+pub(crate) fn on_island_merge(centre: &mut Centre, island: &Island, merged: Merged<'_>) {
+    for_each_feature!(|F| F::on_island_merge(centre, island, merged));
+}
+
+pub(crate) fn on_erasure(centre: &mut Centre, customers: &[u128], contacts: &[ContactId]) {
+    for_each_feature!(|F| F::on_erasure(centre, customers, contacts));
+}
+
+pub(crate) fn on_recovery(centre: &mut Centre, node: NodeId) {
+    for_each_feature!(|F| F::on_recovery(centre, node));
+}
+
+pub(crate) fn on_deletion(centre: &mut Centre, kind: ObjectKind, id: &str) {
+    for_each_feature!(|F| F::on_deletion(centre, kind, id));
+}
+
+/// Returns whether any feature removed a credential that could have authenticated a connection.
+pub(crate) fn on_revocation(centre: &mut Centre, principal: &PrincipalId) -> bool {
+    let mut had_credentials = false;
+    for_each_feature!(|F| had_credentials |= F::on_revocation(centre, principal));
+    had_credentials
+}
+
+pub(crate) fn on_entry(centre: &mut Centre) {
+    for_each_feature!(|F| F::on_entry(centre));
+}
+
+pub(crate) fn on_events(centre: &mut Centre, first: usize) {
+    for_each_feature!(|F| F::on_events(centre, first));
+}
+
+pub(crate) fn on_wait_counted(centre: &mut Centre, count: impl Fn(&mut QueueCounters)) {
+    for_each_feature!(|F| F::on_wait_counted(centre, &count));
+}
+
+/// Calls [`Feature::on_deadline`] for each feature whose deadline has passed.
+pub(crate) fn fire_due(centre: &mut Centre) {
+    let now = centre.now();
+    for_each_feature!(|F| {
+        if F::of(&centre.features).next_deadline().is_some_and(|due| due <= now) {
+            F::on_deadline(centre);
+        }
+    });
+}
+
+pub(crate) fn check_invariants(centre: &Centre) -> Result<(), String> {
+    for_each_feature!(|F| F::check_invariants(centre)?);
+    Ok(())
+}
+
+impl Features {
+    /// Returns the features' contribution to the state hash.
+    pub(crate) fn hash(&self, mode: HashMode, digest: &mut Digest) -> u128 {
+        let mut sum = 0u128;
+        for_each_feature!(|F| sum = sum.wrapping_add(F::of(self).hash(mode, digest)));
+        sum
+    }
+
+    pub(crate) fn update_cached_hashes(&mut self, digest: &mut Digest) {
+        for_each_feature!(|F| F::of_mut(self).update_cached_hashes(digest));
+    }
+
+    /// Returns the earliest deadline of any feature.
+    #[inline]
+    pub(crate) fn next_deadline(&self) -> Option<LogTime> {
+        let mut next = None;
+        for_each_feature!(|F| next = earliest(next, F::of(self).next_deadline()));
+        next
+    }
+
+    pub(crate) fn export_from_island(&self, island: &Island) -> Vec<IslandItem> {
+        let mut items = Vec::new();
+        for_each_feature!(|F| F::of(self).export_from_island(island, &mut items));
+        items
+    }
+}
+
+/// Returns the earlier of two optional deadlines.
+#[inline]
+pub(crate) fn earliest(first: Option<LogTime>, second: Option<LogTime>) -> Option<LogTime> {
+    match (first, second) {
+        (Some(first), Some(second)) => Some(first.min(second)),
+        _ => first.or(second),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Fails if a feature's `match` lacks a command that its row lists, or if the feature has a
+    /// sample of a command that it does not own.
+    #[test]
+    fn each_feature_handles_the_commands_in_its_row() {
+        let principal = PrincipalId::new("olena").unwrap();
+        for command in samples() {
+            assert!(is_feature_command(&command), "{command:?}");
+            assert!(!metadata(&command).roles.is_empty(), "{command:?}");
+            let mut centre = Centre::new();
+            let before = centre.state_hash();
+            let sender = Sender { principal: &principal, reason: None };
+            if apply(&mut centre, sender, command.clone()).is_err() {
+                assert_eq!(centre.state_hash(), before, "{command:?} left a trace");
+            }
+        }
+    }
+
+    #[test]
+    fn unused_features_leave_the_hash_unchanged() {
+        let features = Features::default();
+        assert_eq!(features.hash(HashMode::Recompute, &mut Digest::default()), 0);
+        assert_eq!(features.next_deadline(), None);
+    }
+}

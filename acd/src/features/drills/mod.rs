@@ -1,0 +1,213 @@
+//! Failure drills, which rehearse the loss of a site and report on the failover.
+
+mod apply;
+mod codec;
+mod command;
+pub mod drill;
+mod islands;
+pub mod limits;
+mod measurements;
+pub(crate) mod rejections;
+#[cfg(test)]
+mod samples;
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use proto::stored::v1::snapshot_item::Item;
+
+use crate::apply::Outcome;
+use crate::centre::Centre;
+use crate::codec::stored::Stored;
+use crate::command::metadata::{centre_wide_metadata, node_only_metadata};
+use crate::command::{Command, CommandMetadata};
+use crate::config::limit;
+use crate::digest::Digest;
+use crate::drill::{Drill, Phase};
+use crate::event::ObjectKind;
+use crate::features::dispatch::misrouted;
+use crate::features::{Feature, ItemKey, ItemKind, Merged, Sender};
+use crate::ids::{ContactId, DrillId, NodeId, PrincipalId};
+use crate::island::Island;
+use crate::level;
+use crate::metrics::QueueCounters;
+use crate::rejection::Rejection;
+use crate::roles::Role;
+use crate::snapshot::bad;
+use crate::table::HashMode;
+
+pub use self::command::DrillCommand;
+
+/// The recent drills.
+#[derive(Clone, Default)]
+pub(crate) struct Drills {
+    /// In id order. Only the last can be running.
+    recent: Vec<Drill>,
+}
+
+impl Centre {
+    /// Returns the recent failure drills in id order.
+    pub fn drills(&self) -> &[Drill] {
+        &self.features.drills.recent
+    }
+
+    /// Returns the failure drill with this id, or `None` if it is not among the recent drills that
+    /// the state keeps.
+    pub fn drill(&self, id: DrillId) -> Option<&Drill> {
+        self.features.drills.recent.iter().find(|drill| drill.id == id)
+    }
+
+    /// Returns the failure drill that has not ended yet, if any. Its site is either still cut off
+    /// or recovering.
+    pub fn running_drill(&self) -> Option<&Drill> {
+        self.features.drills.recent.last().filter(|drill| drill.ended.is_none())
+    }
+
+    /// Returns the running failure drill if it is still simulating the failure, that is, before its
+    /// recovery phase.
+    pub fn failing_drill(&self) -> Option<&Drill> {
+        self.running_drill().filter(|drill| drill.phase(self.now()) == Phase::Failing)
+    }
+}
+
+impl Feature for Drills {
+    type Fork = Self;
+
+    fn metadata(command: &Command) -> CommandMetadata<'_> {
+        let Command::Drill(command) = command else { misrouted() };
+        match command {
+            DrillCommand::Start { plan, .. } => {
+                centre_wide_metadata("drill run", level::DRILLS, &[Role::Operator, Role::Admin])
+                    .via_dedicated_method("drills begin by Administration.SteerDrill")
+                    .with_subject(plan.site())
+            }
+            DrillCommand::Isolate { plan, .. } => {
+                centre_wide_metadata("drill run", level::ISLANDS, &[Role::Operator, Role::Admin])
+                    .via_dedicated_method("drills begin by Administration.SteerDrill")
+                    .with_subject(plan.site())
+            }
+            DrillCommand::Abort { .. } => centre_wide_metadata(
+                "drill abort",
+                level::DRILLS,
+                &[Role::Operator, Role::Admin, Role::Node],
+            ),
+            DrillCommand::End { .. } => {
+                node_only_metadata(level::DRILLS, "that a drill is over only the leader reports")
+            }
+        }
+    }
+
+    fn apply(
+        centre: &mut Centre,
+        Sender { principal, reason }: Sender<'_>,
+        command: Command,
+    ) -> Outcome {
+        let Command::Drill(command) = command else { misrouted() };
+        match command {
+            DrillCommand::Start { plan, expected } => {
+                centre.start_drill(principal, reason, plan, expected, false)
+            }
+            DrillCommand::Isolate { plan, expected } => {
+                centre.start_drill(principal, reason, plan, expected, true)
+            }
+            DrillCommand::Abort { drill, why } => centre.abort_drill(principal, drill, why),
+            DrillCommand::End { drill, logs } => centre.end_drill(drill, logs),
+        }
+    }
+
+    fn undo(_: &Centre, _: &Command) -> Option<Command> {
+        // Aborting needs the drill id, which is not assigned yet, and would not undo the
+        // measurements.
+        None
+    }
+
+    #[cfg(test)]
+    fn samples() -> Vec<Command> {
+        samples::commands().into_iter().map(Command::from).collect()
+    }
+
+    fn hash(&self, _: HashMode, digest: &mut Digest) -> u128 {
+        self.recent.iter().map(|drill| drill.hash(digest)).fold(0, u128::wrapping_add)
+    }
+
+    fn fork(&self) -> Self {
+        self.clone()
+    }
+
+    fn write(fork: &Self, _: ItemKind, out: &mut impl FnMut(Item)) {
+        fork.recent.iter().for_each(|drill| out(Item::Drill(drill.to_stored())));
+    }
+
+    fn restore(centre: &mut Centre, item: Item) -> Result<ItemKey, Rejection> {
+        let Item::Drill(stored) = item else { misrouted() };
+        let drill = Drill::from_stored(stored, "Drill")?;
+        limit("drills", centre.drills().len() + 1, limits::DRILLS_KEPT)?;
+        if centre.running_drill().is_some() {
+            return Err(bad("a drill follows one that goes on"));
+        }
+        let key = ItemKey::Number(drill.id.0);
+        centre.features.drills.recent.push(drill);
+        Ok(key)
+    }
+
+    fn check_invariants(centre: &Centre) -> Result<(), String> {
+        if centre.drills().len() > limits::DRILLS_KEPT {
+            return Err("the number of drills exceeds its limit".into());
+        }
+        match centre.drills().iter().rev().skip(1).all(|drill| drill.ended.is_some()) {
+            true => Ok(()),
+            false => Err("a drill other than the last is running".into()),
+        }
+    }
+
+    fn is_allowed_on_island(_: &Command) -> bool {
+        false
+    }
+
+    fn on_island_start(centre: &mut Centre) {
+        centre.features.drills.recent.clear();
+    }
+
+    fn on_island_merge(centre: &mut Centre, island: &Island, merged: Merged<'_>) {
+        match merged {
+            Merged::ClosedContact { record, copy } => {
+                centre.count_merged_record(island, record, copy)
+            }
+            Merged::LiveContact { contact, copy } => {
+                centre.count_merged_contact(island, contact, copy)
+            }
+            Merged::AuditEntry(_) | Merged::FeatureItem(_) => {}
+        }
+    }
+
+    fn on_erasure(_: &mut Centre, _: &[u128], _: &[ContactId]) {
+        // A report holds counts and one contact id, but no personal data.
+    }
+
+    fn on_recovery(centre: &mut Centre, node: NodeId) {
+        // The drill's initiator and isolated nodes are gone, and a single node cannot be
+        // partitioned.
+        centre.close_drill(node);
+    }
+
+    fn on_deletion(_: &mut Centre, _: ObjectKind, _: &str) {
+        // A report keeps the ids that were valid during its drill.
+    }
+
+    fn on_revocation(_: &mut Centre, _: &PrincipalId) -> bool {
+        // A report keeps the name of the operator who ran the drill.
+        false
+    }
+
+    fn on_entry(centre: &mut Centre) {
+        centre.measure_log_stall();
+    }
+
+    fn on_events(centre: &mut Centre, first: usize) {
+        centre.measure_drill(first);
+    }
+
+    fn on_wait_counted(centre: &mut Centre, count: &impl Fn(&mut QueueCounters)) {
+        centre.count_in_drill(count);
+    }
+}

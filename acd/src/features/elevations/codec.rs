@@ -1,0 +1,9 @@
+//! Protobuf conversion of elevations.
+
+use crate::snapshot::decode_unbounded_time;
+use crate::codec::stored::stored_messages;
+use crate::elevation::Elevation;
+
+stored_messages! {
+    Elevation { number, principal; until as until_ms => decode_unbounded_time }
+}

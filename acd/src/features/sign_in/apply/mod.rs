@@ -1,0 +1,5 @@
+//! The handlers of sign-in commands.
+
+mod assertions;
+mod passwords;
+mod sessions;

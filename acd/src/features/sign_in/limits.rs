@@ -1,0 +1,38 @@
+//! Limits of sessions, passwords, invitations and IdP assertions.
+
+use crate::limits::HOLDERS_MAX;
+use crate::time::Millis;
+
+/// The maximum number of sign-in sessions per user, enough for several devices and concurrent
+/// commands. At the limit, a new sign-in evicts the session that expires first.
+pub const SESSIONS_PER_PERSON_MAX: usize = 20;
+/// The maximum total number of sign-in sessions, which take 20 MB at 400 B per session. Assumes
+/// that a third of [`AGENTS_MAX`] agents work at once, some with two sessions.
+pub const SESSIONS_MAX: usize = 50_000;
+/// The maximum duration of a sign-in session, which covers a shift.
+pub const SESSION_MAX: Millis = Millis::hours(12);
+/// The time by which an expired sign-in session is extended while its agent still has contacts.
+/// Extensions repeat for up to [`SESSION_MAX`].
+pub const SESSION_EXTENSION: Millis = Millis::minutes(1);
+/// The maximum time for which an identity provider's confirmation of a user's roles (an IdP
+/// assertion) is valid. A user who is disabled at the provider loses access within this time.
+#[doc(alias = "ASSERTION_TTL_MAX")]
+pub const VOUCHER_MAX: Millis = Millis::minutes(1);
+/// The maximum number of identity provider (IdP) assertions in the state, one per user. They take
+/// 21 MB at a typical 150 B per assertion, or 350 B if it is scoped to three teams.
+#[doc(alias = "ASSERTIONS_MAX")]
+pub const VOUCHERS_MAX: usize = HOLDERS_MAX;
+/// The maximum number of stored passwords, one per principal. They take 50 MB at 350 B per
+/// password.
+pub const PASSWORDS_MAX: usize = HOLDERS_MAX;
+/// The maximum length in bytes of a password hash. A hash with the usual Argon2id parameters takes
+/// 97 bytes.
+pub const PASSWORD_HASH_BYTES_MAX: usize = 200;
+/// The maximum number of outstanding invitations to choose a password, enough to onboard a large
+/// centre in one day. They take 12 MB at 250 B per invitation.
+pub const INVITATIONS_MAX: usize = 50_000;
+/// The default validity of an invitation to choose a password, which covers a weekend.
+#[doc(alias = "INVITATION_TTL")]
+pub const INVITATION_FOR: Millis = Millis::days(3);
+/// The maximum validity of an invitation to choose a password, which covers a holiday.
+pub const INVITATION_MAX: Millis = Millis::days(30);

@@ -1,0 +1,302 @@
+//! Sign-in without a client certificate: sessions, passwords, invitations and IdP assertions.
+
+mod apply;
+pub mod assertion;
+mod codec;
+pub mod limits;
+pub mod password;
+mod queries;
+#[cfg(test)]
+mod samples;
+pub mod session;
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use proto::stored::v1::island_item::Item as IslandItem;
+use proto::stored::v1::snapshot_item::Item;
+
+use crate::apply::Outcome;
+use crate::apply::identities::check_not_node;
+use crate::assertion::IdpAssertion;
+use crate::centre::Centre;
+use crate::codec::stored::Stored;
+use crate::command::metadata::{
+    centre_wide_metadata, min_level_for_roles, node_only_metadata, own_account_metadata,
+};
+use crate::command::{Command, CommandMetadata, IdentityCommand, OperationsCommand};
+use crate::digest::Digest;
+use crate::event::ObjectKind;
+use crate::features::dispatch::misrouted;
+use crate::features::{Feature, ItemKey, ItemKind, Merged, Sender};
+use crate::ids::{ContactId, NodeId, PrincipalId};
+use crate::island::Island;
+use crate::level;
+use crate::password::{Invitation, Password};
+use crate::record::AuditRecord;
+use crate::rejection::Rejection;
+use crate::roles::Role;
+use crate::sign_in::SignInSession;
+use crate::snapshot::{insert_restored, sorted_by_id};
+use crate::table::{Entity, Fork, HashMode, Table};
+
+/// The credentials and sessions of users who sign in without a client certificate. Sessions,
+/// invitations and assertions may have expired.
+#[derive(Clone, Default)]
+pub(crate) struct SignIn {
+    sessions: Table<SignInSession>,
+    passwords: Table<Password>,
+    invitations: Table<Invitation>,
+    /// The OpenID provider's latest confirmation, for each user, that their account is still valid.
+    assertions: Table<IdpAssertion>,
+}
+
+/// An immutable copy of [`SignIn`].
+pub(crate) struct SignInFork {
+    sessions: Fork<SignInSession>,
+    passwords: Fork<Password>,
+    invitations: Fork<Invitation>,
+    assertions: Fork<IdpAssertion>,
+}
+
+impl Feature for SignIn {
+    type Fork = SignInFork;
+
+    fn metadata(command: &Command) -> CommandMetadata<'_> {
+        use IdentityCommand as I;
+        use OperationsCommand as O;
+        let by_admin = |name| centre_wide_metadata(name, level::SIGN_IN, &[Role::Admin]);
+        let by_user = |name| own_account_metadata(name, level::SIGN_IN);
+        match command {
+            Command::Duty(O::SignIn { session, .. }) => {
+                let metadata =
+                    by_user("sign in").nodes_only("only the SSH log-in of a node reports sign-ins");
+                match session {
+                    Some(_) => metadata,
+                    // The use of a key. See `roles::needed_at` for earlier feature levels.
+                    None => {
+                        CommandMetadata { roles: metadata.roles.with(Role::Wallboard), ..metadata }
+                    }
+                }
+            }
+            Command::Duty(O::SignOut { .. }) => by_user("sign out"),
+            Command::Duty(O::SetPassword { .. }) => by_user("choose a password")
+                .nodes_only("passwords are chosen by SignIn.WithInvitation"),
+            Command::Identity(I::Invite { principal, .. }) => {
+                by_admin("identity invite").with_subject(principal)
+            }
+            Command::Identity(I::DeletePassword { principal }) => {
+                by_admin("identity delete-password").with_subject(principal)
+            }
+            // Not audited: there are several per user per minute, and the sign-in is audited. Only
+            // nodes may report the provider's response, not gateways.
+            Command::Identity(I::Vouch { roles, limits, .. }) => {
+                let all = limits.iter().map(|limit| limit.roles).chain([*roles]);
+                let why = "only nodes tell for whom the OpenID provider vouches";
+                node_only_metadata(min_level_for_roles(all).max(level::SIGN_IN), why)
+            }
+            _ => misrouted(),
+        }
+    }
+
+    fn apply(centre: &mut Centre, sender: Sender<'_>, command: Command) -> Outcome {
+        use IdentityCommand as I;
+        use OperationsCommand as O;
+        match command {
+            Command::Duty(O::SignIn { way, session }) => {
+                centre.sign_in(sender.principal, way, session)
+            }
+            Command::Duty(O::SignOut { session }) => centre.sign_out(sender.principal, &session),
+            Command::Duty(O::SetPassword { invitation, password }) => {
+                centre.set_password(sender.principal, &invitation, password)
+            }
+            Command::Identity(I::Invite { principal, invitation, expires }) => {
+                check_not_node(&principal)?;
+                centre.invite(principal, invitation, expires)
+            }
+            Command::Identity(I::DeletePassword { principal }) => {
+                check_not_node(&principal)?;
+                centre.delete_password(&principal)
+            }
+            Command::Identity(I::Vouch { principal, roles, limits, until }) => {
+                check_not_node(&principal)?;
+                centre.put_idp_assertion(principal, roles, limits, until)
+            }
+            _ => misrouted(),
+        }
+    }
+
+    fn undo(_: &Centre, _: &Command) -> Option<Command> {
+        // A revocation is never undone; a new credential is issued instead.
+        None
+    }
+
+    fn redact(command: &mut Command, _: u32) {
+        if let Command::Duty(OperationsCommand::SetPassword { password, .. }) = command {
+            *password = None;
+        }
+    }
+
+    #[cfg(test)]
+    fn samples() -> Vec<Command> {
+        samples::commands()
+    }
+
+    fn hash(&self, mode: HashMode, digest: &mut Digest) -> u128 {
+        let Self { sessions, passwords, invitations, assertions } = self;
+        let sums = [
+            mode.of(sessions, (), digest),
+            mode.of(passwords, (), digest),
+            mode.of(invitations, (), digest),
+            mode.of(assertions, (), digest),
+        ];
+        sums.into_iter().fold(0, u128::wrapping_add)
+    }
+
+    fn update_cached_hashes(&mut self, digest: &mut Digest) {
+        self.sessions.update_cached_hash(digest);
+        self.passwords.update_cached_hash(digest);
+        self.invitations.update_cached_hash(digest);
+        self.assertions.update_cached_hash(digest);
+    }
+
+    fn fork(&self) -> SignInFork {
+        SignInFork {
+            sessions: self.sessions.fork(),
+            passwords: self.passwords.fork(),
+            invitations: self.invitations.fork(),
+            assertions: self.assertions.fork(),
+        }
+    }
+
+    fn write(fork: &SignInFork, kind: ItemKind, out: &mut impl FnMut(Item)) {
+        match kind {
+            ItemKind::SignInSession => write_table(&fork.sessions, Item::SignInSession, out),
+            ItemKind::Password => write_table(&fork.passwords, Item::Password, out),
+            ItemKind::Invitation => write_table(&fork.invitations, Item::Invitation, out),
+            ItemKind::Voucher => write_table(&fork.assertions, Item::Voucher, out),
+            _ => misrouted(),
+        }
+    }
+
+    fn restore(centre: &mut Centre, item: Item) -> Result<ItemKey, Rejection> {
+        let Self { sessions, passwords, invitations, assertions } = &mut centre.features.sign_in;
+        match item {
+            Item::SignInSession(stored) => {
+                let session = SignInSession::from_stored(stored, "SignInSession")?;
+                restore_entity(sessions, session, "sessions of people", limits::SESSIONS_MAX)
+            }
+            Item::Password(stored) => {
+                let password = Password::from_stored(stored, "Password")?;
+                restore_entity(passwords, password, "passwords of people", limits::PASSWORDS_MAX)
+            }
+            Item::Invitation(stored) => {
+                let invitation = Invitation::from_stored(stored, "Invitation")?;
+                let what = "invitations of people";
+                restore_entity(invitations, invitation, what, limits::INVITATIONS_MAX)
+            }
+            Item::Voucher(stored) => {
+                let assertion = IdpAssertion::from_stored(stored, "Voucher")?;
+                let what = "people who sign in by the provider";
+                restore_entity(assertions, assertion, what, limits::VOUCHERS_MAX)
+            }
+            _ => misrouted(),
+        }
+    }
+
+    fn check_invariants(centre: &Centre) -> Result<(), String> {
+        let Self { sessions, passwords, invitations, assertions } = &centre.features.sign_in;
+        let is_bounded = sessions.len() <= limits::SESSIONS_MAX
+            && passwords.len() <= limits::PASSWORDS_MAX
+            && invitations.len() <= limits::INVITATIONS_MAX
+            && assertions.len() <= limits::VOUCHERS_MAX;
+        if is_bounded { Ok(()) } else { Err("a sign-in table exceeds its limit".into()) }
+    }
+
+    fn is_allowed_on_island(command: &Command) -> bool {
+        matches!(
+            command,
+            Command::Duty(OperationsCommand::SignIn { .. } | OperationsCommand::SignOut { .. })
+                | Command::Identity(IdentityCommand::Vouch { .. })
+        )
+    }
+
+    fn on_island_start(centre: &mut Centre) {
+        // An invitation is single-use, so only the cluster may redeem it.
+        centre.features.sign_in.invitations.remove_where(|_| true);
+    }
+
+    fn on_island_merge(centre: &mut Centre, _: &Island, merged: Merged<'_>) {
+        match merged {
+            Merged::FeatureItem(IslandItem::SignInSession(stored)) => {
+                // Skip an invalid session: its user signs in again.
+                if let Ok(session) = SignInSession::from_stored(stored.clone(), "SignInSession") {
+                    centre.merge_session(session);
+                }
+            }
+            Merged::AuditEntry(AuditRecord {
+                refused: None,
+                command: Command::Duty(OperationsCommand::SignOut { session }),
+                ..
+            }) => {
+                centre.features.sign_in.sessions.remove_key(session.as_str());
+            }
+            _ => {}
+        }
+    }
+
+    fn on_erasure(_: &mut Centre, _: &[u128], _: &[ContactId]) {
+        // Only staff sign in.
+    }
+
+    fn on_recovery(centre: &mut Centre, _: NodeId) {
+        // The lost entries may have ended sessions and redeemed invitations.
+        centre.features.sign_in.sessions.remove_where(|_| true);
+        centre.features.sign_in.invitations.remove_where(|_| true);
+    }
+
+    fn on_deletion(_: &mut Centre, _: ObjectKind, _: &str) {
+        // A deleted principal's credentials are removed in `on_revocation`.
+    }
+
+    fn on_revocation(centre: &mut Centre, principal: &PrincipalId) -> bool {
+        let Self { sessions, assertions, .. } = &mut centre.features.sign_in;
+        let had_sessions = sessions.remove_where(|session| session.principal == *principal);
+        assertions.remove_key(principal.as_str());
+        centre.drop_password(principal) || had_sessions
+    }
+
+    fn on_entry(centre: &mut Centre) {
+        centre.prune_ended_sessions();
+    }
+
+    fn export_from_island(&self, island: &Island, items: &mut Vec<IslandItem>) {
+        let mut sessions: Vec<_> = self.sessions.iter().collect();
+        sessions.retain(|session| session.began >= island.began);
+        sessions.sort_by_key(|session| session.key());
+        items.extend(
+            sessions.into_iter().map(|session| IslandItem::SignInSession(session.to_stored())),
+        );
+    }
+}
+
+/// Writes one snapshot item for each entity of `table`, in key order.
+fn write_table<T: Entity + Stored<M>, M>(
+    table: &Fork<T>,
+    item: fn(M) -> Item,
+    out: &mut impl FnMut(Item),
+) {
+    sorted_by_id(table).into_iter().for_each(|entity| out(item(entity.to_stored())));
+}
+
+/// Inserts an entity from a snapshot into `table`, and returns its sort key.
+fn restore_entity<T: Entity>(
+    table: &mut Table<T>,
+    entity: T,
+    what: &'static str,
+    max: usize,
+) -> Result<ItemKey, Rejection> {
+    let key = ItemKey::Text(entity.key().into());
+    insert_restored(table, entity, what, max)?;
+    Ok(key)
+}

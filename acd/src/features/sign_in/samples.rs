@@ -1,0 +1,46 @@
+//! Sample commands for sign-in.
+
+use alloc::vec;
+use alloc::vec::Vec;
+
+use crate::codec::samples::values::{TIMESTAMP, label, principal, scope, ssh_key};
+use crate::command::{Command, IdentityCommand, NewSession, OperationsCommand};
+use crate::password::PasswordHash;
+use crate::roles::{Role, Roles};
+use crate::scope::RoleLimit;
+use crate::ssh_key::PublicKey;
+
+pub(super) fn commands() -> Vec<Command> {
+    use IdentityCommand as I;
+    use OperationsCommand as D;
+    let vouch =
+        |roles, limits| I::Vouch { principal: principal(), roles, limits, until: TIMESTAMP };
+    let limit = RoleLimit { roles: Roles::of(&[Role::Viewer]), scope: scope() };
+    let identity = [
+        I::Invite { principal: principal(), invitation: invitation(), expires: TIMESTAMP },
+        I::DeletePassword { principal: principal() },
+        vouch(Roles::of(&[Role::Viewer, Role::Admin]), vec![limit]),
+        vouch(Roles::NONE, vec![]),
+    ];
+    let operations = [
+        D::SignIn { way: label(), session: None },
+        D::SignIn { way: label(), session: Some(new_session(Some(ssh_key()))) },
+        D::SignIn { way: label(), session: Some(new_session(None)) },
+        D::SignOut { session: PublicKey::of_session([7; 32]) },
+        D::SetPassword { invitation: invitation(), password: None },
+        D::SetPassword {
+            invitation: invitation(),
+            password: Some(PasswordHash::new("$argon2id$v=19$m=8,t=1,p=1$AAAA$BBBB").unwrap()),
+        },
+    ];
+    identity.into_iter().map(Command::from).chain(operations.map(Command::from)).collect()
+}
+
+fn new_session(ssh_key: Option<PublicKey>) -> NewSession {
+    let vouched = ssh_key.is_none();
+    NewSession { key: PublicKey::of_session([7; 32]), expires: TIMESTAMP, ssh_key, vouched }
+}
+
+fn invitation() -> PublicKey {
+    PublicKey::of_invitation([7; 32])
+}
