@@ -9,15 +9,14 @@
 //!
 //! - Increment [`level::LATEST`](crate::level::LATEST).
 //! - Add a constant for each new feature to [`level`](crate::level), and use it in the steps below.
-//!   `proto` cannot depend on this crate, so `proto::older` repeats the constants that it needs.
-//! - Declare the level of each new command in its [`Terms`](crate::command::Terms). Below that
+//! - Declare the level of each new command in its [metadata](crate::command::Command::metadata). Below that
 //!   level, all nodes reject the command as unknown and leave no trace, as an older binary would
 //!   (`Centre::execute`).
 //! - Gate every change to `apply`, the state hash, snapshots and records on
 //!   `self.supports_level(level::FEATURE)`.
 //! - Declare the level of each new *field* of an object in [`config::options`](crate::config).
-//! - List each new command, and each new *field* of an existing command, in `proto::older`. Below
-//!   its level, all nodes skip it as an older binary would, so it must have no effect there.
+//! - Regenerate `proto`, which lists each new command and each new *field* of a command in
+//!   `proto::older`. Below its level, all nodes skip it as an older binary would.
 //! - Describe what the level changes for users in `CHANGELOG.md`, which has a section per level.
 
 use alloc::vec::Vec;

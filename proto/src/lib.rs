@@ -1,17 +1,18 @@
 //! The stored formats and the gRPC contract of Quorumcall, generated from `quorumcall/**/*.proto`.
 
 pub mod backup;
-pub mod codec;
+mod compat;
 pub mod encrypted;
 pub mod erased;
 pub mod files;
-#[doc(alias = "compat")]
 pub mod older;
 pub mod passphrase;
 mod secrets;
 pub mod text_file;
 
 use ring::hmac;
+
+pub use self::compat::codec;
 
 /// On-disk formats: log entries, snapshots and records.
 pub mod stored {

@@ -11,32 +11,35 @@ mod released;
 
 use std::error::Error;
 use std::path::{Path, PathBuf};
-use std::{env, fs};
+use std::{env, fs, io};
 
 use prost::Message;
 use prost_types::FileDescriptorSet;
 
-const DIRS: [&str; 5] = [
-    "grpc/health/v1",
-    "grpc/reflection/v1",
-    "quorumcall/api/v1",
-    "quorumcall/peer/v1",
-    "quorumcall/stored/v1",
-];
+/// Appends the paths of all .proto files under `dir` to `files`.
+fn find_proto_files(dir: &Path, files: &mut Vec<PathBuf>) -> io::Result<()> {
+    for entry in fs::read_dir(dir)? {
+        let path = entry?.path();
+        if path.is_dir() {
+            find_proto_files(&path, files)?;
+        } else if path.extension().is_some_and(|extension| extension == "proto") {
+            files.push(path);
+        }
+    }
+    Ok(())
+}
 
 /// Compiles the .proto files into Rust code and descriptors for gRPC reflection, and writes both to
 /// `out_dir`.
 fn generate(out_dir: &Path) -> Result<(), Box<dyn Error>> {
     let mut files = Vec::new();
-    for dir in DIRS {
-        for entry in fs::read_dir(dir)? {
-            files.push(entry?.path());
-        }
-    }
+    find_proto_files(Path::new("grpc"), &mut files)?;
+    find_proto_files(Path::new("quorumcall"), &mut files)?;
     files.sort();
     let descriptors = protox::compile(files, ["."])?;
     fs::write(out_dir.join("descriptors.bin"), descriptors.encode_to_vec())?;
     fs::write(out_dir.join("methods.rs"), generate_method_list(&descriptors))?;
+    fs::write(out_dir.join("added_fields.rs"), generate_added_fields(&descriptors))?;
     tonic_prost_build::configure()
         .bytes(".")
         .btree_map(".")
@@ -74,6 +77,13 @@ fn generate_method_list(files: &FileDescriptorSet) -> String {
     }
     paths.sort();
     format!("// The methods of all services.\n&[\n    \"{}\",\n]\n", paths.join("\",\n    \""))
+}
+
+/// Generates the Rust source of `older::LATER`.
+fn generate_added_fields(files: &FileDescriptorSet) -> String {
+    let fields = released::added_log_fields(files).into_iter();
+    let rows: String = fields.map(|(path, level)| format!("    (&{path:?}, {level}),\n")).collect();
+    format!("// The fields added to `Submission`, with their feature levels.\n&[\n{rows}]\n")
 }
 
 #[test]

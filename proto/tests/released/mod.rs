@@ -1,7 +1,8 @@
 //! Checks that every released service, method, message, field and enum value still exists.
 //!
 //! Released clients, nodes in a rolling upgrade and stored data depend on them. The files in this
-//! directory, named by commit, record each release's contract. To add a release, run:
+//! directory, named by commit, record each release's contract. To add a release, run this
+//! command and list the release in `RELEASE_LEVELS`:
 //!
 //! ```text
 //! WRITE_RELEASED=NAME cargo test -p quorumcall-proto released
@@ -17,6 +18,9 @@ use prost_types::{DescriptorProto, EnumDescriptorProto, FieldDescriptorProto, Fi
 use quorumcall_proto::older;
 
 const DIR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released");
+
+/// The last release of each feature level since 3, in ascending order.
+const RELEASE_LEVELS: [(&str, u32); 2] = [("5d74c742", 3), ("092e8bd4", 4)];
 
 /// A protobuf schema: the members of each message, enum and service, keyed by its kind and full
 /// name.
@@ -123,34 +127,50 @@ fn find_newer_fields(
     }
 }
 
-/// Checks that every log field added since a release is skipped at that release's feature level.
-/// Otherwise old and new nodes would diverge during an upgrade.
-#[test]
-fn new_log_fields_are_skipped_below_their_feature_level() {
-    for (release, level) in [("5d74c742", 3), ("092e8bd4", 4)] {
-        let contract = load_released_contract(&Path::new(DIR).join(release));
+/// Returns the path of every log field that was added since the first release, with its feature
+/// level: one above the level of the last release that lacks the field.
+pub fn added_log_fields(files: &FileDescriptorSet) -> BTreeMap<Vec<u32>, u32> {
+    let current = contract(files);
+    let mut added = BTreeMap::new();
+    for (release, level) in RELEASE_LEVELS {
+        let released = load_released_contract(&Path::new(DIR).join(release));
         let mut found = Vec::new();
         find_newer_fields(
             "quorumcall.stored.v1.Submission",
             &[],
-            [&current_contract(), &contract],
+            [&current, &released],
             &mut found,
         );
-        found.sort();
-        let later = older::LATER.iter().filter(|(_, since)| *since > level);
-        let mut later: Vec<_> = later.map(|(field, _)| field.to_vec()).collect();
-        later.sort();
-        // Skipping a field also skips the fields inside it.
-        later.dedup_by(|inner, outer| inner.starts_with(outer));
-        assert_eq!(found, later, "{release}");
+        added.extend(found.into_iter().map(|path| (path, level + 1)));
     }
+    added
+}
+
+/// Checks that the fields of feature level 4 are those that release 092e8bd4 skips at level 3.
+/// Otherwise old and new nodes would diverge during an upgrade.
+#[test]
+fn released_log_fields_keep_their_feature_level() {
+    let fields = older::LATER.iter().filter(|(_, level)| *level == 4).map(|(path, _)| *path);
+    let released: [&[u32]; 10] = [
+        &[4, 14],
+        &[4, 15],
+        &[4, 16],
+        &[5, 17],
+        &[5, 18],
+        &[8, 20],
+        &[9, 31],
+        &[12, 4],
+        &[13, 10],
+        &[14],
+    ];
+    assert_eq!(fields.collect::<Vec<_>>(), released);
 }
 
 /// Checks that every enum value added since the first release is known to require a later feature
 /// level.
 ///
 /// An older binary rejects a command with an unknown enum value. Add a new value to this test only
-/// once the command's row in `acd/src/command/metadata.rs` requires a later level for it.
+/// once the command's metadata in `acd` requires a later level for it.
 #[test]
 fn new_enum_values_require_later_feature_level() {
     let release = load_released_contract(&Path::new(DIR).join("5d74c742"));
