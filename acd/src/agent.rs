@@ -23,6 +23,8 @@ use crate::table::{Entity, Fork, KeyHashes, Slot};
 use crate::text::Label;
 use crate::time::{AttendedTime, LogTime, Millis};
 
+pub use crate::compat::aliases::agent::*;
+
 /// Whether an agent can be offered contacts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Presence {
@@ -111,10 +113,6 @@ pub struct StatePeriod {
     pub asked_by: Option<PrincipalId>,
 }
 
-/// Former name of [`StatePeriod`].
-#[deprecated(since = "0.1.5", note = "renamed to `StatePeriod`")]
-pub type Stretch = StatePeriod;
-
 /// Wrap-up of a contact that the agent has transferred.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TransferWrapUp {
@@ -136,10 +134,6 @@ pub struct TransferWrapUp {
     /// Whether the transferred contact was an outbound call.
     pub outgoing: bool,
 }
-
-/// Former name of [`TransferWrapUp`].
-#[deprecated(since = "0.1.5", note = "renamed to `TransferWrapUp`")]
-pub type PassedOn = TransferWrapUp;
 
 /// An agent's roster entry, session and current work.
 #[derive(Clone, Debug)]
@@ -332,12 +326,6 @@ impl Agent {
     /// configured in the roster.
     pub fn effective_phone(&self) -> Option<&Phone> {
         self.phones().next()
-    }
-
-    /// Former name of [`Self::effective_phone`].
-    #[deprecated(since = "0.1.5", note = "renamed to `effective_phone`")]
-    pub fn rings(&self) -> Option<&Phone> {
-        self.effective_phone()
     }
 
     /// Applies `change` to the agent. If that changes the agent's phone, clears `phone_in_use`,

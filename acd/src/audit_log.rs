@@ -22,6 +22,8 @@ use crate::limits::SHORTENED_TRAILS_MAX;
 use crate::record::AuditRecord;
 use crate::time::{LogTime, Millis};
 
+pub use crate::compat::aliases::audit_log::*;
+
 /// The first feature level at which audit entries form a hash chain and record how and from where
 /// their principal authenticated.
 pub const SINCE: u32 = level::AUDIT_CHAIN;
@@ -146,18 +148,12 @@ pub enum AuditViolation {
     /// it was restored from a backup or recovered from one node.
     Again(u64),
 }
-#[deprecated(since = "0.1.5", note = "renamed to `AuditViolation`")]
-pub use self::AuditViolation as Broken;
 
 /// Verifies the audit log's hash chain entry by entry, oldest first.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct AuditVerifier {
     last: Option<AuditLink>,
 }
-
-/// Former name of [`AuditVerifier`].
-#[deprecated(since = "0.1.5", note = "renamed to `AuditVerifier`")]
-pub type Followed = AuditVerifier;
 
 impl AuditVerifier {
     /// Creates a verifier that resumes after the audit entry whose hash-chain link is `last`.

@@ -23,6 +23,8 @@ use crate::site::Site;
 use crate::table::Fork;
 use crate::time::LogTime;
 
+pub use crate::compat::aliases::census::*;
+
 /// An immutable snapshot of the tables needed to compute a `Census`. It can be sent to and counted
 /// on another thread.
 pub struct CensusSnapshot {
@@ -35,10 +37,6 @@ pub struct CensusSnapshot {
     queues: Fork<Queue>,
     sites: Fork<Site>,
 }
-
-/// Former name of [`CensusSnapshot`].
-#[deprecated(since = "0.1.5", note = "renamed to `CensusSnapshot`")]
-pub type Roll = CensusSnapshot;
 
 /// Contact and agent counts of the whole centre at one moment, for monitoring.
 #[derive(Clone, Debug, PartialEq, Eq)]

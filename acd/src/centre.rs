@@ -346,12 +346,6 @@ impl Centre {
         &self.audit_trail
     }
 
-    /// Former name of [`Self::audit_trail`].
-    #[deprecated(since = "0.1.5", note = "renamed to `audit_trail`")]
-    pub fn trail(&self) -> &AuditTrail {
-        self.audit_trail()
-    }
-
     /// Returns the revision of the centre-wide settings, which commands use to detect concurrent
     /// changes.
     pub fn settings_revision(&self) -> Revision {
@@ -396,22 +390,10 @@ impl Centre {
         self.codes.values()
     }
 
-    /// Former name of [`Self::codes`].
-    #[deprecated(since = "0.1.5", note = "renamed to `codes`")]
-    pub fn choices(&self) -> impl Iterator<Item = &CodeEntry> {
-        self.codes()
-    }
-
     /// Returns the interval statistics accumulated since statistics were last written to the
     /// records.
     pub fn interval_stats(&self) -> &Arc<IntervalStats> {
         &self.stats
-    }
-
-    /// Former name of [`Self::interval_stats`].
-    #[deprecated(since = "0.1.5", note = "renamed to `interval_stats`")]
-    pub fn tally(&self) -> &Arc<IntervalStats> {
-        self.interval_stats()
     }
 
     /// Returns the customers whose personal data has been erased, identified only by keyed hashes

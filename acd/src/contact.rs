@@ -18,9 +18,6 @@ use core::cmp::Ordering;
 
 pub use self::details::{Callback, ContactSegment, Details, Origin};
 
-/// Former name of [`ContactSegment`].
-#[deprecated(since = "0.1.5", note = "renamed to `ContactSegment`")]
-pub type Earlier = ContactSegment;
 use crate::agent::Agent;
 use crate::channel::{Channel, Channels};
 use crate::config::{Priority, Requirements};
@@ -37,6 +34,8 @@ use crate::site::Site;
 use crate::table::{Entity, KeyHashes, Slot};
 use crate::text::{Attributes, Notes};
 use crate::time::{AttendedTime, LogTime, Millis};
+
+pub use crate::compat::aliases::contact::*;
 
 /// A contact's queue position, ordered by effective arrival and then sequence number. Smaller is
 /// earlier.
@@ -71,9 +70,6 @@ impl Ord for QueuePosition {
         self.rank().cmp(&other.rank())
     }
 }
-
-/// Former name of `QueuePosition`.
-pub use self::QueuePosition as Place;
 
 /// A contact's assignment to an agent, from the offer until the end of wrap-up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -15,18 +15,13 @@ use alloc::vec::Vec;
 pub(crate) use self::chunk::HistorySlice;
 pub use self::chunk::{CarryOver, ChunkSummary, HistoryChunk, OpenWrapUp, WithAgent};
 
-/// Former name of [`ChunkSummary`].
-#[deprecated(since = "0.1.5", note = "renamed to `ChunkSummary`")]
-pub type Passages = ChunkSummary;
-
-/// Former name of [`HistoryChunk`].
-#[deprecated(since = "0.1.5", note = "renamed to `HistoryChunk`")]
-pub type Passage = HistoryChunk;
 use crate::digest::Digest;
 use crate::event::{ContactEvent, OfferEnd, OverflowCause};
 use crate::ids::{AgentId, ContactId, QueueId, SiteId};
 use crate::limits;
 use crate::time::Millis;
+
+pub use crate::compat::aliases::event_history::*;
 
 /// A timestamped event in a contact's history.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,10 +31,6 @@ pub struct HistoryEntry {
     /// The event that occurred.
     pub what: HistoryEvent,
 }
-
-/// Former name of [`HistoryEntry`].
-#[deprecated(since = "0.1.5", note = "renamed to `HistoryEntry`")]
-pub type Moment = HistoryEntry;
 
 /// An event in a contact's history.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -90,8 +81,6 @@ pub enum HistoryEvent {
     /// A history event that carries no data.
     Plain(SimpleEvent),
 }
-#[deprecated(since = "0.1.5", note = "renamed to `HistoryEvent`")]
-pub use self::HistoryEvent as Happened;
 
 /// A contact history event that carries no data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -124,8 +113,6 @@ pub enum SimpleEvent {
     /// A scheduled callback became due and started waiting.
     Due = 12,
 }
-#[deprecated(since = "0.1.5", note = "renamed to `SimpleEvent`")]
-pub use self::SimpleEvent as Plain;
 
 impl HistoryEvent {
     /// Converts a contact event to a history event, or returns `None` if the history does not
@@ -198,10 +185,6 @@ pub struct ContactHistory {
     events: Vec<HistoryEntry>,
 }
 
-/// Former name of [`ContactHistory`].
-#[deprecated(since = "0.1.5", note = "renamed to `ContactHistory`")]
-pub type Way = ContactHistory;
-
 impl ContactHistory {
     /// Restores a history from its stored chunk summary and remaining events.
     pub(crate) fn of(chunks: Option<ChunkSummary>, events: Vec<HistoryEntry>) -> Self {
@@ -214,22 +197,10 @@ impl ContactHistory {
         self.chunks.as_deref()
     }
 
-    /// Former name of [`Self::chunk_summary`].
-    #[deprecated(since = "0.1.5", note = "renamed to `chunk_summary`")]
-    pub fn passages(&self) -> Option<&ChunkSummary> {
-        self.chunk_summary()
-    }
-
     /// Returns, in order, the events that have not yet been moved to the records as a history
     /// chunk.
     pub fn entries(&self) -> &[HistoryEntry] {
         &self.events
-    }
-
-    /// Former name of [`Self::entries`].
-    #[deprecated(since = "0.1.5", note = "renamed to `entries`")]
-    pub fn moments(&self) -> &[HistoryEntry] {
-        self.entries()
     }
 
     pub(crate) fn into_parts(self) -> (Option<Box<ChunkSummary>>, Vec<HistoryEntry>) {

@@ -19,6 +19,8 @@ use crate::site::Site;
 use crate::table::Slot;
 use crate::time::{LogTime, Millis};
 
+pub use crate::compat::aliases::explain::*;
+
 /// The reason why a waiting contact cannot be offered to an agent. Variants are in evaluation
 /// order, and the first that applies is reported.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -97,10 +99,6 @@ pub struct AssignedAgent {
     /// The routing criteria that selected the agent.
     pub reason: OfferReason,
 }
-
-/// Former name of [`AssignedAgent`].
-#[deprecated(since = "0.1.5", note = "renamed to `AssignedAgent`")]
-pub type With = AssignedAgent;
 
 /// A routing explanation: why a contact is still waiting, or why it went to its agent.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -20,6 +20,8 @@ use crate::ids::{PrincipalId, Revision};
 use crate::table::Entity;
 use crate::time::LogTime;
 
+pub use crate::compat::aliases::identity::*;
+
 /// A user or machine certificate that is registered in the cluster's state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Certificate {
@@ -63,10 +65,6 @@ pub struct CertificateSubject {
     /// The revision of this principal's certificate entry, incremented on each change.
     pub revision: Revision,
 }
-
-/// Former name of [`CertificateSubject`].
-#[deprecated(since = "0.1.5", note = "renamed to `CertificateSubject`")]
-pub type Holder = CertificateSubject;
 
 impl CertificateSubject {
     /// Returns whether this principal's certificate with number `serial` is accepted when its

@@ -31,6 +31,8 @@ use crate::limits::ISLAND_PART_BYTES;
 use crate::record::Record;
 use crate::time::LogTime;
 
+pub use crate::compat::aliases::island::*;
+
 /// A period in which a site served its own callers while partitioned from the quorum.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Island {
@@ -86,10 +88,6 @@ pub struct IslandMerge {
     /// the cluster.
     pub live: u32,
 }
-
-/// Former name of [`IslandMerge`].
-#[deprecated(since = "0.1.5", note = "renamed to `IslandMerge`")]
-pub type GivenBack = IslandMerge;
 
 impl Island {
     /// Returns whether an ingress has joined this island.
@@ -194,8 +192,6 @@ pub struct MergeBuilder<'a> {
     items: Vec<Bytes>,
     bytes: usize,
 }
-#[deprecated(since = "0.1.5", note = "renamed to `MergeBuilder`")]
-pub use self::MergeBuilder as HandBack;
 
 impl<'a> MergeBuilder<'a> {
     /// Creates a builder of merge batches for `centre`. Returns `None` unless `centre` is the state
@@ -276,22 +272,10 @@ impl Centre {
         self.merges.values()
     }
 
-    /// Former name of [`Self::merges`].
-    #[deprecated(since = "0.1.5", note = "renamed to `merges`")]
-    pub fn given_back(&self) -> impl Iterator<Item = &IslandMerge> + Clone {
-        self.merges()
-    }
-
     /// Returns the merge progress of the island with this epoch, or `None` if its merge has not
     /// started or is no longer remembered.
     pub fn merge_of(&self, epoch: u64) -> Option<&IslandMerge> {
         self.merges.get(&epoch)
-    }
-
-    /// Former name of [`Self::merge_of`].
-    #[deprecated(since = "0.1.5", note = "renamed to `merge_of`")]
-    pub fn given_back_by(&self, epoch: u64) -> Option<&IslandMerge> {
-        self.merge_of(epoch)
     }
 
     /// Returns whether this island has been superseded, so that its view of calls is stale: it has

@@ -104,8 +104,10 @@ mod mutation;
 
 pub mod agent;
 mod apply;
+pub mod audit_log;
 mod bits;
 pub mod board;
+mod call_leases;
 pub mod catalogue;
 pub mod census;
 mod centre;
@@ -113,6 +115,7 @@ pub mod channel;
 mod chunks;
 pub mod codec;
 pub mod command;
+mod compat;
 pub mod config;
 pub mod contact;
 pub mod customer_id;
@@ -121,6 +124,7 @@ mod digest;
 pub mod erasure;
 mod estimate;
 pub mod event;
+pub mod event_history;
 pub mod explain;
 pub mod features;
 pub mod identity;
@@ -134,10 +138,6 @@ mod lines;
 mod matching;
 pub mod members;
 pub mod metrics;
-#[deprecated(since = "0.1.5", note = "renamed to `customer_id`")]
-pub use self::customer_id as naming;
-pub mod audit_log;
-mod call_leases;
 pub mod preview;
 mod probe;
 pub mod queue;
@@ -153,31 +153,14 @@ pub mod scope;
 mod shared;
 pub mod site;
 pub mod snapshot;
-#[doc(hidden)]
-pub mod sorting;
 pub mod table;
 pub mod text;
 pub mod time;
 mod timers;
 pub mod timetable;
-#[deprecated(since = "0.1.5", note = "renamed to `assertion`")]
-pub use self::assertion as voucher;
-#[deprecated(since = "0.1.5", note = "renamed to `audit_log`")]
-pub use self::audit_log as trail;
-pub mod event_history;
-#[deprecated(since = "0.1.5", note = "renamed to `event_history`")]
-pub use self::event_history as way;
-
-/// Re-exports of [`alarm`] and [`elevation`] under one path.
-pub mod duty {
-    pub use crate::alarm::*;
-    pub use crate::elevation::*;
-}
-/// The [`dedup`] module, which detects retried requests and re-enqueued contacts, re-exported as
-/// `memory`.
-pub use dedup as memory;
 
 pub use centre::{Centre, FIRST_EPOCH, StateToHash, Tables};
+pub use compat::{duty, memory, naming, sorting, trail, voucher, way};
 pub use estimate::{ExpectedWait, Position};
 pub use features::alarms::alarm;
 pub use features::drills::drill;

@@ -16,6 +16,8 @@ use crate::rejection::Rejection;
 use crate::site::NodeRole;
 use crate::time::LogTime;
 
+pub use crate::compat::aliases::members::*;
+
 /// A single-use token with which a new node joins the cluster. Only its issuer and the joining node
 /// know the secret; the state holds only a hash.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -154,8 +156,6 @@ pub struct VoterCandidate<'a> {
     /// Whether the node is already a voter.
     pub votes: bool,
 }
-#[deprecated(since = "0.1.5", note = "renamed to `VoterCandidate`")]
-pub use self::VoterCandidate as Seat;
 
 /// Chooses the Raft voters among `candidates` and returns them in id order.
 ///

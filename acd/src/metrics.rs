@@ -307,12 +307,6 @@ impl QueueCounters {
         self.served() >= JUDGED_MIN
     }
 
-    /// Former name of [`Self::is_significant`].
-    #[deprecated(since = "0.1.5", note = "renamed to `is_significant`")]
-    pub fn is_telling(&self) -> bool {
-        self.is_significant()
-    }
-
     /// Returns the counters from which the live service level is computed: those of the `current`
     /// interval, plus those of the `previous` interval if `current` alone has too few contacts.
     #[doc(alias = "recent")]

@@ -22,6 +22,8 @@ use crate::text::{Attributes, Label, Notes};
 use crate::time::{LogTime, Millis};
 use crate::{level, limits};
 
+pub use crate::compat::aliases::record::*;
+
 /// Reason why a contact was rejected on arrival.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
@@ -31,8 +33,6 @@ pub enum RejectReason {
     /// The queue is full.
     Full = 1,
 }
-#[deprecated(since = "0.1.5", note = "renamed to `RejectReason`")]
-pub use self::RejectReason as TurnedAway;
 
 /// Outcome of a contact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -526,12 +526,6 @@ impl Record {
             Amended::Passage(chunk) => Some((&amendment.contact, chunk)),
             _ => None,
         }
-    }
-
-    /// Former name of [`Self::history_chunk`].
-    #[deprecated(since = "0.1.5", note = "renamed to `history_chunk`")]
-    pub fn passage(&self) -> Option<(&ContactId, &HistoryChunk)> {
-        self.history_chunk()
     }
 }
 

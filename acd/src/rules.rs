@@ -23,6 +23,8 @@ use alloc::vec::Vec;
 
 use crate::ids::NodeId;
 
+pub use crate::compat::aliases::rules::*;
+
 /// The highest feature level that one cluster node's binary supports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SupportedLevel {
@@ -32,10 +34,6 @@ pub struct SupportedLevel {
     /// recently.
     pub rules: Option<u32>,
 }
-
-/// Former name of [`SupportedLevel`].
-#[deprecated(since = "0.1.5", note = "renamed to `SupportedLevel`")]
-pub type Knows = SupportedLevel;
 
 /// Progress of a rolling upgrade of the cluster to the next feature level.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -107,12 +107,6 @@ impl Scope {
             || agent.teams.iter().any(|team| self.teams.binary_search(team).is_ok())
     }
 
-    /// Former name of [`Self::manages`].
-    #[deprecated(since = "0.1.5", note = "renamed to `manages`")]
-    pub fn leads(&self, agent: &Agent) -> bool {
-        self.manages(agent)
-    }
-
     /// Returns whether the scope includes `agent`'s team or permanent home site. A temporary move
     /// to another site is ignored.
     #[doc(alias = "manages_permanently")]

@@ -224,12 +224,6 @@ impl Attributes {
         Self::new(&bytes)
     }
 
-    /// Former name of [`Self::with_prepended`].
-    #[deprecated(since = "0.1.5", note = "renamed to `with_prepended`")]
-    pub fn behind(&self, name: &str, value: &str) -> Result<Self, Rejection> {
-        self.with_prepended(name, value)
-    }
-
     /// Returns a copy with one attribute appended.
     ///
     /// # Errors
@@ -239,12 +233,6 @@ impl Attributes {
         let last = v1::Attribute { name: name.into(), value: value.into() };
         let last = v1::Attributes { items: alloc::vec![last] }.encode_to_vec();
         Self::new(&[self.as_bytes(), &*last].concat())
-    }
-
-    /// Former name of [`Self::with_appended`].
-    #[deprecated(since = "0.1.5", note = "renamed to `with_appended`")]
-    pub fn before(&self, name: &str, value: &str) -> Result<Self, Rejection> {
-        self.with_appended(name, value)
     }
 
     /// Returns a copy in which each attribute selected by `is_wanted` has the value returned by

@@ -104,10 +104,4 @@ impl Board {
             agent.passed_on.iter().map(|transferred| (AgentActivity::WrapUp, transferred.since));
         at_hand.chain(transferred).min().unwrap_or(idle)
     }
-
-    /// Former name of [`Self::activity`].
-    #[deprecated(since = "0.1.5", note = "renamed to `activity`")]
-    pub fn doing(&self, agent: &Agent) -> (AgentActivity, LogTime) {
-        self.activity(agent)
-    }
 }

@@ -129,12 +129,6 @@ impl Board {
         agent.metrics.today_at(self.now, &self.settings).rona
     }
 
-    /// Former name of [`Self::missed_offers`].
-    #[deprecated(since = "0.1.5", note = "renamed to `missed_offers`")]
-    pub fn let_ring(&self, agent: &Agent) -> u32 {
-        self.missed_offers(agent)
-    }
-
     /// Returns the row of an agent in this snapshot.
     pub fn agent_row<'a>(&'a self, agent: &'a Agent) -> AgentRow<'a> {
         let work = agent.work.iter().map(|slot| {

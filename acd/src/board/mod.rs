@@ -39,30 +39,16 @@ use crate::time::LogTime;
 
 pub use agents::{AgentRow, AgentStateCounts, BusyAgentCounts, Work};
 
-/// Former name of [`BusyAgentCounts`].
-#[deprecated(since = "0.1.5", note = "renamed to `BusyAgentCounts`")]
-pub type BusyTally = BusyAgentCounts;
-
-/// Former name of [`AgentStateCounts`].
-#[deprecated(since = "0.1.5", note = "renamed to `AgentStateCounts`")]
-pub type AgentTally = AgentStateCounts;
-#[deprecated(since = "0.1.5", note = "renamed to `AgentActivity`")]
-pub use self::AgentActivity as Doing;
 pub use activity::AgentActivity;
 pub use configuration::{Configuration, Configured};
 pub use identities::Identities;
 pub use thresholds::ActivityBaseline;
 
-/// Former name of [`ActivityBaseline`].
-#[deprecated(since = "0.1.5", note = "renamed to `ActivityBaseline`")]
-pub type Pace = ActivityBaseline;
-#[deprecated(since = "0.1.5", note = "renamed to `PastVisibility`")]
-pub use self::PastVisibility as PastSeen;
-#[deprecated(since = "0.1.5", note = "renamed to `RecentQueueStats`")]
-pub use self::RecentQueueStats as QueueLately;
 pub use history_visibility::PastVisibility;
 pub use queues::{QueueRow, RecentQueueStats};
 pub use sites::SiteRow;
+
+pub use crate::compat::aliases::board::*;
 
 /// An immutable dashboard snapshot of the contact centre. It can be sent to and read on another
 /// thread.

@@ -3,7 +3,6 @@
 use alloc::vec::Vec;
 
 use super::Centre;
-use crate::assertion::IdpAssertion;
 use crate::identity::CertificateSubject;
 use crate::ids::PrincipalId;
 use crate::roles::{Principal, Role};
@@ -33,22 +32,10 @@ impl Centre {
         self.subjects.by_key(principal.as_str())
     }
 
-    /// Former name of [`Self::subject`].
-    #[deprecated(since = "0.1.5", note = "renamed to `subject`")]
-    pub fn holder(&self, principal: &PrincipalId) -> Option<&CertificateSubject> {
-        self.subject(principal)
-    }
-
     /// Iterates over the principals with registered or revoked client certificates, in arbitrary
     /// order.
     pub fn subjects(&self) -> impl Iterator<Item = &CertificateSubject> {
         self.subjects.iter()
-    }
-
-    /// Former name of [`Self::subjects`].
-    #[deprecated(since = "0.1.5", note = "renamed to `subjects`")]
-    pub fn holders(&self) -> impl Iterator<Item = &CertificateSubject> {
-        self.subjects()
     }
 
     /// Returns whether the client certificate with this principal and serial number may
@@ -84,17 +71,5 @@ impl Centre {
                 || subject.is_barred() && self.permanent_roles(principal).is_empty()
         };
         !self.subjects.is_empty() && self.subject(principal).is_some_and(is_revoked)
-    }
-
-    /// Former name of [`Self::assertions`].
-    #[deprecated(since = "0.1.5", note = "renamed to `assertions`")]
-    pub fn vouchers(&self) -> impl Iterator<Item = &IdpAssertion> {
-        self.assertions()
-    }
-
-    /// Former name of [`Self::assertion`].
-    #[deprecated(since = "0.1.5", note = "renamed to `assertion`")]
-    pub fn voucher(&self, principal: &PrincipalId, now: LogTime) -> Option<&IdpAssertion> {
-        self.assertion(principal, now)
     }
 }

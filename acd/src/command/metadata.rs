@@ -197,12 +197,6 @@ impl Command {
         }
     }
 
-    /// Former name of [`Self::metadata`].
-    #[deprecated(since = "0.1.5", note = "renamed to `metadata`")]
-    pub fn terms(&self) -> CommandMetadata<'_> {
-        self.metadata()
-    }
-
     /// Returns the feature level that introduced the command.
     pub fn since(&self) -> u32 {
         self.metadata().since

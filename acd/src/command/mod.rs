@@ -13,14 +13,6 @@ mod site;
 mod subject;
 mod work;
 
-#[deprecated(since = "0.1.5", note = "renamed to `CommandMetadata`")]
-pub use self::CommandMetadata as Terms;
-#[deprecated(since = "0.1.5", note = "renamed to `MonitorMode`")]
-pub use self::MonitorMode as Overhearing;
-#[deprecated(since = "0.1.5", note = "renamed to `OperationsCommand`")]
-pub use self::OperationsCommand as DutyCommand;
-#[deprecated(since = "0.1.5", note = "renamed to `ScopeHandling`")]
-pub use self::ScopeHandling as Limit;
 pub use crate::features::drills::DrillCommand;
 pub use agent::AgentCommand;
 pub use cluster::{CheckpointVote, ClusterCommand, LeaderChoice};
@@ -42,6 +34,8 @@ use alloc::vec::Vec;
 use crate::ids::{PrincipalId, RequestId, Seq, SessionEpoch};
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
+
+pub use crate::compat::aliases::command::*;
 
 /// Declares [`Command`] from its groups, with a conversion from each group.
 macro_rules! commands {

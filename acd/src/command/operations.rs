@@ -142,6 +142,6 @@ pub struct NewSession {
     /// The SSH key used to sign in, if any. The session ends when that key expires or is revoked.
     pub ssh_key: Option<PublicKey>,
     /// Whether the user signed in through the OpenID provider. The session is then valid only with
-    /// a current [IdP assertion](crate::voucher).
+    /// a current [IdP assertion](crate::assertion).
     pub vouched: bool,
 }

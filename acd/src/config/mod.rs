@@ -21,20 +21,8 @@ pub(crate) use agent::{in_range, limit};
 pub use calendar::{Calendar, Interval};
 pub use screen_pop::{CardPage, CardUrl, LookUp, PastFor, ScreenPopRules, WebUrl};
 
-/// Former name of [`ScreenPopRules`].
-#[deprecated(since = "0.1.5", note = "renamed to `ScreenPopRules`")]
-pub type CardRules = ScreenPopRules;
-#[deprecated(since = "0.1.5", note = "renamed to `CodeList`")]
-pub use self::CodeList as ChoiceList;
 pub use code_lists::{ChoiceKey, CodeConfig, CodeEntry, CodeList, Language, Translation};
 
-/// Former name of [`CodeEntry`].
-#[deprecated(since = "0.1.5", note = "renamed to `CodeEntry`")]
-pub type ChoiceEntry = CodeEntry;
-
-/// Former name of [`CodeConfig`].
-#[deprecated(since = "0.1.5", note = "renamed to `CodeConfig`")]
-pub type Choice = CodeConfig;
 pub(crate) use numbers::recorded_ids;
 pub use numbers::{NumberPlan, NumberSource};
 pub use options::{
@@ -55,3 +43,5 @@ pub use whole::{
     Object, WholeAgent, WholeCalendar, WholeChoice, WholePrincipal, WholeQueue, WholeSettings,
     WholeSite, WholeSkill,
 };
+
+pub use crate::compat::aliases::config::*;

@@ -28,23 +28,10 @@ pub use self::keyed_counters::{Counted, Hashed};
 pub use self::late::LATE_AFTER;
 pub use self::number::{Counter, ReportFigure};
 
-/// Former name of [`ReportFigure`].
-#[deprecated(since = "0.1.5", note = "renamed to `ReportFigure`")]
-pub type Number = ReportFigure;
 pub use self::repeats::{QueueVisit, RepeatCounters, Repeats};
 
-/// Former name of [`QueueVisit`].
-#[deprecated(since = "0.1.5", note = "renamed to `QueueVisit`")]
-pub type Visit = QueueVisit;
 pub use self::interval_stats::{IntervalStats, StatsKey};
 
-/// Former name of [`StatsKey`].
-#[deprecated(since = "0.1.5", note = "renamed to `StatsKey`")]
-pub type TallyKey = StatsKey;
-
-/// Former name of [`IntervalStats`].
-#[deprecated(since = "0.1.5", note = "renamed to `IntervalStats`")]
-pub type Tally = IntervalStats;
 use crate::channel::Channel;
 use crate::config::{ServiceTarget, Settings};
 use crate::event::NotReadyReason;
@@ -54,6 +41,8 @@ use crate::limits;
 use crate::metrics::{OutgoingCounters, QueueCounters, Ratio};
 use crate::record::{AgentRecord, AgentState, ContactRecord, Record};
 use crate::time::{LogTime, Millis};
+
+pub use crate::compat::aliases::report::*;
 
 /// The dimension by which a report is grouped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -89,10 +78,6 @@ pub struct ReportSpec {
     /// The channel to report on, or `None` for all channels.
     pub channel: Option<Channel>,
 }
-
-/// Former name of [`ReportSpec`].
-#[deprecated(since = "0.1.5", note = "renamed to `ReportSpec`")]
-pub type Scale = ReportSpec;
 
 impl ReportSpec {
     /// Returns the report interval that contains `time`.

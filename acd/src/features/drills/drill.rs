@@ -25,6 +25,8 @@ use crate::rejection::Rejection;
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
 
+pub use crate::compat::aliases::drill::*;
+
 /// The failure that a drill rehearses.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Scenario {
@@ -167,10 +169,6 @@ pub struct DrillMeasurements {
     /// the drill ended. Counted only in drills of island mode, and 0 otherwise.
     pub parted: u32,
 }
-
-/// Former name of [`DrillMeasurements`].
-#[deprecated(since = "0.1.5", note = "renamed to `DrillMeasurements`")]
-pub type Facts = DrillMeasurements;
 
 /// The phase of a drill.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -12,10 +12,10 @@ use crate::ids::{PrincipalId, Seq};
 use crate::level;
 use crate::time::LogTime;
 
+pub use crate::compat::aliases::elevation::*;
+
 /// The feature level that introduced elevations and alarms.
 pub const ELEVATION_LEVEL: u32 = level::ELEVATION;
-#[deprecated(since = "0.1.5", note = "renamed to `ELEVATION_LEVEL`")]
-pub use self::ELEVATION_LEVEL as RULES_OF_DUTY;
 
 /// One principal's temporary write access from a console.
 #[derive(Clone, Debug, PartialEq, Eq)]

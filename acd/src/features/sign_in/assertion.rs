@@ -26,6 +26,8 @@ use crate::scope::{RoleLimit, Scope};
 use crate::table::Entity;
 use crate::time::LogTime;
 
+pub use crate::compat::aliases::assertion::*;
+
 /// An IdP assertion: a time-limited confirmation by the OpenID provider that a person's account is
 /// valid, with the roles that it grants.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,10 +41,6 @@ pub struct IdpAssertion {
     /// Time at which the assertion expires.
     pub until: LogTime,
 }
-
-/// Former name of [`IdpAssertion`].
-#[deprecated(since = "0.1.5", note = "renamed to `IdpAssertion`")]
-pub type Voucher = IdpAssertion;
 
 impl IdpAssertion {
     /// Returns the scope (queues, sites and teams) within which the person may perform an action

@@ -26,7 +26,7 @@ pub struct SignInSession {
     pub expires: LogTime,
     /// The SSH key used to sign in. Removing the key ends the session.
     pub ssh_key: Option<PublicKey>,
-    /// Whether the session requires a current [IdP assertion](crate::voucher) from the OpenID
+    /// Whether the session requires a current [IdP assertion](crate::assertion) from the OpenID
     /// provider.
     pub vouched: bool,
 }

@@ -105,12 +105,6 @@ impl PublicKey {
         self.kind() == API_KEY_TYPE
     }
 
-    /// Former name of [`Self::is_api_key`].
-    #[deprecated(since = "0.1.5", note = "renamed to `is_api_key`")]
-    pub fn is_program(&self) -> bool {
-        self.is_api_key()
-    }
-
     /// Returns `true` if this is the hash of a sign-in session's secret.
     pub fn is_session(&self) -> bool {
         self.kind() == SESSION_KEY_TYPE
