@@ -77,6 +77,9 @@
 //!
 //! # Module overview
 //!
+//! The source is grouped by subject (`values`, `command`, `output`, `state`, `apply`, `features`,
+//! `views` and so on), and the public modules are re-exported here.
+//!
 //! - **Input**: [`command`], built from types that are validated on parsing ([`ids`], [`text`],
 //!   [`time`], [`channel`], [`config`]). [`roles`] defines permissions, [`limits`] the size limits,
 //!   [`level`] the feature levels, and [`rules`] the upgrade check.
@@ -102,66 +105,22 @@ extern crate alloc;
 #[macro_use]
 mod mutation;
 
-pub mod agent;
 mod apply;
-pub mod audit_log;
-mod bits;
-pub mod board;
-mod call_leases;
-pub mod catalogue;
-pub mod census;
-mod centre;
-pub mod channel;
-mod chunks;
 pub mod codec;
+mod collections;
 pub mod command;
 mod compat;
 pub mod config;
-pub mod contact;
-pub mod customer_id;
-pub mod dedup;
-mod digest;
-pub mod erasure;
-mod estimate;
-pub mod event;
-pub mod event_history;
-pub mod explain;
 pub mod features;
-pub mod identity;
-pub mod ids;
-pub mod impact;
-mod invariants;
-pub mod island;
-pub mod level;
-pub mod limits;
-mod lines;
 mod matching;
-pub mod members;
-pub mod metrics;
-pub mod preview;
-mod probe;
-pub mod queue;
-pub mod record;
-pub mod rejection;
-pub mod reply;
-pub mod report;
-mod request_quota;
-pub mod roles;
-mod roster;
-pub mod rules;
-pub mod scope;
-mod shared;
-pub mod site;
+mod output;
 pub mod snapshot;
-pub mod table;
-pub mod text;
-pub mod time;
-mod timers;
-pub mod timetable;
+mod state;
+mod values;
+mod views;
 
-pub use centre::{Centre, FIRST_EPOCH, StateToHash, Tables};
+pub use collections::table;
 pub use compat::{duty, memory, naming, sorting, trail, voucher, way};
-pub use estimate::{ExpectedWait, Position};
 pub use features::alarms::alarm;
 pub use features::drills::drill;
 pub use features::elevations::elevation;
@@ -171,3 +130,12 @@ pub use features::webhooks::webhook;
 #[cfg(any(debug_assertions, feature = "mutations"))]
 #[doc(hidden)]
 pub use mutation::Mutation;
+pub use output::{audit_log, event, event_history, record, reply};
+pub use state::centre::{Centre, FIRST_EPOCH, StateToHash, Tables};
+pub use state::{
+    agent, catalogue, contact, dedup, erasure, identity, island, members, metrics, queue, scope,
+    site, timetable,
+};
+pub use values::{channel, customer_id, ids, level, limits, rejection, roles, rules, text, time};
+pub use views::estimate::{ExpectedWait, Position};
+pub use views::{board, census, explain, impact, preview, report};

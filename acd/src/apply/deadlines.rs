@@ -4,7 +4,7 @@ use alloc::boxed::Box;
 use alloc::sync::Arc;
 
 use crate::agent::Agent;
-use crate::centre::Centre;
+use crate::collections::timers::{DeadlineOwner, Due};
 use crate::command::{Command, Subject};
 use crate::contact::{Contact, Stage};
 use crate::event::{AgentEvent, Alarm, Event, OfferEnd};
@@ -13,8 +13,8 @@ use crate::features::dispatch;
 use crate::ids::QueueId;
 use crate::record::Outcome;
 use crate::report::IntervalStats;
+use crate::state::centre::Centre;
 use crate::table::Slot;
-use crate::timers::{DeadlineOwner, Due};
 use crate::{level, limits};
 
 impl Centre {

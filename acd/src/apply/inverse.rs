@@ -2,12 +2,12 @@
 
 use super::redact_for_audit;
 use crate::agent::Presence;
-use crate::centre::Centre;
 use crate::command::{AgentCommand, Command, ConfigCommand, ContactCommand, Put, SiteCommand};
 use crate::config::Object;
 use crate::features::dispatch;
 use crate::ids::AgentId;
 use crate::level;
+use crate::state::centre::Centre;
 use crate::time::Millis;
 use crate::timetable::rules_of;
 

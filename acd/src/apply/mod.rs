@@ -25,60 +25,23 @@
 //! | queue reconfiguration | all of its waiting contacts are requeued |
 //! | loss of an ingress or a site | one scan of all contacts or agents |
 
-pub(crate) mod admission;
-mod agent_states;
+pub(crate) mod access;
 mod agents;
-mod callbacks;
-mod closing;
+mod calls;
 mod cluster;
-mod codes;
-pub(crate) mod configure;
-mod configure_queue;
-mod consultations;
-pub(crate) mod contact_history;
-mod conversation;
-mod cross_site;
-mod data_access;
+pub(crate) mod configuration;
+pub(crate) mod contacts;
 mod deadlines;
-mod double_calls;
-mod enqueue;
-mod erasure;
-mod external_consultations;
-pub(crate) mod identities;
-mod ingress;
 mod inverse;
-mod island_calls;
 mod islands;
-mod joining;
-pub(crate) mod late_events;
-mod links;
-mod membership;
-mod merge;
-mod nodes;
-mod notes;
-mod numbers;
-mod offers;
-mod outbound;
-mod phones;
-mod recovery;
 mod relay;
-mod returning_sites;
-mod roster;
-mod scheduled_callbacks;
-mod scopes;
 pub(crate) mod settle;
-mod sites;
-mod timetables;
-mod transfers;
-mod waiting;
-mod whole;
 
 use alloc::boxed::Box;
 use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use crate::agent::Agent;
-use crate::centre::{Centre, EntryProgress};
 use crate::codec::fast_decode;
 use crate::codec::fast_decode::{FastCommand, QuickSubmission};
 use crate::command::{
@@ -95,9 +58,10 @@ use crate::queue::Queue;
 use crate::record::AuditRecord;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
-use crate::request_quota::{RequestAccount, RequestCharge, is_fenced};
 use crate::roles::{Principal, Role, Roles};
 use crate::site::Site;
+use crate::state::centre::{Centre, EntryProgress};
+use crate::state::request_quota::{RequestAccount, RequestCharge, is_fenced};
 use crate::table::Slot;
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
@@ -262,7 +226,7 @@ impl Centre {
             let Submission { principal, session, age, command, .. } = submission;
             self.entry.late = self.late_event(&command, age);
             let outcome = self.dispatch_command(&principal, session, None, command);
-            self.entry.late = late_events::LateEvent::default();
+            self.entry.late = contacts::late_events::LateEvent::default();
             return outcome;
         }
         self.apply_admin_command(submission)

@@ -6,10 +6,10 @@
 //! contacts and does not hold up a drain of the node's site.
 
 use crate::agent::{Agent, Session};
-use crate::centre::Centre;
 use crate::event::SiteState;
 use crate::ids::{NodeId, PrincipalId, SiteId};
 use crate::site::{NodeRole, Site};
+use crate::state::centre::Centre;
 use crate::table::Slot;
 
 impl Centre {

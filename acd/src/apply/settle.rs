@@ -2,17 +2,17 @@
 
 use alloc::vec::Vec;
 
-use crate::matching::MatchView;
 use crate::agent::Agent;
-use crate::centre::Centre;
 use crate::channel::Media;
+use crate::collections::timers::DeadlineOwner;
 use crate::contact::{Contact, ContactNames};
 use crate::event::{Event, SiteState};
 use crate::level;
+use crate::matching::MatchView;
 use crate::matching::fit::SupplyKey;
 use crate::matching::{Availability, view};
+use crate::state::centre::Centre;
 use crate::table::Slot;
-use crate::timers::DeadlineOwner;
 
 impl Centre {
     /// Offers waiting contacts to agents until no further match is possible.

@@ -7,7 +7,7 @@ use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use crate::shared::make_mut;
+use crate::collections::shared::make_mut;
 
 /// The number of values in each chunk of a `Chunks` list. Copying a chunk of this size on write
 /// takes a few microseconds.

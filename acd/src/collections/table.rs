@@ -17,9 +17,9 @@ use core::marker::PhantomData;
 use hashbrown::HashTable;
 use xxhash_rust::xxh3::xxh3_64;
 
-use crate::bits::DenseBits;
-use crate::digest::Digest;
-use crate::shared::make_mut;
+use crate::collections::bits::DenseBits;
+use crate::collections::digest::Digest;
+use crate::collections::shared::make_mut;
 
 /// Number of entities per copy-on-write page of a table. A page of contacts is about 10 KiB:
 /// copying one takes a microsecond or two, and forking 100,000 contacts copies 3,125 pointers.

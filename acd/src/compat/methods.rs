@@ -6,7 +6,6 @@ use crate::agent::Agent;
 use crate::assertion::IdpAssertion;
 use crate::audit_log::AuditTrail;
 use crate::board::{AgentActivity, Board};
-use crate::centre::Centre;
 use crate::command::{Command, CommandMetadata};
 use crate::config::{CodeEntry, Phone};
 use crate::event_history::{ChunkSummary, ContactHistory, HistoryChunk, HistoryEntry};
@@ -19,6 +18,7 @@ use crate::rejection::Rejection;
 use crate::report::IntervalStats;
 use crate::scope::Scope;
 use crate::ssh_key::PublicKey;
+use crate::state::centre::Centre;
 use crate::text::Attributes;
 use crate::time::LogTime;
 

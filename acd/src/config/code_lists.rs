@@ -8,7 +8,7 @@ use core::fmt;
 use super::agent::limit;
 use super::options::ChoiceOptions;
 use super::whole::WholeChoice;
-use crate::digest::Digest;
+use crate::collections::digest::Digest;
 use crate::event::ObjectKind;
 use crate::ids::{ChoiceId, QueueId, Revision, text_type};
 use crate::limits;

@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::agent::{check_unique, limit};
-use crate::digest::Digest;
+use crate::collections::digest::Digest;
 use crate::limits;
 use crate::rejection::Rejection;
 use crate::roles::{Role, Roles, UNSCOPED_ROLES};

@@ -10,7 +10,7 @@ use ecow::EcoString;
 
 use super::agent::limit;
 use crate::channel::Channel;
-use crate::digest::Digest;
+use crate::collections::digest::Digest;
 use crate::ids::ContactId;
 use crate::limits;
 use crate::rejection::Rejection;

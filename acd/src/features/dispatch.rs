@@ -10,14 +10,14 @@ use proto::stored::v1::island_item::Item as IslandItem;
 
 use super::{Features, Merged, Sender, for_each_feature, route};
 use crate::apply::Outcome;
-use crate::centre::Centre;
+use crate::collections::digest::Digest;
 use crate::command::{Command, CommandMetadata};
-use crate::digest::Digest;
 use crate::event::ObjectKind;
 use crate::ids::{ContactId, NodeId, PrincipalId};
 use crate::island::Island;
 use crate::metrics::QueueCounters;
 use crate::scope::Scope;
+use crate::state::centre::Centre;
 use crate::table::HashMode;
 use crate::time::LogTime;
 

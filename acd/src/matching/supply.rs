@@ -9,8 +9,8 @@ use alloc::{boxed::Box, collections::BTreeMap, vec::Vec};
 use super::fit::{Fit, SupplyKey};
 use super::slab::ClassSlab;
 use crate::agent::Agent;
-use crate::bits::{DenseBits, TierMembers, TieredBits};
 use crate::channel::{Media, Medium};
+use crate::collections::bits::{DenseBits, TierMembers, TieredBits};
 use crate::config::{Grade, Strategy};
 use crate::table::Slot;
 

@@ -14,8 +14,8 @@ use alloc::vec::Vec;
 use core::cmp::Ordering;
 
 use crate::codec::encode_submission;
+use crate::collections::digest::Digest;
 use crate::command::Submission;
-use crate::digest::Digest;
 use crate::ids::PrincipalId;
 use crate::level;
 use crate::limits::SHORTENED_TRAILS_MAX;

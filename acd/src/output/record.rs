@@ -7,7 +7,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::audit_log::AuditLink;
-use crate::centre::Centre;
 use crate::channel::Channel;
 use crate::command::{Command, Request};
 use crate::config::{PhoneNumber, Priority, ServiceTarget};
@@ -18,6 +17,7 @@ use crate::event_history::{ChunkSummary, HistoryChunk, HistoryEntry, HistoryEven
 use crate::ids::{AgentId, ContactId, OfferToken, PrincipalId, QueueId, Seq, SiteId};
 use crate::rejection::Rejection;
 use crate::report::IntervalStats;
+use crate::state::centre::Centre;
 use crate::text::{Attributes, Label, Notes};
 use crate::time::{LogTime, Millis};
 use crate::{level, limits};

@@ -11,7 +11,7 @@ use crate::ids::{DrillId, NodeId, Revision, Seq};
 use crate::record::Outcome;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
-use crate::request_quota::{RequestAccount, RequestCharge};
+use crate::state::request_quota::{RequestAccount, RequestCharge};
 use crate::time::LogTime;
 
 stored_messages! {

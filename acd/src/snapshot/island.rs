@@ -11,10 +11,9 @@ use prost::Message;
 use proto::stored::v1;
 use v1::island_item::Item;
 
-use super::{decode_optional_unbounded_time, decode_unbounded_time};
 use super::{agent, contact, tally};
+use super::{decode_optional_unbounded_time, decode_unbounded_time};
 use crate::agent::{Agent, Presence, SessionPhone, TransferWrapUp};
-use crate::centre::Centre;
 use crate::codec::FORMAT_VERSION;
 use crate::codec::stored::{Stored, stored_messages};
 use crate::contact::{Contact, Stage};
@@ -22,6 +21,7 @@ use crate::island::{Island, IslandMerge as GivenBack, OwnIsland};
 use crate::rejection::Rejection;
 use crate::report::IntervalStats;
 use crate::site::Site;
+use crate::state::centre::Centre;
 use crate::table::Fork;
 use crate::time::{AttendedTime, Clocks, LogTime, Millis};
 

@@ -1,7 +1,7 @@
 //! Snapshot encoding of timetables and call leases.
 
-use crate::call_leases::CallLease as OpenLine;
 use crate::codec::stored::stored_messages;
+use crate::state::call_leases::CallLease as OpenLine;
 use crate::timetable::Timetable;
 
 stored_messages! {

@@ -12,9 +12,7 @@ use v1::snapshot_item::Item;
 use xxhash_rust::xxh3::Xxh3;
 
 use super::{FORMAT_VERSION, Globals, agent, bad, contact, field, members, objects, tally};
-use crate::call_leases::CallLease;
 use crate::catalogue::{CalendarEntry, Skill};
-use crate::centre::Centre;
 use crate::codec::stored::{Stored, missing_oneof};
 use crate::config::{CodeEntry, CodeList, limit};
 use crate::dedup::{ClosedContact, DedupEntry};
@@ -27,6 +25,8 @@ use crate::queue::Queue;
 use crate::rejection::Rejection;
 use crate::roles::Principal;
 use crate::site::Site;
+use crate::state::call_leases::CallLease;
+use crate::state::centre::Centre;
 use crate::table::{Entity, Table};
 use crate::time::LogTime;
 use crate::timetable::Timetable;

@@ -10,11 +10,11 @@
 use alloc::vec::Vec;
 
 use super::bad;
-use crate::centre::Centre;
 use crate::contact::{Contact, Engagement, Stage};
 use crate::ids::OfferToken;
 use crate::matching::{MatchView, view};
 use crate::rejection::Rejection;
+use crate::state::centre::Centre;
 use crate::table::Slot;
 
 impl Centre {

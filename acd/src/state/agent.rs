@@ -3,11 +3,11 @@
 use alloc::{boxed::Box, vec::Vec};
 
 use crate::channel::{Media, Medium};
+use crate::collections::digest::Digest;
 use crate::config::{
     AgentConfig, AgentOptions, Assignment, Capacity, Phone, SkillLevel, WholeAgent,
 };
 use crate::contact::Contact;
-use crate::digest::Digest;
 use crate::event::NotReadyReason;
 use crate::ids::{
     AgentId, ContactId, NodeId, OfferToken, PrincipalId, QueueId, Revision, Seq, SessionEpoch,
@@ -16,9 +16,9 @@ use crate::ids::{
 use crate::metrics::{AgentCounters, Block, OutgoingCounters};
 use crate::queue::Queue;
 use crate::record::AgentState;
-use crate::roster::Profiles;
-pub use crate::roster::RosterEntry;
 use crate::site::Site;
+use crate::state::roster::Profiles;
+pub use crate::state::roster::RosterEntry;
 use crate::table::{Entity, Fork, KeyHashes, Slot};
 use crate::text::Label;
 use crate::time::{AttendedTime, LogTime, Millis};

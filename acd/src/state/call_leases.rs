@@ -6,7 +6,7 @@
 
 use alloc::collections::BTreeMap;
 
-use crate::digest::Digest;
+use crate::collections::digest::Digest;
 use crate::ids::ContactId;
 use crate::time::AttendedTime;
 
@@ -15,7 +15,7 @@ use crate::time::AttendedTime;
 /// it lasts.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct CallLease {
-    /// The hash of the customer's number, as indexed by [`LiveCalls`](crate::lines::LiveCalls).
+    /// The hash of the customer's number, as indexed by [`LiveCalls`](crate::state::lines::LiveCalls).
     pub(crate) customer: u64,
     /// The id of the contact that the leased call belongs or belonged to.
     pub(crate) contact: ContactId,

@@ -2,10 +2,10 @@
 
 use alloc::collections::BTreeMap;
 
+use crate::collections::digest::Digest;
 use crate::config::{
     Calendar, CalendarOptions, SkillOptions, WholeCalendar, WholePrincipal, WholeSkill,
 };
-use crate::digest::Digest;
 use crate::ids::{CalendarId, Revision, Seq, SkillId};
 use crate::roles::Principal;
 use crate::table::Entity;

@@ -8,16 +8,16 @@ use alloc::vec::Vec;
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::channel::Channel;
-use crate::chunks::Chunks;
+use crate::collections::chunks::Chunks;
+use crate::collections::digest::Digest;
 use crate::command::Request;
-use crate::digest::Digest;
 use crate::elevation::Elevation;
 use crate::ids::{AgentId, ContactId, OfferToken, PrincipalId, RequestId, Seq};
 use crate::limits;
 use crate::record::{Outcome, RejectReason};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
-use crate::request_quota::{RequestAccount, RequestCharge, RequestQuotas};
+use crate::state::request_quota::{RequestAccount, RequestCharge, RequestQuotas};
 use crate::time::LogTime;
 
 /// The summary of a recently closed contact, kept so that retried commands for it can be

@@ -7,7 +7,7 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
-use crate::digest::Digest;
+use crate::collections::digest::Digest;
 use crate::ids::ContactId;
 use crate::limits;
 use crate::text::Label;

@@ -15,7 +15,7 @@
 
 use alloc::vec::Vec;
 
-use crate::digest::Digest;
+use crate::collections::digest::Digest;
 use crate::ids::{PrincipalId, Revision};
 use crate::table::Entity;
 use crate::time::LogTime;

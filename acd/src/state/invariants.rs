@@ -7,13 +7,13 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::apply::settle::availability;
-use crate::centre::Centre;
 use crate::channel::Medium;
 use crate::contact::Stage;
 use crate::features::dispatch;
 use crate::level;
 use crate::matching::Availability;
 use crate::roles::{Principal, Role, Roles};
+use crate::state::centre::Centre;
 
 impl Centre {
     /// Checks all invariants, and describes the first violation.

@@ -22,13 +22,13 @@ use prost::Message;
 use proto::stored::v1;
 use v1::island_item::Item;
 
-use crate::centre::Centre;
 use crate::codec::encode_record;
+use crate::collections::digest::Digest;
 use crate::command::ClusterCommand;
-use crate::digest::Digest;
 use crate::ids::{NodeId, PrincipalId, Seq, SiteId};
 use crate::limits::ISLAND_PART_BYTES;
 use crate::record::Record;
+use crate::state::centre::Centre;
 use crate::time::LogTime;
 
 pub use crate::compat::aliases::island::*;

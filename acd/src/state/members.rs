@@ -9,7 +9,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::digest::Digest;
+use crate::collections::digest::Digest;
 use crate::ids::{NodeId, Seq, SiteId};
 use crate::limits::VOTERS_MAX;
 use crate::rejection::Rejection;

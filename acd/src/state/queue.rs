@@ -2,11 +2,11 @@
 
 use alloc::{boxed::Box, sync::Arc, vec::Vec};
 
+use crate::collections::digest::Digest;
 use crate::config::{
     CallbackRules, HeadStart, Overflow, QueueConfig, QueueOptions, RecordingRules, ScreenPopRules,
     ServiceTarget, SitePolicy, Step, WholeQueue,
 };
-use crate::digest::Digest;
 use crate::ids::{QueueId, Revision, Seq, SiteId};
 use crate::metrics::{Block, OutgoingCounters, QueueCounters};
 use crate::table::Entity;

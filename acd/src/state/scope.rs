@@ -20,9 +20,9 @@
 use alloc::vec::Vec;
 
 use crate::agent::Agent;
+use crate::collections::digest::Digest;
 use crate::config::agent::check_unique;
 use crate::config::limit;
-use crate::digest::Digest;
 use crate::ids::{QueueId, SiteId, TeamId};
 use crate::limits::SCOPE_NAMES_MAX;
 use crate::rejection::Rejection;

@@ -2,8 +2,8 @@
 
 use alloc::vec::Vec;
 
+use crate::collections::digest::Digest;
 use crate::config::{ReturnMode, SiteConfig, SiteOptions, WholeSite};
-use crate::digest::Digest;
 use crate::event::SiteState;
 use crate::ids::{NodeId, Revision, Seq, SiteId};
 use crate::level;

@@ -10,7 +10,7 @@
 use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 
-use crate::digest::Digest;
+use crate::collections::digest::Digest;
 use crate::ids::CalendarId;
 use crate::limits;
 use crate::rejection::Rejection;

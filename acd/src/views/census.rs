@@ -12,7 +12,6 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use crate::agent::{Agent, Presence};
-use crate::centre::Centre;
 use crate::config::Settings;
 use crate::contact::{Contact, Stage};
 use crate::event::SiteState;
@@ -20,6 +19,7 @@ use crate::ids::{QueueId, SiteId};
 use crate::metrics::QueueCounters;
 use crate::queue::Queue;
 use crate::site::Site;
+use crate::state::centre::Centre;
 use crate::table::Fork;
 use crate::time::LogTime;
 

@@ -1,10 +1,10 @@
 //! Queue position and expected wait, computed on request.
 
 use crate::agent::Presence;
-use crate::centre::Centre;
 use crate::contact::{Contact, QueuePosition, Stage};
 use crate::ids::{ContactId, QueueId};
 use crate::metrics::{QueueCounters, Ratio};
+use crate::state::centre::Centre;
 use crate::time::Millis;
 
 /// Position of a contact in its queue.

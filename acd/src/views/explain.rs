@@ -6,7 +6,6 @@ use alloc::vec::Vec;
 
 use crate::agent::{Agent, Presence};
 use crate::board::Board;
-use crate::centre::Centre;
 use crate::channel::Medium;
 use crate::contact::{Contact, PastOffer, QueuePosition, Stage};
 use crate::event::OfferReason;
@@ -16,6 +15,7 @@ use crate::matching::fit::{Demand, DemandKey, Ineligibility, SupplyKey};
 use crate::queue::Queue;
 use crate::scope::Scope;
 use crate::site::Site;
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::time::{LogTime, Millis};
 

@@ -24,13 +24,13 @@ use alloc::vec::Vec;
 
 use crate::agent::{Agent, Presence};
 use crate::board::{AgentStateCounts, Board};
-use crate::centre::Centre;
 use crate::channel::Medium;
 use crate::contact::Stage;
 use crate::ids::{NodeId, PrincipalId, SiteId};
 use crate::metrics::Ratio;
 use crate::queue::Queue;
 use crate::site::Site;
+use crate::state::centre::Centre;
 
 /// The effect on the workload if a site were drained or lost.
 #[derive(Clone, Debug)]

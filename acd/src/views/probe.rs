@@ -1,10 +1,10 @@
 //! Computes routing decisions without applying them, for benchmarks.
 
 use crate::agent::Agent;
-use crate::centre::Centre;
 use crate::channel::{Media, Medium};
 use crate::contact::Contact;
 use crate::ids::{AgentId, ContactId};
+use crate::state::centre::Centre;
 use crate::table::Slot;
 
 impl Centre {

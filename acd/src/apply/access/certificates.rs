@@ -3,9 +3,8 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use super::{Outcome, unknown_object};
-use crate::apply::configure::check_revision;
-use crate::centre::Centre;
+use crate::apply::configuration::objects::check_revision;
+use crate::apply::{Outcome, unknown_object};
 use crate::command::IdentityCommand;
 use crate::config::limit;
 use crate::event::Event;
@@ -15,11 +14,12 @@ use crate::ids::{PrincipalId, Revision};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::roles::{Role, Roles};
+use crate::state::centre::Centre;
 use crate::time::LogTime;
 use crate::{level, limits};
 
 impl Centre {
-    pub(super) fn identity_command(&mut self, command: IdentityCommand) -> Outcome {
+    pub(crate) fn identity_command(&mut self, command: IdentityCommand) -> Outcome {
         match command {
             IdentityCommand::Issue { principal, serial, expires, instead, expected } => {
                 check_not_node(&principal)?;
@@ -159,7 +159,7 @@ impl Centre {
 
     /// Invalidates the credentials of a principal that has no roles left, because the name may be
     /// reused.
-    pub(super) fn invalidate_if_roleless(&mut self, principal: &PrincipalId) {
+    pub(crate) fn invalidate_if_roleless(&mut self, principal: &PrincipalId) {
         if !self.permanent_roles(principal).is_empty() {
             return;
         }
@@ -172,7 +172,7 @@ impl Centre {
 
     /// Invalidates the certificates of all principals that have been removed. Runs on the upgrade
     /// to feature level 4, because earlier levels kept such certificates listed as valid.
-    pub(super) fn invalidate_removed_principals(&mut self) {
+    pub(crate) fn invalidate_removed_principals(&mut self) {
         let now = self.certificate_time();
         let is_nobody = |id: &&PrincipalId| {
             // The IdP may vouch for a principal that has no manually assigned role.

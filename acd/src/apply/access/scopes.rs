@@ -3,7 +3,6 @@
 use alloc::borrow::Cow;
 
 use crate::agent::Agent;
-use crate::centre::Centre;
 use crate::command::{Command, ConfigCommand, ContactCommand, ScopeHandling, Subject};
 use crate::config::Assignment;
 use crate::contact::Contact;
@@ -12,6 +11,7 @@ use crate::ids::{PrincipalId, QueueId, SiteId};
 use crate::rejection::Rejection;
 use crate::roles::{CUSTOMER_ACTION_ROLES, Roles, UNSCOPED_ROLES};
 use crate::scope::Scope;
+use crate::state::centre::Centre;
 
 impl Centre {
     /// Returns the scope (queues, sites and teams) that restricts a principal and its API keys in

@@ -2,10 +2,9 @@
 
 use alloc::boxed::Box;
 
-use super::Outcome;
-use super::configure::check_revision;
 use crate::agent::{Agent, Presence, SessionPhone};
-use crate::centre::Centre;
+use crate::apply::Outcome;
+use crate::apply::configuration::objects::check_revision;
 use crate::channel::Medium;
 use crate::command::{ListenerPhone, MonitorMode};
 use crate::config::Phone;
@@ -15,6 +14,7 @@ use crate::ids::{AgentId, ContactId, PrincipalId, Revision};
 use crate::level;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::text::Label;
 

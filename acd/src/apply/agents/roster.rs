@@ -3,10 +3,9 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
-use super::configure::{check_revision, check_table_capacity};
-use super::{Outcome, unknown_object};
 use crate::agent::{Agent, Presence, TemporaryMove};
-use crate::centre::Centre;
+use crate::apply::configuration::objects::{check_revision, check_table_capacity};
+use crate::apply::{Outcome, unknown_object};
 use crate::config::agent::{check_unique, limit, normalise_teams};
 use crate::config::queue::check_timeout;
 use crate::config::{AgentConfig, Assignment};
@@ -15,6 +14,7 @@ use crate::ids::{AgentId, PrincipalId, QueueId, Revision, SiteId, TeamId};
 use crate::limits;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::time::Millis;
 

@@ -2,10 +2,9 @@
 
 use alloc::vec::Vec;
 
-use super::Outcome;
-use super::outbound::OutboundCallRequest;
 use crate::agent::{Agent, Presence, Session};
-use crate::centre::Centre;
+use crate::apply::Outcome;
+use crate::apply::calls::outbound::OutboundCallRequest;
 use crate::channel::{Media, Medium};
 use crate::command::AgentCommand;
 use crate::contact::{Contact, Stage};
@@ -15,6 +14,7 @@ use crate::level;
 use crate::rejection::Rejection;
 use crate::reply::{Reply, WorkItem, WorkState};
 use crate::site::Site;
+use crate::state::centre::Centre;
 use crate::table::Slot;
 
 impl Centre {
@@ -302,7 +302,7 @@ impl Centre {
     ///
     /// If `has_phone` is set, the agent's phone can still be rung, so an accepted inbound call
     /// stays with the agent.
-    pub(super) fn release_agent_work(&mut self, slot: Slot<Agent>, has_phone: bool) {
+    pub(crate) fn release_agent_work(&mut self, slot: Slot<Agent>, has_phone: bool) {
         for contact in self.agents.get(slot).work.clone() {
             // Closing a contact also closes its consultations.
             let Some(found) = self.contacts.try_get(contact) else { continue };

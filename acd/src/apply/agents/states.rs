@@ -4,10 +4,10 @@ use alloc::boxed::Box;
 use alloc::sync::Arc;
 
 use crate::agent::{Agent, Presence, StatePeriod};
-use crate::centre::Centre;
 use crate::event::{AgentEvent, Event, NotReadyReason};
 use crate::level;
 use crate::record::{AgentRecord, AgentState};
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::time::LogTime;
 

@@ -5,9 +5,8 @@
 
 use alloc::vec::Vec;
 
-use super::enqueue::{NewContact, consult_fingerprint};
-use super::{Outcome, unknown_object};
-use crate::centre::Centre;
+use crate::apply::contacts::enqueue::{NewContact, consult_fingerprint};
+use crate::apply::{Outcome, unknown_object};
 use crate::command::TransferTarget;
 use crate::config::Requirements;
 use crate::contact::{Contact, Engagement, Stage};
@@ -17,6 +16,7 @@ use crate::queue::Queue;
 use crate::record::{Outcome as Ending, RejectReason};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::text::Attributes;
 use crate::{level, limits};

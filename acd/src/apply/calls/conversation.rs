@@ -1,12 +1,11 @@
 //! Agent and ingress commands for an offered or connected contact: accept, bridge, hold, mute and
 //! end.
 
-use super::enqueue::consult_fingerprint;
-use super::offers::MissedOffer;
-use super::scheduled_callbacks::callback_fingerprint;
-use super::{Outcome, unknown_object};
 use crate::agent::Agent;
-use crate::centre::Centre;
+use crate::apply::contacts::enqueue::consult_fingerprint;
+use crate::apply::contacts::offers::MissedOffer;
+use crate::apply::contacts::scheduled_callbacks::callback_fingerprint;
+use crate::apply::{Outcome, unknown_object};
 use crate::channel::Channel;
 use crate::command::{BridgeFailure, TransferTarget, WorkCommand};
 use crate::contact::{Contact, Engagement, Stage};
@@ -19,6 +18,7 @@ use crate::record::Outcome as Ending;
 use crate::rejection::{ContactNow, Rejection};
 use crate::reply::Reply;
 use crate::site::Site;
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::text::Label;
 use crate::time::{AttendedTime, Millis};

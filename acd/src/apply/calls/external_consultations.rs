@@ -4,9 +4,8 @@
 //! customer's agent dials out and holds both contacts. The consultation ends no later than the
 //! agent's part in the customer's contact.
 
-use super::Outcome;
-use super::enqueue::NewContact;
-use crate::centre::Centre;
+use crate::apply::Outcome;
+use crate::apply::contacts::enqueue::NewContact;
 use crate::channel::{Channel, Medium};
 use crate::config::{PhoneNumber, Requirements};
 use crate::contact::{Contact, Engagement};
@@ -15,11 +14,12 @@ use crate::ids::ContactId;
 use crate::matching::{AgentSelection, MatchView, named, view};
 use crate::record::Outcome as Ending;
 use crate::rejection::Rejection;
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::text::Attributes;
 
 /// The name of the contact attribute that holds the phone number dialled by an agent.
-pub(super) const DIALLED_ATTRIBUTE: &str = "to";
+pub(crate) const DIALLED_ATTRIBUTE: &str = "to";
 
 impl Centre {
     /// Starts a consultation between the contact's agent and an external phone number. The calling

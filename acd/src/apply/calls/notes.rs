@@ -2,10 +2,10 @@
 
 use alloc::boxed::Box;
 
-use crate::centre::Centre;
 use crate::event::{ContactEvent, Event};
 use crate::ids::{ContactId, OfferToken};
 use crate::rejection::Rejection;
+use crate::state::centre::Centre;
 use crate::text::Notes;
 
 impl Centre {

@@ -6,14 +6,13 @@
 
 use alloc::boxed::Box;
 
-use super::Outcome;
 use crate::agent::Agent;
-use crate::centre::Centre;
+use crate::apply::Outcome;
 use crate::channel::{Channel, Medium};
+use crate::collections::digest::Digest;
 use crate::command::BridgeFailure;
 use crate::config::{PhoneNumber, Priority, Requirements};
 use crate::contact::{Contact, Engagement};
-use crate::digest::Digest;
 use crate::ids::{AgentId, ContactId, PrincipalId, QueueId, SessionEpoch, SiteId};
 use crate::matching::{AgentSelection, MatchView, named, view};
 use crate::metrics::OutgoingCounters;
@@ -21,11 +20,12 @@ use crate::queue::Queue;
 use crate::record::Outcome as Ending;
 use crate::rejection::Rejection;
 use crate::roles::Role;
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::text::Attributes;
 
-use super::enqueue::NewContact;
-use super::external_consultations::DIALLED_ATTRIBUTE;
+use crate::apply::calls::external_consultations::DIALLED_ATTRIBUTE;
+use crate::apply::contacts::enqueue::NewContact;
 
 /// An agent's request to call a customer.
 pub(crate) struct OutboundCallRequest {

@@ -2,11 +2,11 @@
 
 use alloc::sync::Arc;
 
-use super::Outcome;
-use super::admission::Admission;
 use crate::agent::{Agent, TransferWrapUp};
-use crate::centre::Centre;
+use crate::apply::Outcome;
+use crate::apply::contacts::admission::Admission;
 use crate::channel::{Channel, Medium};
+use crate::collections::timers::DeadlineOwner;
 use crate::command::{TransferTarget, WorkCommand};
 use crate::config::PhoneNumber;
 use crate::contact::{Contact, ContactSegment, Engagement, Stage};
@@ -19,10 +19,10 @@ use crate::record::Outcome as Ending;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::report::Attribution;
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::text::{Label, Notes};
 use crate::time::Millis;
-use crate::timers::DeadlineOwner;
 use crate::{level, limits};
 
 impl Centre {
@@ -156,7 +156,7 @@ impl Centre {
 
     /// Takes a contact from the transferring agent, starts that agent's wrap-up and assigns the
     /// contact to queue `to`. The calling function must then requeue or offer the contact.
-    pub(super) fn detach_for_transfer(
+    pub(crate) fn detach_for_transfer(
         &mut self,
         slot: Slot<Contact>,
         engagement: Engagement,
@@ -492,7 +492,7 @@ impl Centre {
 
     /// Looks up the open contact `id` that an agent has or had under offer `token`. Returns `None`
     /// if that contact has closed, even if a newer contact has reused its id.
-    pub(super) fn contact_for_token(
+    pub(crate) fn contact_for_token(
         &self,
         id: &ContactId,
         token: OfferToken,

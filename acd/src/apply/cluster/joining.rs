@@ -1,6 +1,5 @@
 //! Join tokens and their redemption by new nodes.
 
-use crate::centre::Centre;
 use crate::config::{SiteConfig, WholeSite};
 use crate::event::Event;
 use crate::ids::{NodeId, Seq, SiteId};
@@ -9,14 +8,15 @@ use crate::members::{IssuedToken, JoinToken, TokenEnd};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::site::{Node, NodeHome, NodeRole, Site};
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::text::{Address, Label};
 use crate::time::Millis;
 
-use super::{Outcome, unknown_object};
+use crate::apply::{Outcome, unknown_object};
 
 /// A new node that redeems a join token.
-pub(super) struct JoiningNode {
+pub(crate) struct JoiningNode {
     /// The first 16 bytes of the SHA-256 of the node's public key.
     pub key: u128,
     /// Random id of the node's disk, regenerated each time the disk is initialised.
@@ -43,7 +43,7 @@ impl Centre {
         joined.find(|member| !member.leaving).map(|member| member.id)
     }
 
-    pub(super) fn issue_replacement_token(
+    pub(crate) fn issue_replacement_token(
         &mut self,
         hash: u128,
         node: NodeId,
@@ -57,7 +57,7 @@ impl Centre {
         self.issue_token(hash, site, role, ttl, Some(node))
     }
 
-    pub(super) fn issue_token(
+    pub(crate) fn issue_token(
         &mut self,
         hash: u128,
         site: SiteId,
@@ -104,7 +104,7 @@ impl Centre {
         }
     }
 
-    pub(super) fn revoke_token(&mut self, id: Seq) -> Outcome {
+    pub(crate) fn revoke_token(&mut self, id: Seq) -> Outcome {
         let at = self.clocks.now;
         let Some(IssuedToken { token, .. }) = self.tokens.get_mut(&id) else {
             return Err(unknown_object("token", &alloc::format!("{}", id.0)));
@@ -121,7 +121,7 @@ impl Centre {
         }
     }
 
-    pub(super) fn redeem_token(&mut self, hash: u128, joiner: JoiningNode) -> Outcome {
+    pub(crate) fn redeem_token(&mut self, hash: u128, joiner: JoiningNode) -> Outcome {
         let JoiningNode { key, incarnation, address } = joiner;
         let token = self.tokens().find(|token| token.hash == hash);
         let token = token.ok_or(Rejection::TokenUnknown)?;
@@ -177,7 +177,7 @@ impl Centre {
 
     /// Returns the cluster member whose peer address is `address`, ignoring members that are
     /// leaving the cluster.
-    pub(super) fn node_at(&self, address: &Address) -> Option<NodeId> {
+    pub(crate) fn node_at(&self, address: &Address) -> Option<NodeId> {
         let has_address = |node: &&Node| !node.leaving && node.address() == Some(address);
         self.nodes.values().find(has_address).map(|node| node.id)
     }
@@ -186,7 +186,7 @@ impl Centre {
     ///
     /// A new witness site gets the lowest leader priority. Any other new site enables island mode
     /// if an existing site does.
-    pub(super) fn site_to_join(
+    pub(crate) fn site_to_join(
         &mut self,
         id: SiteId,
         role: NodeRole,

@@ -4,10 +4,10 @@
 use alloc::vec::Vec;
 
 use crate::agent::Agent;
-use crate::centre::Centre;
 use crate::contact::{Contact, Stage};
 use crate::limits;
 use crate::site::{CutOff, Site};
+use crate::state::centre::Centre;
 use crate::table::Slot;
 
 impl Centre {

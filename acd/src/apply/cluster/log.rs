@@ -4,8 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::Outcome;
-use crate::centre::Centre;
+use crate::apply::Outcome;
 use crate::command::{CheckpointVote, ClusterCommand, LeaderChoice};
 use crate::config::{PrincipalOptions, SiteConfig};
 use crate::contact::Contact;
@@ -16,6 +15,7 @@ use crate::reply::Reply;
 use crate::report::IntervalStats;
 use crate::roles::{Principal, Role, Roles};
 use crate::site::{NodeHome, NodeRole, Site};
+use crate::state::centre::Centre;
 use crate::text::Label;
 use crate::time::{Clocks, LogTime, Millis};
 use crate::{level, limits};
@@ -213,14 +213,14 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    pub(super) fn time_reply(&self) -> Reply {
+    pub(crate) fn time_reply(&self) -> Reply {
         Reply::Time { now: self.clocks.now, next_deadline: self.next_deadline() }
     }
 
     /// Rejects the current command unless it is the first in its log entry. Used for commands that
     /// advance log time, which must do so before anything else happens so that no deadline fires in
     /// the entry that set it.
-    pub(super) fn require_first_in_entry(&self) -> Result<(), Rejection> {
+    pub(crate) fn require_first_in_entry(&self) -> Result<(), Rejection> {
         if self.entry.commands == 0 { Ok(()) } else { Err(Rejection::NotFirst) }
     }
 

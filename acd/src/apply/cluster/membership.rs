@@ -5,19 +5,19 @@
 
 use alloc::vec::Vec;
 
-use super::Outcome;
-use super::configure::check_revision;
-use crate::centre::Centre;
+use crate::apply::Outcome;
+use crate::apply::configuration::objects::check_revision;
 use crate::event::Event;
 use crate::ids::{NodeId, Revision};
 use crate::members::{VoterCandidate, spread};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::site::{Node, NodeRole};
+use crate::state::centre::Centre;
 use crate::text::Address;
 
 impl Centre {
-    pub(super) fn set_node_role(
+    pub(crate) fn set_node_role(
         &mut self,
         node: NodeId,
         role: NodeRole,
@@ -46,7 +46,7 @@ impl Centre {
         Ok(self.bump_membership_revision())
     }
 
-    pub(super) fn retire_node(
+    pub(crate) fn retire_node(
         &mut self,
         node: NodeId,
         fewer: bool,
@@ -63,7 +63,7 @@ impl Centre {
 
     /// Marks a node as leaving the cluster and disconnects the agents and ingresses on it. The
     /// calling function must increment the membership revision.
-    pub(super) fn begin_retirement(&mut self, node: NodeId) {
+    pub(crate) fn begin_retirement(&mut self, node: NodeId) {
         if let Some(member) = self.nodes.get_mut(&node) {
             member.leaving = true;
         }
@@ -71,7 +71,7 @@ impl Centre {
         self.events.push(Event::NodeLeaving { node });
     }
 
-    pub(super) fn cancel_retirement(
+    pub(crate) fn cancel_retirement(
         &mut self,
         node: NodeId,
         expected: Option<Revision>,
@@ -95,7 +95,7 @@ impl Centre {
 
     /// Sets a node's new address. Only the leader can verify the address, when it updates the Raft
     /// membership.
-    pub(super) fn move_node(
+    pub(crate) fn move_node(
         &mut self,
         node: NodeId,
         address: Address,

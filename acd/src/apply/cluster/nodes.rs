@@ -2,14 +2,14 @@
 
 use alloc::vec::Vec;
 
-use super::{Outcome, unknown_object};
 use crate::agent::Agent;
-use crate::centre::Centre;
+use crate::apply::{Outcome, unknown_object};
 use crate::event::Event;
 use crate::ids::{NodeId, SiteId};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::site::{Node, NodeHome, NodeRole, Site};
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::{level, limits};
 

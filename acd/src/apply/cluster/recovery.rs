@@ -2,8 +2,7 @@
 
 use alloc::vec::Vec;
 
-use super::{Outcome, unknown_object};
-use crate::centre::Centre;
+use crate::apply::{Outcome, unknown_object};
 use crate::command::{ClusterCommand, Command};
 use crate::contact::{Contact, Stage};
 use crate::event::{Event, OfferEnd};
@@ -15,6 +14,7 @@ use crate::members::{Recovery, TokenEnd};
 use crate::record::Outcome as Ending;
 use crate::reply::Reply;
 use crate::site::{Node, NodeHome, NodeRole};
+use crate::state::centre::Centre;
 use crate::table::Slot;
 
 /// The feature level that introduced disaster recovery. Recovering a cluster at a lower level
@@ -77,7 +77,7 @@ impl Centre {
     ///
     /// This is safe because only the cluster's CA issues node certificates, and never for an
     /// unassigned id.
-    pub(super) fn is_recovery_node(&self, principal: &PrincipalId, command: &Command) -> bool {
+    pub(crate) fn is_recovery_node(&self, principal: &PrincipalId, command: &Command) -> bool {
         match command {
             Command::Cluster(ClusterCommand::Recovered { node, .. }) => {
                 *node == self.node_to_begin_with()
@@ -88,7 +88,7 @@ impl Centre {
         }
     }
 
-    pub(super) fn apply_recovery(
+    pub(crate) fn apply_recovery(
         &mut self,
         epoch: u64,
         node: NodeId,

@@ -5,14 +5,14 @@
 //! the matcher's supply and demand classes, which are rebuilt when a site enters or leaves the
 //! state.
 //!
-//! The same applies to a lost site whose sessions another node [relays](super::relay).
+//! The same applies to a lost site whose sessions another node [relays](crate::apply::relay).
 
 use alloc::vec::Vec;
 
-use crate::centre::Centre;
 use crate::contact::Stage;
 use crate::matching::{MatchView, view};
 use crate::site::Site;
+use crate::state::centre::Centre;
 use crate::table::Slot;
 
 impl Centre {

@@ -10,10 +10,9 @@
 
 use alloc::vec::Vec;
 
-use super::Outcome;
-use super::configure::check_revision;
-use super::joining::JoiningNode;
-use crate::centre::Centre;
+use crate::apply::Outcome;
+use crate::apply::cluster::joining::JoiningNode;
+use crate::apply::configuration::objects::check_revision;
 use crate::command::SiteCommand;
 use crate::config::ReturnMode;
 use crate::contact::{Contact, Stage};
@@ -23,6 +22,7 @@ use crate::record::Outcome as Ending;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::site::{Drain, Site};
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::time::Millis;
 use crate::{level, limits};

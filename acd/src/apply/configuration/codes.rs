@@ -1,13 +1,13 @@
 //! Configuration of break reason codes and disposition codes.
 
-use super::configure::check_revision;
-use super::{Outcome, unknown_object};
 use crate::agent::{Agent, Presence};
-use crate::centre::Centre;
+use crate::apply::configuration::objects::check_revision;
+use crate::apply::{Outcome, unknown_object};
 use crate::config::{CodeEntry, CodeList, WholeChoice, limit};
 use crate::event::NotReadyReason;
 use crate::ids::{ChoiceId, QueueId, Revision};
 use crate::limits;
+use crate::state::centre::Centre;
 
 impl Centre {
     pub(crate) fn put_code(

@@ -5,9 +5,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::mem::take;
 
-use super::{Outcome, unknown_object};
+use crate::apply::{Outcome, unknown_object};
 use crate::catalogue::{CalendarEntry, Skill};
-use crate::centre::Centre;
 use crate::command::ConfigCommand;
 use crate::config::{
     Calendar, CalendarOptions, PrincipalOptions, Provider, RecordingRules, Requirement, SitePolicy,
@@ -22,6 +21,7 @@ use crate::reply::Reply;
 use crate::roles::{Principal, Role, Roles, UNSCOPED_ROLES};
 use crate::scope::Scope;
 use crate::site::Site;
+use crate::state::centre::Centre;
 use crate::table::{Entity, Slot, Table};
 use crate::time::LogTime;
 

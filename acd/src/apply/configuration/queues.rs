@@ -4,10 +4,9 @@
 
 use alloc::vec::Vec;
 
-use super::admission::Admission;
-use super::configure::{check_revision, check_table_capacity, check_unused};
-use super::{Outcome, unknown_object};
-use crate::centre::Centre;
+use crate::apply::configuration::objects::{check_revision, check_table_capacity, check_unused};
+use crate::apply::contacts::admission::Admission;
+use crate::apply::{Outcome, unknown_object};
 use crate::config::{Assignment, Overflow, QueueConfig, SitePolicy};
 use crate::contact::{Contact, Stage};
 use crate::event::{Event, ObjectKind, OverflowCause};
@@ -16,6 +15,7 @@ use crate::queue::{Closure, Queue};
 use crate::record::Outcome as Ending;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::time::LogTime;
 use crate::{level, limits};

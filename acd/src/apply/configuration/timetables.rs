@@ -2,13 +2,13 @@
 
 use alloc::vec::Vec;
 
-use super::configure::check_revision;
-use super::{Outcome, unknown_object};
-use crate::centre::Centre;
+use crate::apply::configuration::objects::check_revision;
+use crate::apply::{Outcome, unknown_object};
 use crate::config::{Calendar, Interval, Settings};
 use crate::event::ObjectKind;
 use crate::ids::{CalendarId, Revision};
 use crate::reply::Reply;
+use crate::state::centre::Centre;
 use crate::time::LogTime;
 use crate::timetable::{Rules, Timetable};
 

@@ -3,8 +3,7 @@
 use alloc::boxed::Box;
 use core::mem::take;
 
-use super::Outcome;
-use crate::centre::Centre;
+use crate::apply::Outcome;
 use crate::command::{Command, ConfigCommand, Put};
 use crate::config::{
     Object, RecordingRules, ScreenPopRules, WholeAgent, WholeCalendar, WholePrincipal, WholeQueue,
@@ -14,6 +13,7 @@ use crate::event::ObjectKind;
 use crate::ids::{PrincipalId, Revision};
 use crate::rejection::Rejection;
 use crate::roles::{Role, Roles};
+use crate::state::centre::Centre;
 use crate::timetable::rules_of;
 
 impl Centre {

@@ -2,8 +2,7 @@
 //!
 //! The queue length limit applies only to new arrivals, not to contacts that have waited elsewhere.
 
-use super::waiting::can_become_callback;
-use crate::centre::Centre;
+use crate::apply::contacts::waiting::can_become_callback;
 use crate::channel::Channel;
 use crate::config::Overflow;
 use crate::contact::{Contact, Stage};
@@ -11,6 +10,7 @@ use crate::event::{OfferEnd, OverflowCause};
 use crate::queue::Queue;
 use crate::record::RejectReason;
 use crate::rejection::Rejection;
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::time::Millis;
 use crate::{level, limits};

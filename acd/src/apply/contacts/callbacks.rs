@@ -4,9 +4,8 @@
 
 use alloc::vec::Vec;
 
-use super::{Outcome, unknown_object};
 use crate::agent::Agent;
-use crate::centre::Centre;
+use crate::apply::{Outcome, unknown_object};
 use crate::channel::Channel;
 use crate::command::BridgeFailure;
 use crate::config::Calendar;
@@ -18,6 +17,7 @@ use crate::record::Outcome as Ending;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::roles::CUSTOMER_ACTION_ROLES;
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::time::{AttendedTime, LogTime, Millis};
 use crate::{level, limits};
@@ -31,7 +31,7 @@ impl Centre {
     }
 
     /// Returns the earliest known time at or after `from` at which `queue` is open.
-    pub(super) fn next_opening(&self, queue: Slot<Queue>, from: LogTime) -> LogTime {
+    pub(crate) fn next_opening(&self, queue: Slot<Queue>, from: LogTime) -> LogTime {
         let queue = self.queues.get(queue);
         let from = queue.closure.map_or(from, |closure| closure.until.max(from));
         self.queue_calendar(queue).map_or(from, |hours| hours.opens(from))
@@ -134,7 +134,7 @@ impl Centre {
     }
 
     /// Changes the time at which a callback is due.
-    pub(super) fn reschedule(&mut self, slot: Slot<Contact>, until: LogTime) {
+    pub(crate) fn reschedule(&mut self, slot: Slot<Contact>, until: LogTime) {
         let contact = self.contacts.get_mut(slot);
         contact.stage = Stage::Scheduled { until };
         contact.review = Some(until);

@@ -16,18 +16,18 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
-use super::Outcome;
 use crate::agent::Agent;
-use crate::call_leases::CallLease;
-use crate::centre::Centre;
+use crate::apply::Outcome;
 use crate::channel::{Channel, Medium};
 use crate::config::{Phone, PhoneName, PhoneNumber, limit};
 use crate::contact::{Contact, Stage};
 use crate::event::OfferEnd;
 use crate::ids::{ContactId, PrincipalId};
-use crate::lines::{customer_hashes, customer_index_hash, is_same_phone};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
+use crate::state::call_leases::CallLease;
+use crate::state::centre::Centre;
+use crate::state::lines::{customer_hashes, customer_index_hash, is_same_phone};
 use crate::table::Slot;
 use crate::time::Millis;
 use crate::{level, limits};
@@ -407,7 +407,7 @@ impl Centre {
     /// Returns the agents whose phone would stay busy if this call continued after its contact
     /// closed: `agent` and the logged-in agents who share that phone. Empty if no connector would
     /// report the end of the call.
-    pub(super) fn agents_blocked_by_call(
+    pub(crate) fn agents_blocked_by_call(
         &self,
         slot: Slot<Contact>,
         agent: Slot<Agent>,

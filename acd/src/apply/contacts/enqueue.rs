@@ -3,13 +3,12 @@
 use alloc::string::String;
 use alloc::sync::Arc;
 
-use crate::centre::Centre;
 use crate::channel::Channel;
+use crate::collections::digest::Digest;
 use crate::command::{Enqueue, TransferTarget};
 use crate::config::queue::normalise_requirements;
 use crate::config::{Priority, Requirements};
 use crate::contact::{Contact, Stage};
-use crate::digest::Digest;
 use crate::event::ContactEvent;
 use crate::event_history::ContactHistory;
 use crate::ids::{ContactId, PrincipalId};
@@ -19,13 +18,14 @@ use crate::record::{Outcome as Ending, RejectReason, is_valid_identifier};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::site::Site;
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::text::Attributes;
 use crate::time::{LogTime, Millis};
 use crate::{level, limits};
 
-use super::admission::Admission;
-use super::{Outcome, unknown_object};
+use crate::apply::contacts::admission::Admission;
+use crate::apply::{Outcome, unknown_object};
 
 /// Parameters for creating a contact.
 pub(crate) struct NewContact {

@@ -7,8 +7,7 @@
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::Outcome;
-use crate::centre::Centre;
+use crate::apply::Outcome;
 use crate::config::limit;
 use crate::erasure::Erasure;
 use crate::event::OfferEnd;
@@ -18,12 +17,13 @@ use crate::limits;
 use crate::record::{ContactRecord, Outcome as Ending};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
+use crate::state::centre::Centre;
 use crate::text::{Attributes, Label};
 
 impl Centre {
     /// Records the erasure of the customers' data up to the current log entry. `customers` are
     /// hashes of customer ids, keyed with `key`.
-    pub(super) fn erase(
+    pub(crate) fn erase(
         &mut self,
         key: u128,
         mut customers: Vec<u128>,
@@ -57,7 +57,7 @@ impl Centre {
 
     /// Marks a live contact as belonging to an erased customer, and withdraws it if it is a pending
     /// callback.
-    pub(super) fn erase_live(&mut self, contact: &ContactId, customer: u128) {
+    pub(crate) fn erase_live(&mut self, contact: &ContactId, customer: u128) {
         let Some(slot) = self.find_contact(contact) else { return };
         self.contacts.get_mut(slot).details_mut().erased = Some(customer);
         if self.is_pending_callback(slot) && !self.contacts.get(slot).stage.is_live() {
@@ -68,7 +68,7 @@ impl Centre {
     /// Removes an erased customer's identity, the notes and the recording reference from a contact
     /// record. Also lists the contact and its recording for erasure, so that connectors delete the
     /// recording even if they report it later.
-    pub(super) fn anonymise_record(&mut self, record: &mut ContactRecord, customer: u128) {
+    pub(crate) fn anonymise_record(&mut self, record: &mut ContactRecord, customer: u128) {
         record.attributes = Attributes::default();
         record.about = Attributes::default();
         record.notes = None;

@@ -4,7 +4,6 @@ use alloc::boxed::Box;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use crate::centre::Centre;
 use crate::config::ServiceTarget;
 use crate::contact::{Contact, Origin};
 use crate::event_history::{CarryOver, HistoryChunk, HistoryEntry, HistoryEvent};
@@ -12,6 +11,7 @@ use crate::ids::QueueId;
 use crate::level;
 use crate::queue::Queue;
 use crate::record::{Amended, Amendment, queues_on};
+use crate::state::centre::Centre;
 use crate::table::{Slot, Table};
 use crate::time::Millis;
 
@@ -52,7 +52,7 @@ impl Centre {
 
     /// If the current command's event is backdated, moves any later events in the contact's history
     /// back to that event's time, so that the history stays in chronological order.
-    pub(super) fn clamp_history(&mut self, slot: Slot<Contact>) {
+    pub(crate) fn clamp_history(&mut self, slot: Slot<Contact>) {
         if let Some(at) = self.backdated_time(slot) {
             let contact = self.contacts.get_mut(slot);
             contact.way.clamp_to(at.since(contact.arrived));

@@ -4,9 +4,8 @@
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::admission::Admission;
-use super::{Outcome, unknown_object};
-use crate::centre::Centre;
+use crate::apply::contacts::admission::Admission;
+use crate::apply::{Outcome, unknown_object};
 use crate::channel::Channel;
 use crate::command::{ContactCommand, HeldContact};
 use crate::contact::{Contact, Stage};
@@ -17,6 +16,7 @@ use crate::record::Outcome as Ending;
 use crate::rejection::Rejection;
 use crate::reply::{Reply, Verdict};
 use crate::roles::{Role, Roles};
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::text::Label;
 use crate::time::{AttendedTime, LogTime};

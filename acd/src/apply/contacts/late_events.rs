@@ -4,10 +4,10 @@
 //! own times are backdated: arrival, answer, hold, transfer and end. Deadlines, offers and agent
 //! states always use the time of the log entry.
 
-use crate::centre::Centre;
 use crate::command::{Command, ContactCommand, WorkCommand};
 use crate::contact::Contact;
 use crate::event_history::{HistoryEvent, SimpleEvent};
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::time::{LogTime, Millis};
 use crate::{level, limits};
@@ -24,7 +24,7 @@ pub(crate) struct LateEvent {
 impl Centre {
     /// Returns the state needed to backdate the event that `command` reports, which happened `age`
     /// ago.
-    pub(super) fn late_event(&self, command: &Command, age: Option<Millis>) -> LateEvent {
+    pub(crate) fn late_event(&self, command: &Command, age: Option<Millis>) -> LateEvent {
         use ContactCommand as C;
         use WorkCommand as W;
         let reports_event = matches!(
@@ -42,14 +42,14 @@ impl Centre {
 
     /// Returns the time at which the event that the current command reports took place, according
     /// to the command's sender.
-    pub(super) fn reported_time(&self) -> LogTime {
+    pub(crate) fn reported_time(&self) -> LogTime {
         LogTime(self.clocks.now.0.saturating_sub(self.entry.late.age.0))
     }
 
     /// Makes the current command record its changes to this contact at the time at which the
     /// ingress says the event happened, but not before `earliest` or the contact's previous event.
     /// Changes no replicated state, so the command may still be rejected.
-    pub(super) fn backdate(&mut self, slot: Slot<Contact>, earliest: Option<LogTime>) {
+    pub(crate) fn backdate(&mut self, slot: Slot<Contact>, earliest: Option<LogTime>) {
         if self.entry.late.age == Millis::ZERO {
             return;
         }
@@ -63,13 +63,13 @@ impl Centre {
 
     /// Returns the time of the current command's event if it is [backdated](Self::backdate) for
     /// this contact.
-    pub(super) fn backdated_time(&self, slot: Slot<Contact>) -> Option<LogTime> {
+    pub(crate) fn backdated_time(&self, slot: Slot<Contact>) -> Option<LogTime> {
         self.entry.late.backdated.filter(|(contact, _)| *contact == slot).map(|(_, at)| at)
     }
 
     /// Returns the time to record for a change to this contact: the backdated time if the ingress
     /// reported the event late, and otherwise the current log time.
-    pub(super) fn event_time(&self, slot: Slot<Contact>) -> LogTime {
+    pub(crate) fn event_time(&self, slot: Slot<Contact>) -> LogTime {
         self.backdated_time(slot).unwrap_or(self.clocks.now)
     }
 }

@@ -6,8 +6,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::external_consultations::DIALLED_ATTRIBUTE;
-use crate::centre::Centre;
+use crate::apply::calls::external_consultations::DIALLED_ATTRIBUTE;
 use crate::channel::{Channel, Medium};
 use crate::command::{AgentCommand, Command, ContactCommand, Submission, WorkCommand};
 use crate::config::{NumberPlan, NumberSource, PhoneNumber};
@@ -15,6 +14,7 @@ use crate::contact::Contact;
 use crate::ids::SiteId;
 use crate::level;
 use crate::site::Site;
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::text::Attributes;
 
@@ -86,7 +86,7 @@ impl Centre {
     }
 
     /// Returns the numbering plan of a site, falling back to the plan in the global settings.
-    pub(super) fn number_plan_at(&self, site: Option<Slot<Site>>) -> Option<&NumberPlan> {
+    pub(crate) fn number_plan_at(&self, site: Option<Slot<Site>>) -> Option<&NumberPlan> {
         let own = site.and_then(|site| self.sites.get(site).options.numbers.as_ref());
         own.or(self.settings_options.numbers.as_ref())
     }
@@ -94,7 +94,7 @@ impl Centre {
     /// Returns the E.164 form of the phone number `written`, or `None` if it is to be left
     /// unchanged. Uses the result that the receiving node attached to the current command if there
     /// is one, and otherwise applies `plan`.
-    pub(super) fn complete_number(&self, plan: &NumberPlan, written: &str) -> Option<String> {
+    pub(crate) fn complete_number(&self, plan: &NumberPlan, written: &str) -> Option<String> {
         match self.entry.numbers.iter().find(|number| number.written.as_str() == written) {
             Some(completed) => completed.full.as_ref().map(|full| full.as_str().into()),
             None => plan.in_full(written),
@@ -115,7 +115,7 @@ impl Centre {
 
     /// Expands the phone numbers in a new contact's attributes to E.164, so that different formats
     /// of one number identify the same customer.
-    pub(super) fn complete_numbers(&self, contact: &mut Contact) {
+    pub(crate) fn complete_numbers(&self, contact: &mut Contact) {
         let Some(plan) = self.number_plan_at(Some(contact.site)) else { return };
         let address = number_attribute(contact.channel);
         let is_number = |name: &str| name == address || name == "callback";

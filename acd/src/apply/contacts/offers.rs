@@ -3,13 +3,13 @@
 use alloc::sync::Arc;
 
 use crate::agent::{Agent, Presence};
-use crate::centre::Centre;
 use crate::channel::Medium;
 use crate::contact::{Contact, Engagement, PastOffer, Stage};
 use crate::event::{AgentEvent, ContactEvent, NotReadyReason, OfferEnd};
 use crate::ids::OfferToken;
 use crate::matching::{AgentSelection, SiteSelectionState};
 use crate::report::AgentTime;
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::time::Millis;
 use crate::{level, limits};

@@ -5,17 +5,17 @@
 
 use alloc::string::String;
 
-use super::Outcome;
-use super::enqueue::NewContact;
-use super::external_consultations::DIALLED_ATTRIBUTE;
-use crate::centre::Centre;
+use crate::apply::Outcome;
+use crate::apply::calls::external_consultations::DIALLED_ATTRIBUTE;
+use crate::apply::contacts::enqueue::NewContact;
 use crate::channel::{Channel, Medium};
+use crate::collections::digest::Digest;
 use crate::config::PhoneNumber;
 use crate::contact::{Contact, Engagement};
-use crate::digest::Digest;
 use crate::ids::ContactId;
 use crate::level;
 use crate::rejection::Rejection;
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::time::LogTime;
 
@@ -92,7 +92,7 @@ impl Centre {
 
 /// Computes the fingerprint that distinguishes a retried callback request from a different contact
 /// with the same id.
-pub(super) fn callback_fingerprint(
+pub(crate) fn callback_fingerprint(
     contact: &ContactId,
     at: LogTime,
     number: Option<&PhoneNumber>,

@@ -2,9 +2,8 @@
 
 use alloc::boxed::Box;
 
-use super::admission::Admission;
-use super::external_consultations::DIALLED_ATTRIBUTE;
-use crate::centre::Centre;
+use crate::apply::calls::external_consultations::DIALLED_ATTRIBUTE;
+use crate::apply::contacts::admission::Admission;
 use crate::channel::{Channel, Media, Medium};
 use crate::config::{Overflow, SitePolicy};
 use crate::contact::{Callback, Contact, Origin, Preferred, Stage};
@@ -15,6 +14,7 @@ use crate::matching::{MatchView, view};
 use crate::metrics::QueueCounters;
 use crate::queue::Queue;
 use crate::record::{Outcome, RejectReason};
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::time::{AttendedTime, LogTime, Millis};
 use crate::{level, limits};

@@ -9,12 +9,12 @@
 //! - The cluster keeps the agent busy until the connector at the agent's phone reports the end of the call.
 //! - The merge takes the contact from the island, and the disposition and notes from the cluster.
 
-use crate::centre::Centre;
 use crate::command::WorkCommand;
 use crate::contact::{Contact, ContactSegment, Engagement, Stage};
 use crate::event::OfferEnd;
 use crate::ids::OfferToken;
 use crate::level;
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::time::Millis;
 
@@ -23,7 +23,7 @@ impl Centre {
 
     /// Returns a contact's engagement (its agent and offer token) if this node is in island mode
     /// and that agent works at another site.
-    pub(super) fn remote_engagement(&self, contact: &Contact) -> Option<Engagement> {
+    pub(crate) fn remote_engagement(&self, contact: &Contact) -> Option<Engagement> {
         let own = self.island.as_ref().filter(|_| self.supports_level(level::CROSS_SITE_CALLS))?;
         contact.stage.engagement().filter(|with| *self.sites.get(with.site).id() != own.island.site)
     }
@@ -33,7 +33,7 @@ impl Centre {
     /// has bridged the call.
     ///
     /// The trunk may be down, and the caller must not wait for the connect timeout.
-    pub(super) fn withdraw_unbridged_remote_offer(
+    pub(crate) fn withdraw_unbridged_remote_offer(
         &mut self,
         slot: Slot<Contact>,
         bridged: Option<OfferToken>,
@@ -51,7 +51,7 @@ impl Centre {
     /// In island mode, requeues a caller whose connector no longer has a channel to the caller's
     /// agent at another site. A restarted connector uses this to report a trunk that failed while
     /// the connector was down. Returns `false` if `token` does not identify such a conversation.
-    pub(super) fn requeue_lost_remote_call(
+    pub(crate) fn requeue_lost_remote_call(
         &mut self,
         slot: Slot<Contact>,
         token: OfferToken,
@@ -73,7 +73,7 @@ impl Centre {
     ///
     /// An `End` from anyone but the agent does not qualify, since it reports that the call has
     /// already ended.
-    pub(super) fn leaves_phone_connected(
+    pub(crate) fn leaves_phone_connected(
         &self,
         slot: Slot<Contact>,
         command: &WorkCommand,
@@ -92,7 +92,7 @@ impl Centre {
     /// Returns the disposition and notes that an agent entered in the cluster while their caller's
     /// site was in island mode, for a conversation that is still open in the cluster. `copy` is the
     /// cluster's version of the contact that is being merged.
-    pub(super) fn remote_agent_input(&self, copy: &Contact) -> Option<ContactSegment> {
+    pub(crate) fn remote_agent_input(&self, copy: &Contact) -> Option<ContactSegment> {
         let with =
             copy.stage.engagement().filter(|_| self.supports_level(level::CROSS_SITE_CALLS))?;
         // An agent without a session worked on the island, which has the newer data.
@@ -110,14 +110,14 @@ impl Centre {
     /// Returns whether the cluster ended offer `token`, and so freed its agent, while the caller's
     /// site was in island mode. `copy` is the cluster's version of the contact that is being
     /// merged.
-    pub(super) fn was_released(&self, copy: &Contact, token: OfferToken) -> bool {
+    pub(crate) fn was_released(&self, copy: &Contact, token: OfferToken) -> bool {
         self.supports_level(level::CROSS_SITE_CALLS)
             && copy.past_offers.iter().any(|past| past.token == token)
     }
 
     /// Ends an agent's wrap-up and their not-ready state for a non-ACD call, when an island merge
     /// gives the agent back a conversation that the cluster took from them during the partition.
-    pub(super) fn resume_conversation(&mut self, engagement: Engagement) {
+    pub(crate) fn resume_conversation(&mut self, engagement: Engagement) {
         self.end_wrap_up(engagement.agent, engagement.token);
         self.end_other_call(engagement.agent);
     }
@@ -125,7 +125,7 @@ impl Centre {
 
 /// During an island merge, adds the disposition and notes that an agent entered in the cluster
 /// (`input`) to the island's version of the contact.
-pub(super) fn add_remote_input(contact: &mut Contact, input: ContactSegment) {
+pub(crate) fn add_remote_input(contact: &mut Contact, input: ContactSegment) {
     let ContactSegment { token, disposition, resolved, notes, .. } = input;
     if contact.stage.engagement().is_some_and(|with| with.token == token) {
         let details = contact.details_mut();

@@ -7,10 +7,10 @@ use alloc::string::String;
 use alloc::{format, vec::Vec};
 
 use crate::agent::Agent;
-use crate::centre::Centre;
 use crate::channel::{Channel, Medium};
 use crate::contact::{Contact, Engagement, Stage};
 use crate::event::{OfferEnd, SiteState};
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::time::Millis;
 use crate::{level, limits};
@@ -30,7 +30,7 @@ impl Centre {
 
     /// Postpones the deadline of a call that an island may be serving. Returns `false` if the
     /// cluster should handle the deadline as usual.
-    pub(super) fn postpone_call_deadline(&mut self, slot: Slot<Contact>) -> bool {
+    pub(crate) fn postpone_call_deadline(&mut self, slot: Slot<Contact>) -> bool {
         if !self.may_be_on_island(slot) {
             return false;
         }
@@ -73,7 +73,7 @@ impl Centre {
     /// Returns a description, for each site that may be in island mode, of the calls that the site
     /// may be serving without the cluster's knowledge. Such calls may use any queue or skill, so
     /// the descriptions serve as reasons to reject deleting one.
-    pub(super) fn describe_island_calls(&self) -> impl Iterator<Item = String> {
+    pub(crate) fn describe_island_calls(&self) -> impl Iterator<Item = String> {
         let now = self.clocks.now;
         let sites = self.sites.iter().filter(move |site| site.may_be_island(now));
         sites.map(|site| format!("calls that {} may be serving alone", site.id()))
@@ -84,7 +84,7 @@ impl Centre {
     ///
     /// In the cluster, this holds if the agent's site may be in island mode. On an island, it holds
     /// if the island has none of the agent's calls, since another island at the site may have them.
-    pub(super) fn is_counted_elsewhere(&self, slot: Slot<Agent>) -> bool {
+    pub(crate) fn is_counted_elsewhere(&self, slot: Slot<Agent>) -> bool {
         let agent = self.agents.get(slot);
         if agent.live_session().is_some() {
             return false;
@@ -109,7 +109,7 @@ impl Centre {
     ///
     /// A site may have done so if the gap was long enough to start island mode, or if the site was
     /// already unresponsive before the gap.
-    pub(super) fn exclude_island_gap(&mut self, gap: Millis) {
+    pub(crate) fn exclude_island_gap(&mut self, gap: Millis) {
         let may_have_served = |slot: &Slot<Agent>| {
             let session = self.agents.get(*slot).session.filter(|_| self.island.is_none());
             session.map(|session| self.sites.get(session.site)).is_some_and(|site| {
@@ -127,7 +127,7 @@ impl Centre {
     /// Returns whether the contact is a conversation whose customer is at a partitioned site that
     /// may be in island mode. Such a call may continue there after its agent, who is still
     /// connected to the cluster, ends it.
-    pub(super) fn may_continue_on_island(&self, slot: Slot<Contact>) -> bool {
+    pub(crate) fn may_continue_on_island(&self, slot: Slot<Contact>) -> bool {
         matches!(self.contacts.get(slot).stage, Stage::Connected { .. } | Stage::Held { .. })
             && self.is_customer(slot)
             && self.may_be_on_island(slot)
@@ -135,7 +135,7 @@ impl Centre {
 
     /// Excludes a contact from its queue's length if the contact's ingress is disconnected and its
     /// site may be serving it in island mode.
-    pub(super) fn mark_kept_for_island(&mut self, slot: Slot<Contact>) {
+    pub(crate) fn mark_kept_for_island(&mut self, slot: Slot<Contact>) {
         if !self.contacts.get(slot).is_kept() && self.may_be_on_island(slot) {
             self.set_kept(slot, true);
         }
@@ -143,7 +143,7 @@ impl Centre {
 
     /// Resumes counting a contact as waiting after it was excluded because an island may have been
     /// serving it.
-    pub(super) fn unmark_kept_for_island(&mut self, slot: Slot<Contact>) {
+    pub(crate) fn unmark_kept_for_island(&mut self, slot: Slot<Contact>) {
         if self.contacts.get(slot).is_kept() {
             self.set_kept(slot, false);
         }
@@ -159,7 +159,7 @@ impl Centre {
 
     /// Separates a customer from an agent on the other side of a partition. The customer is
     /// requeued unless the ingress reports that the conversation continues.
-    pub(super) fn split_cross_site_call(&mut self, slot: Slot<Contact>, engagement: Engagement) {
+    pub(crate) fn split_cross_site_call(&mut self, slot: Slot<Contact>, engagement: Engagement) {
         let queue = self.contacts.get(slot).queue;
         self.detach_for_transfer(slot, engagement, queue);
         if let Some(last) = self.contacts.get_mut(slot).past_offers.last_mut() {

@@ -3,9 +3,8 @@
 
 use alloc::vec::Vec;
 
-use super::{Outcome, unknown_object};
 use crate::agent::{Agent, Presence};
-use crate::centre::Centre;
+use crate::apply::{Outcome, unknown_object};
 use crate::channel::{Channel, Medium};
 use crate::command::{ClusterCommand, Command, SiteCommand};
 use crate::contact::{Contact, Engagement, Stage};
@@ -20,6 +19,7 @@ use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::report::IntervalStats;
 use crate::site::{NodeRole, Site};
+use crate::state::centre::Centre;
 use crate::table::Slot;
 
 impl Centre {
@@ -34,7 +34,7 @@ impl Centre {
     /// Returns the reply to `command` if this is the frozen state of a site whose island mode has
     /// ended. Returns `None` if the command should be applied as usual, because this is not such a
     /// state or the command starts island mode again.
-    pub(super) fn ended_island_reply(&self, command: &Command) -> Option<Outcome> {
+    pub(crate) fn ended_island_reply(&self, command: &Command) -> Option<Outcome> {
         use ClusterCommand as L;
         let own = self.island.as_ref().filter(|own| own.over.is_some())?;
         Some(match command {
@@ -49,7 +49,7 @@ impl Centre {
     }
 
     /// On an island, rejects any new contact other than a call from the site's own connectors.
-    pub(super) fn check_island_arrival(
+    pub(crate) fn check_island_arrival(
         &self,
         principal: &PrincipalId,
         channel: Channel,
@@ -67,7 +67,7 @@ impl Centre {
 
     /// On an island, rejects commands reserved for the cluster: all administration except that of
     /// agents and calls.
-    pub(super) fn check_island_command(&self, command: &Command) -> Result<(), Rejection> {
+    pub(crate) fn check_island_command(&self, command: &Command) -> Result<(), Rejection> {
         use ClusterCommand as L;
         use SiteCommand as S;
         let Some(own) = &self.island else { return Ok(()) };
@@ -105,7 +105,7 @@ impl Centre {
 
     /// Starts island mode at the partitioned site of `node`. Applied as the first log entry on top
     /// of the last state that the node received from the cluster.
-    pub(super) fn begin_island(&mut self, epoch: u64, node: NodeId) -> Outcome {
+    pub(crate) fn begin_island(&mut self, epoch: u64, node: NodeId) -> Outcome {
         if self.island.as_ref().is_some_and(|own| own.island.epoch == epoch) {
             return Ok(Reply::Done);
         }
@@ -275,7 +275,7 @@ impl Centre {
     /// In island mode, records that `ingress` has connected to this island, which handles its calls
     /// from now on. Until now another island at the same site may have handled those calls and
     /// counted their agents' time.
-    pub(super) fn record_island_ingress(&mut self, ingress: &PrincipalId) {
+    pub(crate) fn record_island_ingress(&mut self, ingress: &PrincipalId) {
         if self.has_calls_of(ingress) {
             return;
         }
@@ -296,7 +296,7 @@ impl Centre {
     /// Ends island mode at `site` and freezes the island's state for the merge into the cluster.
     /// All agents and ingresses are disconnected as on a node loss, so open contacts are merged as
     /// stranded or orphaned.
-    pub(super) fn end_island(&mut self, principal: &PrincipalId, site: &SiteId) -> Outcome {
+    pub(crate) fn end_island(&mut self, principal: &PrincipalId, site: &SiteId) -> Outcome {
         if self.island.as_ref().is_none_or(|own| own.island.site != *site) {
             return Err(unknown_object("island", site.as_str()));
         }

@@ -18,11 +18,10 @@ use prost::Message;
 use proto::stored::v1;
 use v1::island_item::Item;
 
-use super::Outcome;
-use super::cross_site::add_remote_input;
-use super::transfers::disposition_event;
 use crate::agent::{Agent, Presence};
-use crate::centre::Centre;
+use crate::apply::Outcome;
+use crate::apply::calls::transfers::disposition_event;
+use crate::apply::islands::cross_site::add_remote_input;
 use crate::codec::decode_record;
 use crate::codec::stored::{Stored, malformed};
 use crate::contact::{Contact, ContactSegment, Details, Engagement, Stage};
@@ -34,6 +33,7 @@ use crate::island::{Island, IslandMerge};
 use crate::record::{AgentRecord, Amended, Amendment, AuditRecord, ContactRecord, Record};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::{level, limits};
 
@@ -41,7 +41,7 @@ impl Centre {
     /// Merges chunk number `part` of the state that a site built up in island mode into the
     /// cluster. A repeated chunk is ignored, and a chunk that skips ahead is rejected. `drawn` is
     /// the last sequence number that the island assigned.
-    pub(super) fn merge_island_part(
+    pub(crate) fn merge_island_part(
         &mut self,
         island: Island,
         drawn: Seq,
@@ -124,7 +124,7 @@ impl Centre {
 
     /// Removes a contact without emitting a record or an event. Used when island mode starts or is
     /// merged, for a contact whose authoritative copy is on the other side of the partition.
-    pub(super) fn remove_contact_silently(&mut self, slot: Slot<Contact>) -> Contact {
+    pub(crate) fn remove_contact_silently(&mut self, slot: Slot<Contact>) -> Contact {
         let stage = self.contacts.get(slot).stage;
         if stage == Stage::Queued {
             self.stop_waiting(slot);

@@ -7,7 +7,7 @@ use alloc::fmt::format;
 use alloc::string::String;
 use core::fmt::Display;
 
-use crate::digest::Digest;
+use crate::collections::digest::Digest;
 use crate::ids::{AlarmId, PrincipalId};
 use crate::text::Label;
 use crate::time::{LogTime, Millis};

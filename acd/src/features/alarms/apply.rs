@@ -2,11 +2,11 @@
 
 use crate::alarm::Alarm;
 use crate::apply::{Outcome, check_range, unknown_object};
-use crate::centre::Centre;
 use crate::event::Event;
 use crate::ids::{AlarmId, PrincipalId};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
+use crate::state::centre::Centre;
 use crate::text::Label;
 use crate::time::Millis;
 use crate::{event, level, limits};

@@ -15,12 +15,11 @@ use proto::stored::v1::snapshot_item::Item;
 
 use crate::alarm::Alarm;
 use crate::apply::Outcome;
-use crate::centre::Centre;
 use crate::codec::stored::Stored;
+use crate::collections::digest::Digest;
 use crate::command::metadata::{centre_wide_metadata, node_only_metadata};
 use crate::command::{Command, CommandMetadata, OperationsCommand};
 use crate::config::limit;
-use crate::digest::Digest;
 use crate::event::ObjectKind;
 use crate::features::dispatch::misrouted;
 use crate::features::{Feature, ItemKey, ItemKind, Merged, Sender};
@@ -29,6 +28,7 @@ use crate::island::Island;
 use crate::level;
 use crate::rejection::Rejection;
 use crate::roles::Role;
+use crate::state::centre::Centre;
 use crate::table::HashMode;
 use crate::time::Millis;
 

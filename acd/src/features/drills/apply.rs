@@ -3,9 +3,8 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use crate::apply::configure::check_revision;
+use crate::apply::configuration::objects::check_revision;
 use crate::apply::{Outcome, unknown_object};
-use crate::centre::Centre;
 use crate::drill::{Aborted, Drill, DrillMeasurements, DrillPlan, LogCheck, Phase};
 use crate::event::{Event, SiteState};
 use crate::ids::{DrillId, NodeId, PrincipalId, Revision, SiteId};
@@ -15,6 +14,7 @@ use crate::metrics::QueueCounters;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::site::{NodeRole, Site};
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::text::Label;
 

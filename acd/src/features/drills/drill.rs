@@ -14,9 +14,9 @@ use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
 
+use crate::collections::digest::Digest;
 use crate::config::in_range;
 use crate::config::queue::check_timeout;
-use crate::digest::Digest;
 use crate::ids::{ContactId, DrillId, NodeId, PrincipalId, QueueId, SiteId};
 use crate::island::{Island, IslandMerge};
 use crate::limits;

@@ -3,8 +3,7 @@
 //! The island does not know when the drill ends. So the cluster counts the island's contacts from
 //! their histories as it merges them, each wait in the phase of the drill in which it ended.
 
-use crate::apply::contact_history::service_target;
-use crate::centre::Centre;
+use crate::apply::contacts::history::service_target;
 use crate::channel::Channel;
 use crate::contact::{Contact, Stage};
 use crate::drill::Drill;
@@ -16,6 +15,7 @@ use crate::level;
 use crate::metrics::QueueCounters;
 use crate::queue::Queue;
 use crate::record::ContactRecord;
+use crate::state::centre::Centre;
 use crate::table::Table;
 use crate::time::LogTime;
 

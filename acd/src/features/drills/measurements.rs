@@ -5,7 +5,6 @@
 
 use alloc::vec::Vec;
 
-use crate::centre::Centre;
 use crate::contact::{Contact, Stage};
 use crate::drill::{Drill, NewLeader, Phase};
 use crate::event::{AgentEvent, ContactEvent, Event, OfferEnd, SiteState};
@@ -13,6 +12,7 @@ use crate::ids::{AgentId, ContactId, DrillId, SiteId};
 use crate::island::IslandMerge;
 use crate::metrics::QueueCounters;
 use crate::record::Outcome as Ending;
+use crate::state::centre::Centre;
 use crate::time::LogTime;
 
 impl Centre {

@@ -17,12 +17,11 @@ use alloc::vec::Vec;
 use proto::stored::v1::snapshot_item::Item;
 
 use crate::apply::Outcome;
-use crate::centre::Centre;
 use crate::codec::stored::Stored;
+use crate::collections::digest::Digest;
 use crate::command::metadata::{centre_wide_metadata, node_only_metadata};
 use crate::command::{Command, CommandMetadata};
 use crate::config::limit;
-use crate::digest::Digest;
 use crate::drill::{Drill, Phase};
 use crate::event::ObjectKind;
 use crate::features::dispatch::misrouted;
@@ -34,6 +33,7 @@ use crate::metrics::QueueCounters;
 use crate::rejection::Rejection;
 use crate::roles::Role;
 use crate::snapshot::bad;
+use crate::state::centre::Centre;
 use crate::table::HashMode;
 
 pub use self::command::DrillCommand;

@@ -3,13 +3,13 @@
 use alloc::format;
 
 use crate::apply::{Outcome, check_range, unknown_object};
-use crate::centre::Centre;
 use crate::config::limit;
 use crate::elevation::Elevation;
 use crate::ids::{PrincipalId, Seq};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::roles::{Role, Roles};
+use crate::state::centre::Centre;
 use crate::time::Millis;
 use crate::{level, limits};
 

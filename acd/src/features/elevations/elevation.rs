@@ -7,7 +7,7 @@
 //!
 //! Expiry is checked against log time and needs no timer.
 
-use crate::digest::Digest;
+use crate::collections::digest::Digest;
 use crate::ids::{PrincipalId, Seq};
 use crate::level;
 use crate::time::LogTime;

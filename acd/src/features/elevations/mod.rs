@@ -14,12 +14,11 @@ use alloc::string::String;
 use proto::stored::v1::snapshot_item::Item;
 
 use crate::apply::Outcome;
-use crate::centre::Centre;
 use crate::codec::stored::Stored;
+use crate::collections::digest::Digest;
 use crate::command::metadata::centre_wide_metadata;
 use crate::command::{Command, CommandMetadata, OperationsCommand, Request, ScopeHandling};
 use crate::config::limit;
-use crate::digest::Digest;
 use crate::elevation::Elevation;
 use crate::event::ObjectKind;
 use crate::features::dispatch::misrouted;
@@ -29,6 +28,7 @@ use crate::island::Island;
 use crate::level;
 use crate::rejection::Rejection;
 use crate::roles::Role;
+use crate::state::centre::Centre;
 use crate::table::HashMode;
 
 /// The granted elevations. May include expired ones.

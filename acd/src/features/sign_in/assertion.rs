@@ -16,8 +16,8 @@
 use alloc::vec::Vec;
 use core::mem;
 
+use crate::collections::digest::Digest;
 use crate::config::limit;
-use crate::digest::Digest;
 use crate::ids::PrincipalId;
 use crate::limits::{GROUP_NAMES_MAX, GROUPS_MAX};
 use crate::rejection::Rejection;

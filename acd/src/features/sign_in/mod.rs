@@ -17,15 +17,14 @@ use proto::stored::v1::island_item::Item as IslandItem;
 use proto::stored::v1::snapshot_item::Item;
 
 use crate::apply::Outcome;
-use crate::apply::identities::check_not_node;
+use crate::apply::access::certificates::check_not_node;
 use crate::assertion::IdpAssertion;
-use crate::centre::Centre;
 use crate::codec::stored::Stored;
+use crate::collections::digest::Digest;
 use crate::command::metadata::{
     centre_wide_metadata, min_level_for_roles, node_only_metadata, own_account_metadata,
 };
 use crate::command::{Command, CommandMetadata, IdentityCommand, OperationsCommand};
-use crate::digest::Digest;
 use crate::event::ObjectKind;
 use crate::features::dispatch::misrouted;
 use crate::features::{Feature, ItemKey, ItemKind, Merged, Sender};
@@ -38,6 +37,7 @@ use crate::rejection::Rejection;
 use crate::roles::Role;
 use crate::sign_in::SignInSession;
 use crate::snapshot::{insert_restored, sorted_by_id};
+use crate::state::centre::Centre;
 use crate::table::{Entity, Fork, HashMode, Table};
 
 /// The credentials and sessions of users who sign in without a client certificate. Sessions,

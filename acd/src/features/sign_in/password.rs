@@ -7,7 +7,7 @@ use core::fmt;
 
 use ecow::EcoString;
 
-use crate::digest::Digest;
+use crate::collections::digest::Digest;
 use crate::ids::PrincipalId;
 use crate::limits;
 use crate::rejection::Rejection;

@@ -2,13 +2,13 @@
 
 use crate::agent::Agent;
 use crate::assertion::IdpAssertion;
-use crate::centre::Centre;
 use crate::features::Feature;
 use crate::features::sign_in::SignInFork;
 use crate::ids::PrincipalId;
 use crate::password::{Invitation, Password};
 use crate::sign_in::SignInSession;
 use crate::ssh_key::PublicKey;
+use crate::state::centre::Centre;
 use crate::time::LogTime;
 use crate::{level, limits};
 

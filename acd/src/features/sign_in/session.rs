@@ -3,7 +3,7 @@
 //! A session is valid on every node until it ends. Its secret identifies the person; the state
 //! stores only the secret's hash.
 
-use crate::digest::Digest;
+use crate::collections::digest::Digest;
 use crate::ids::PrincipalId;
 use crate::ssh_key::PublicKey;
 use crate::table::Entity;

@@ -3,13 +3,13 @@
 use alloc::sync::Arc;
 
 use crate::apply::{Outcome, unknown_object};
-use crate::centre::Centre;
 use crate::config::limit;
 use crate::event::Event;
 use crate::limits;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::ssh_key::{PublicKey, SshKey, wrong_key_kind};
+use crate::state::centre::Centre;
 
 impl Centre {
     pub(super) fn put_ssh_key(&mut self, key: SshKey) -> Outcome {

@@ -14,13 +14,12 @@ use alloc::vec::Vec;
 use proto::stored::v1::snapshot_item::Item;
 
 use crate::apply::Outcome;
-use crate::apply::identities::check_not_node;
-use crate::centre::Centre;
+use crate::apply::access::certificates::check_not_node;
 use crate::codec::stored::Stored;
+use crate::collections::digest::Digest;
 use crate::command::metadata::centre_wide_metadata;
 use crate::command::{Command, CommandMetadata, IdentityCommand, Subject};
 use crate::config::limit;
-use crate::digest::Digest;
 use crate::event::ObjectKind;
 use crate::features::dispatch::misrouted;
 use crate::features::{Feature, ItemKey, ItemKind, Merged, Sender};
@@ -30,6 +29,7 @@ use crate::level;
 use crate::rejection::Rejection;
 use crate::roles::Role;
 use crate::ssh_key::{PublicKey, SshKey, SshKeys};
+use crate::state::centre::Centre;
 use crate::table::HashMode;
 use crate::time::LogTime;
 

@@ -13,7 +13,7 @@ use core::fmt;
 
 use ecow::EcoString;
 
-use crate::digest::Digest;
+use crate::collections::digest::Digest;
 use crate::ids::{PrincipalId, excerpt};
 use crate::limits;
 use crate::rejection::Rejection;

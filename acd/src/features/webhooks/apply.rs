@@ -1,14 +1,14 @@
 //! Webhook configuration and delivery leases.
 
-use crate::apply::configure::check_revision;
+use crate::apply::configuration::objects::check_revision;
 use crate::apply::{Outcome, unknown_object};
-use crate::centre::Centre;
 use crate::config::limit;
 use crate::event::ObjectKind;
 use crate::ids::{Revision, WebhookId};
 use crate::limits;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
+use crate::state::centre::Centre;
 use crate::text::Label;
 use crate::webhook::{Webhook, WebhookConfig, WebhookProgress, WebhookSecret};
 

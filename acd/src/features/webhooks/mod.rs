@@ -13,12 +13,11 @@ use alloc::string::String;
 use proto::stored::v1::snapshot_item::Item;
 
 use crate::apply::Outcome;
-use crate::centre::Centre;
 use crate::codec::stored::Stored;
+use crate::collections::digest::Digest;
 use crate::command::metadata::{centre_wide_metadata, unaudited_metadata};
 use crate::command::{Command, CommandMetadata, ConfigCommand, ScopeHandling};
 use crate::config::limit;
-use crate::digest::Digest;
 use crate::event::ObjectKind;
 use crate::features::dispatch::misrouted;
 use crate::features::{Feature, ItemKey, ItemKind, Merged, Sender};
@@ -27,6 +26,7 @@ use crate::island::Island;
 use crate::level;
 use crate::rejection::Rejection;
 use crate::roles::{Role, Roles};
+use crate::state::centre::Centre;
 use crate::table::HashMode;
 use crate::webhook::Webhook;
 

@@ -10,8 +10,8 @@ use core::net::IpAddr;
 
 use ecow::EcoString;
 
+use crate::collections::digest::Digest;
 use crate::config::{WebUrl, limit};
-use crate::digest::Digest;
 use crate::ids::{EventName, QueueId, Revision, WebhookId};
 use crate::limits;
 use crate::rejection::Rejection;

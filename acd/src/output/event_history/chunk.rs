@@ -8,9 +8,9 @@ use alloc::vec::Vec;
 
 use super::{HistoryEntry, HistoryEvent, SimpleEvent};
 use crate::channel::Channel;
+use crate::collections::digest::Digest;
 use crate::config::ServiceTarget;
 use crate::contact::Origin;
-use crate::digest::Digest;
 use crate::ids::{AgentId, QueueId, SiteId};
 use crate::limits;
 use crate::record::{deduplicated, queues_on, sites_on};

@@ -15,7 +15,7 @@ use alloc::vec::Vec;
 pub(crate) use self::chunk::HistorySlice;
 pub use self::chunk::{CarryOver, ChunkSummary, HistoryChunk, OpenWrapUp, WithAgent};
 
-use crate::digest::Digest;
+use crate::collections::digest::Digest;
 use crate::event::{ContactEvent, OfferEnd, OverflowCause};
 use crate::ids::{AgentId, ContactId, QueueId, SiteId};
 use crate::limits;

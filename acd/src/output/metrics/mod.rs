@@ -6,8 +6,8 @@
 //! interval in which nothing was counted.
 
 use crate::alarm::JUDGED_MIN;
+use crate::collections::digest::Digest;
 use crate::config::{ServiceTarget, Settings};
-use crate::digest::Digest;
 use crate::limits;
 use crate::record::Outcome;
 use crate::time::{LogTime, Millis};

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use hashbrown::HashTable;
 
-use crate::chunks::Chunks;
+use crate::collections::chunks::Chunks;
 
 /// A key with a hash that is the same on all replicas.
 pub trait Hashed: Ord {

@@ -16,7 +16,7 @@ use alloc::collections::BTreeMap;
 
 use super::Report;
 use crate::channel::Channel;
-use crate::digest::Digest;
+use crate::collections::digest::Digest;
 use crate::ids::QueueId;
 use crate::limits;
 use crate::metrics::{Ratio, interval_start};

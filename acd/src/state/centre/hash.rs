@@ -12,9 +12,9 @@ use alloc::sync::Arc;
 
 use super::Centre;
 use crate::agent::Agent;
+use crate::collections::digest::Digest;
 use crate::config::{Retention, Settings};
 use crate::contact::{Contact, ContactNames};
-use crate::digest::Digest;
 use crate::members::Recovery;
 use crate::queue::Queue;
 use crate::report::IntervalStats;

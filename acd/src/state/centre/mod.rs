@@ -10,14 +10,14 @@ use alloc::vec::Vec;
 
 use crate::agent::Agent;
 use crate::audit_log::AuditTrail;
-use crate::call_leases::CallLeases;
 use crate::catalogue::{CalendarEntry, Skill};
+use crate::collections::digest::Digest;
+use crate::collections::timers::Timers;
 use crate::config::{
     Calendar, CodeEntry, CodeList, NumberPlan, Provider, Retention, Settings, SettingsOptions,
 };
 use crate::contact::{Contact, ContactNames};
 use crate::dedup::{ClosedContact, ClosedContacts, FirstAnswer, RequestDedupTable};
-use crate::digest::Digest;
 use crate::erasure::Erasures;
 use crate::event::Event;
 use crate::features::{Features, dispatch};
@@ -27,19 +27,19 @@ use crate::ids::{
     Revision, Seq, SiteId,
 };
 use crate::island::{IslandMerge, OwnIsland};
-use crate::lines::{LiveCalls, PhoneIndex};
 use crate::matching::{MatchView, Matcher, view};
 use crate::members::{IssuedToken, JoinToken, Recovery};
 use crate::queue::Queue;
 use crate::record::Amendment;
 use crate::report::IntervalStats;
 use crate::roles::Principal;
-use crate::roster::Profiles;
 use crate::site::{Node, Site};
+use crate::state::call_leases::CallLeases;
+use crate::state::lines::{LiveCalls, PhoneIndex};
+use crate::state::roster::Profiles;
 use crate::table::{Slot, Table};
 use crate::text::Label;
 use crate::time::{Clocks, LogTime};
-use crate::timers::Timers;
 use crate::timetable::Timetable;
 
 pub use self::hash::StateToHash;
@@ -188,7 +188,7 @@ pub(crate) struct EntryProgress {
     pub(crate) state_setter: Option<(AgentId, PrincipalId)>,
     /// How late an ingress reported the event in the current command, such as a hang-up. Used to
     /// backdate the event to when it happened.
-    pub(crate) late: crate::apply::late_events::LateEvent,
+    pub(crate) late: crate::apply::contacts::late_events::LateEvent,
     /// The phone numbers that the receiving node expanded to E.164 for the current command.
     pub(crate) numbers: Vec<crate::command::CompletedNumber>,
 }

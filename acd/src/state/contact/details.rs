@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use crate::channel::Channel;
-use crate::digest::Digest;
+use crate::collections::digest::Digest;
 use crate::ids::{ContactId, OfferToken, SiteId};
 use crate::limits;
 use crate::text::{Attributes, Label, Notes};

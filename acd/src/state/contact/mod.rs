@@ -20,8 +20,8 @@ pub use self::details::{Callback, ContactSegment, Details, Origin};
 
 use crate::agent::Agent;
 use crate::channel::{Channel, Channels};
+use crate::collections::digest::Digest;
 use crate::config::{Priority, Requirements};
-use crate::digest::Digest;
 use crate::event::{OfferEnd, OfferReason};
 use crate::event_history::ContactHistory;
 use crate::ids::{AgentId, ContactId, OfferToken, PrincipalId, Seq};

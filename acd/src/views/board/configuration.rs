@@ -7,7 +7,6 @@ use alloc::vec::Vec;
 
 use crate::agent::Agent;
 use crate::catalogue::{CalendarEntry, Skill};
-use crate::centre::Centre;
 use crate::config::{
     AgentConfig, Calendar, CodeEntry, CodeList, Object, QueueConfig, Settings, SiteConfig,
     WholeAgent, WholePrincipal, WholeSettings, WholeSkill,
@@ -16,6 +15,7 @@ use crate::ids::{CalendarId, ChoiceId, Revision};
 use crate::queue::Queue;
 use crate::roles::Principal;
 use crate::site::Site;
+use crate::state::centre::Centre;
 use crate::table::{Entity, Fork, Slot};
 use crate::timetable::Timetable;
 

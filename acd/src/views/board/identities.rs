@@ -4,12 +4,12 @@ use alloc::collections::BTreeSet;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use crate::centre::Centre;
 use crate::features::sign_in::SignInFork;
 use crate::identity::CertificateSubject;
 use crate::ids::PrincipalId;
 use crate::roles::Principal;
 use crate::ssh_key::SshKeys;
+use crate::state::centre::Centre;
 use crate::table::Fork;
 
 /// A snapshot of the principals that have manually assigned roles, SSH keys, passwords,

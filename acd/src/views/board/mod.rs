@@ -26,7 +26,6 @@ use alloc::vec::Vec;
 
 use crate::agent::Agent;
 use crate::catalogue::{CalendarEntry, Skill};
-use crate::centre::Centre;
 use crate::config::{NumberPlan, Settings, recorded_ids};
 use crate::contact::{Contact, Stage};
 use crate::explain::AssignedAgent;
@@ -34,6 +33,7 @@ use crate::ids::{AgentId, ContactId, NodeId, SiteId};
 use crate::queue::Queue;
 use crate::scope::Scope;
 use crate::site::{Node, Site};
+use crate::state::centre::Centre;
 use crate::table::{Fork, Slot};
 use crate::time::LogTime;
 

@@ -7,11 +7,11 @@ use alloc::vec::Vec;
 use super::{AgentStateCounts, Board};
 use crate::agent::Presence;
 use crate::contact::{Contact, QueuePosition, Stage};
-use crate::estimate::{ExpectedWait, estimate_by_queue_length};
 use crate::ids::{CalendarId, QueueId};
 use crate::metrics::{Block, OutgoingCounters, QueueCounters};
 use crate::queue::Queue;
 use crate::time::{LogTime, Millis};
+use crate::views::estimate::{ExpectedWait, estimate_by_queue_length};
 
 /// A queue's row in a dashboard snapshot.
 #[derive(Clone, Debug)]

@@ -6,12 +6,12 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::Preview;
-use crate::apply::admission::Admission;
-use crate::centre::Centre;
+use crate::apply::contacts::admission::Admission;
 use crate::channel::Channel;
 use crate::config::Overflow;
 use crate::event::Event;
 use crate::ids::QueueId;
+use crate::state::centre::Centre;
 
 /// For each queue and channel, what would happen to a newly arriving contact: it would be queued,
 /// become a callback or be rejected.

@@ -17,11 +17,11 @@ use alloc::vec::Vec;
 
 use self::arrivals::AdmissionOutcomes;
 use crate::board::Board;
-use crate::centre::Centre;
 use crate::command::Submission;
 use crate::event::Event;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
+use crate::state::centre::Centre;
 use crate::time::{LogTime, Millis};
 
 pub use self::arrivals::Newcomers;

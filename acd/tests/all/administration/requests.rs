@@ -140,7 +140,7 @@ fn fenced_changes_are_unlimited_and_never_repeated() {
     let (now, count) = (s.now, limits::REQUESTS_MAX as u64);
     let answers = flood(&mut s, rename);
     assert!(answers.iter().all(Result::is_ok));
-    crate::histories::restore(&mut s);
+    crate::contacts::histories::restore(&mut s);
     assert!(submit_request(&mut s, count.into(), now, rename(count)).is_ok());
     assert_eq!(submit_request(&mut s, 1, now, rename(1)), answers[1]);
     assert!(s.centre.first_answer(RequestId(0)).is_none(), "the oldest response was evicted");
@@ -166,7 +166,8 @@ fn bulk_work_does_not_block_emergency_actions() {
 fn exhausted_quota_rejects_rather_than_forgets() {
     let mut s = Scene::new();
     let now = s.now;
-    let issue = |hash| crate::joining::issue(hash, "lviv", acd::site::NodeRole::Voter).into();
+    let issue =
+        |hash| crate::cluster::joining::issue(hash, "lviv", acd::site::NodeRole::Voter).into();
     // All but the first are rejected, and those rejections are remembered too.
     let answers = flood(&mut s, |_| issue(1));
     assert_eq!(

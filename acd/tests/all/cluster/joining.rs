@@ -116,7 +116,7 @@ fn replacement_takes_over_site_role_and_address() {
     s.apply_ok("node-1", redeem(1, 5, "odesa:7400"));
     s.apply_ok("olena", replace(2, 4));
     assert!(!s.centre.node(NodeId(4)).unwrap().leaving, "an unused token changes nothing");
-    crate::histories::restore(&mut s);
+    crate::contacts::histories::restore(&mut s);
 
     let joined = s.apply_ok("node-1", redeem(2, 6, "odesa:7400"));
     assert_eq!(joined, Reply::NodeAdded { node: NodeId(5) });

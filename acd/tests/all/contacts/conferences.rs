@@ -9,7 +9,7 @@ use acd::limits;
 use acd::record::Outcome;
 use acd::time::Millis;
 
-use crate::histories::restore;
+use crate::contacts::histories::restore;
 use crate::scene::*;
 
 /// Creates a test centre in which the agent Anna is talking to a customer and consults the agent

@@ -14,9 +14,9 @@ use acd::roles::Role;
 use acd::text::Attributes;
 use acd::time::{LogTime, Millis};
 
-use crate::callbacks::fail;
-use crate::customers::put_number_plan;
-use crate::outbound::outbound_call;
+use crate::contacts::callbacks::fail;
+use crate::contacts::customers::put_number_plan;
+use crate::contacts::outbound::outbound_call;
 use crate::scene::*;
 
 const ANN: &str = "+380441234567";

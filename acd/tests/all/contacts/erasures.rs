@@ -8,7 +8,7 @@ use acd::record::{Outcome, Record};
 use acd::text::Attributes;
 use acd::time::{LogTime, Millis};
 
-use crate::histories::restore;
+use crate::contacts::histories::restore;
 use crate::scene::*;
 
 const CALLER: &str = "+380441234567";

@@ -15,10 +15,10 @@ use acd::roles::Role;
 use acd::text::Attributes;
 use acd::time::Millis;
 
-use crate::callbacks::{fail, request_callback};
-use crate::outbound;
-use crate::reports::{by_id, report, stats_records};
+use crate::contacts::callbacks::{fail, request_callback};
+use crate::contacts::outbound;
 use crate::scene::*;
+use crate::views::reports::{by_id, report, stats_records};
 
 /// Creates a test centre with two agents: Anna in Kyiv for the `billing` queue and Borys in Lviv
 /// for `sales`. Both queues have wrap-up.

@@ -14,7 +14,7 @@ use acd::roles::Role;
 use acd::text::Attributes;
 use acd::time::{LogTime, Millis};
 
-use crate::callbacks::{fail, request_callback};
+use crate::contacts::callbacks::{fail, request_callback};
 use crate::scene::*;
 
 /// Creates a test centre with a connector in Kyiv and two agents there, Anna and Petro, who have

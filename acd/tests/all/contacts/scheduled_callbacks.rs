@@ -8,7 +8,7 @@ use acd::roles::Role;
 use acd::text::Attributes;
 use acd::time::{LogTime, Millis};
 
-use crate::callbacks::{in_office, put_office_hours};
+use crate::contacts::callbacks::{in_office, put_office_hours};
 use crate::scene::*;
 
 /// Creates a test centre in which the agent Anna is talking to a customer while the agent Petro is

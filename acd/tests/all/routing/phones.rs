@@ -12,7 +12,7 @@ use acd::ids::SessionEpoch;
 use acd::rejection::Rejection;
 use acd::roles::Role;
 
-use crate::callbacks::{fail, request_callback};
+use crate::contacts::callbacks::{fail, request_callback};
 use crate::scene::*;
 
 fn put_phone(id: &str, phone: Option<Phone>) -> ConfigCommand {

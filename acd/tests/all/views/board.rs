@@ -9,7 +9,7 @@ use acd::config::{Overflow, QueueConfig};
 use acd::explain::AGENTS_LISTED_MAX;
 use acd::time::{LogTime, Millis};
 
-use crate::callbacks::{in_office, put_office_hours};
+use crate::contacts::callbacks::{in_office, put_office_hours};
 use crate::scene::*;
 
 /// Creates a test centre with two queues and four agents: Anna in Kyiv is talking, Boris in Lviv is

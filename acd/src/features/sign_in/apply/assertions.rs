@@ -4,7 +4,6 @@ use alloc::vec::Vec;
 
 use crate::apply::{Outcome, unknown_object};
 use crate::assertion::{IdpAssertion, normalise_limits};
-use crate::centre::Centre;
 use crate::config::limit;
 use crate::event::Event;
 use crate::ids::PrincipalId;
@@ -13,6 +12,7 @@ use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::roles::{OF_MACHINES, Roles};
 use crate::scope::RoleLimit;
+use crate::state::centre::Centre;
 use crate::time::LogTime;
 
 impl Centre {

@@ -3,7 +3,6 @@
 use alloc::vec::Vec;
 
 use crate::apply::{Outcome, unknown_object};
-use crate::centre::Centre;
 use crate::config::limit;
 use crate::event::Event;
 use crate::features::sign_in::SignIn;
@@ -13,6 +12,7 @@ use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::roles::OF_MACHINES;
 use crate::ssh_key::{PublicKey, wrong_key_kind};
+use crate::state::centre::Centre;
 use crate::time::LogTime;
 use crate::{level, limits};
 

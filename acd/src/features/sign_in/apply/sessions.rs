@@ -3,7 +3,6 @@
 use alloc::vec::Vec;
 
 use crate::apply::{Outcome, unknown_object};
-use crate::centre::Centre;
 use crate::command::NewSession;
 use crate::config::limit;
 use crate::event::Event;
@@ -12,6 +11,7 @@ use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::sign_in::SignInSession;
 use crate::ssh_key::{PublicKey, wrong_key_kind};
+use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::text::Label;
 use crate::time::{LogTime, Millis};

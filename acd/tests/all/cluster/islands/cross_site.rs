@@ -13,7 +13,7 @@ use super::{
     centre, closed_contacts, connect_site, enable_island_mode, fork_scene, isolated, merge,
     partition,
 };
-use crate::histories::restore;
+use crate::contacts::histories::restore;
 use crate::scene::*;
 
 /// Sets up a test centre in which the agent Lesia in Lviv has accepted the call `c1` from Kyiv, and

@@ -22,7 +22,7 @@ use acd::report::Subject;
 use acd::roles::Role;
 use acd::time::{LogTime, Millis};
 
-use crate::histories::restore;
+use crate::contacts::histories::restore;
 use crate::scene::*;
 
 /// Creates three sites with island mode enabled, each with a connector (`edge-kyiv`, …), and the
@@ -211,8 +211,8 @@ fn agents_logged_in_elsewhere_continue_at_their_phones_site() {
 #[test]
 fn joining_site_inherits_island_mode() {
     for (mut s, after) in [(centre(), Some(seconds(10))), (Scene::new(), None)] {
-        s.apply_ok("olena", crate::joining::issue(1, "odesa", acd::site::NodeRole::Voter));
-        s.apply_ok("node-1", crate::joining::redeem(1, 1, "odesa-1:7400"));
+        s.apply_ok("olena", crate::cluster::joining::issue(1, "odesa", acd::site::NodeRole::Voter));
+        s.apply_ok("node-1", crate::cluster::joining::redeem(1, 1, "odesa-1:7400"));
         assert_eq!(s.centre.site(&site("odesa")).unwrap().options.island, after);
     }
 }

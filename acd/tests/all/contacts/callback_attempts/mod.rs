@@ -9,7 +9,7 @@ use acd::event::OfferEnd;
 use acd::record::Outcome;
 use acd::time::Millis;
 
-use crate::callbacks::{fail, in_office, put_office_hours, request_callback};
+use crate::contacts::callbacks::{fail, in_office, put_office_hours, request_callback};
 use crate::scene::*;
 
 /// Creates a test centre in which a customer who was called back is talking to the agent Anna, and

@@ -10,7 +10,7 @@ use acd::reply::{Reply, Verdict};
 use acd::roles::Role;
 use acd::time::Millis;
 
-use crate::callbacks::request_callback;
+use crate::contacts::callbacks::request_callback;
 use crate::scene::*;
 
 /// Creates two callbacks for Kyiv callers, one due now and one in an hour. Each of `sites` has a

@@ -30,7 +30,7 @@ use acd::webhook::WebhookProgress;
 use prost::Message;
 use proto::stored::v1;
 
-use crate::code_lists::disposition;
+use crate::administration::code_lists::disposition;
 use crate::generator::CommandGenerator;
 use crate::scene::*;
 

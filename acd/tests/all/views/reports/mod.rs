@@ -19,7 +19,7 @@ use acd::roles::Role;
 use acd::text::Attributes;
 use acd::time::{LogTime, Millis};
 
-use crate::callbacks::{fail, request_callback};
+use crate::contacts::callbacks::{fail, request_callback};
 use crate::scene::*;
 
 /// Simulates a few hours of two queues at two sites, in which contacts are answered, transferred,

@@ -9,8 +9,8 @@ use acd::report::{Counter, ReportFigure, Subject};
 use acd::time::LogTime;
 
 use super::{by_id, report, stats_records};
-use crate::callbacks::{fail, request_callback};
-use crate::outbound;
+use crate::contacts::callbacks::{fail, request_callback};
+use crate::contacts::outbound;
 use crate::scene::*;
 
 #[test]

@@ -1,0 +1,6 @@
+//! Agents' sessions, states, phones and roster entries.
+
+mod phones;
+mod roster;
+mod sessions;
+mod states;

@@ -1,0 +1,8 @@
+//! Conversations and call control: consultations, transfers, notes and outbound calls.
+
+mod consultations;
+mod conversation;
+pub(crate) mod external_consultations;
+mod notes;
+pub(crate) mod outbound;
+pub(crate) mod transfers;

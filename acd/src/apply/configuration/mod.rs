@@ -1,0 +1,7 @@
+//! Changes to queues, skills, calendars, principals, codes and settings.
+
+mod codes;
+pub(crate) mod objects;
+mod queues;
+mod timetables;
+mod whole;

@@ -1,0 +1,15 @@
+//! A contact's path from arrival through waiting and offers to its record, including callbacks.
+
+pub(crate) mod admission;
+mod callbacks;
+mod closing;
+mod double_calls;
+pub(crate) mod enqueue;
+mod erasure;
+pub(crate) mod history;
+mod ingress;
+pub(crate) mod late_events;
+mod numbers;
+pub(crate) mod offers;
+pub(crate) mod scheduled_callbacks;
+pub(crate) mod waiting;

@@ -1,0 +1,6 @@
+//! Island mode, from the start of a partition to the merge.
+
+pub(crate) mod cross_site;
+mod kept_calls;
+mod lifecycle;
+mod merge;

@@ -1,0 +1,7 @@
+//! What applying a command produces: a reply, events, and the records that outlive the state.
+
+pub mod audit_log;
+pub mod event;
+pub mod event_history;
+pub mod record;
+pub mod reply;

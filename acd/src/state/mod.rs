@@ -1,0 +1,21 @@
+//! The replicated state of the routing core: [`Centre`](crate::Centre) and its entities.
+
+pub mod agent;
+pub(crate) mod call_leases;
+pub mod catalogue;
+pub(crate) mod centre;
+pub mod contact;
+pub mod dedup;
+pub mod erasure;
+pub mod identity;
+pub(crate) mod invariants;
+pub mod island;
+pub(crate) mod lines;
+pub mod members;
+pub mod metrics;
+pub mod queue;
+pub(crate) mod request_quota;
+pub(crate) mod roster;
+pub mod scope;
+pub mod site;
+pub mod timetable;

@@ -1,0 +1,11 @@
+//! Tests of configuration, authorisation, auditing and undo.
+
+pub mod code_lists;
+mod configuration;
+mod data_access;
+mod identities;
+mod requests;
+mod roles;
+mod scopes;
+mod undo;
+mod whole;

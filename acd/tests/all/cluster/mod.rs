@@ -1,0 +1,11 @@
+//! Tests of sites, membership, islands, recovery and upgrades.
+
+mod drains;
+mod islands;
+pub mod joining;
+mod old_levels;
+mod recovery;
+mod relay;
+mod sites;
+mod upgrade;
+mod voter_placement;

@@ -1,0 +1,8 @@
+//! Tests of dashboards, previews, counters and reports.
+
+mod board;
+mod census;
+mod impact;
+mod metrics;
+mod previews;
+pub mod reports;
