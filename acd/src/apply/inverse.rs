@@ -56,17 +56,17 @@ impl Centre {
                 let old = self.agents.by_key(agent.as_str())?;
                 let home_site =
                     old.moved.as_ref().map_or(&old.config.home_site, |it| &it.home_site);
-                Some(C::MoveAgent {
+                Some(Command::Config(C::MoveAgent {
                     agent: agent.clone(),
                     queues: old.queues().to_vec(),
                     home_site: Some(home_site.clone()),
                     duration: None,
                     expected: None,
-                })
+                }))
             }
             _ => dispatch::prior_state(self, command),
         };
-        Some(redact_for_audit(before?.into(), self.feature_level))
+        Some(redact_for_audit(before?, self.feature_level))
     }
 
     /// Returns the current value of the configuration object that `command` would delete, if any.

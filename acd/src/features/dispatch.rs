@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use proto::stored::v1::island_item::Item as IslandItem;
 
-use super::{Features, Merged, Sender, for_each_feature, route};
+use super::{Feature, Features, Merged, Sender, for_each_feature, route};
 use crate::apply::Outcome;
 use crate::collections::digest::Digest;
 use crate::command::{Command, CommandMetadata};

@@ -1,14 +1,14 @@
 //! Sample commands for alarms.
 
+use alloc::vec;
+use alloc::vec::Vec;
+
+use crate::codec::samples::values::{alarm, label};
+use crate::command::OperationsCommand;
+use crate::time::Millis;
+
 pub(super) fn commands() -> Vec<OperationsCommand> {
-    use alloc::vec;
-    use alloc::vec::Vec;
-
-    use ::OperationsCommand as D;
-
-    use crate::codec::samples::values::{alarm, label};
-    use crate::command::OperationsCommand;
-    use crate::time::Millis;
+    use OperationsCommand as D;
 
     vec![
         D::RaiseAlarm { alarm: alarm(), text: label(), critical: true },

@@ -7,7 +7,8 @@ use crate::time::Millis;
 /// commands. At the limit, a new sign-in evicts the session that expires first.
 pub const SESSIONS_PER_PERSON_MAX: usize = 20;
 /// The maximum total number of sign-in sessions, which take 20 MB at 400 B per session. Assumes
-/// that a third of [`AGENTS_MAX`] agents work at once, some with two sessions.
+/// that a third of [`AGENTS_MAX`](crate::limits::AGENTS_MAX) agents work at once, some with two
+/// sessions.
 pub const SESSIONS_MAX: usize = 50_000;
 /// The maximum duration of a sign-in session, which covers a shift.
 pub const SESSION_MAX: Millis = Millis::hours(12);

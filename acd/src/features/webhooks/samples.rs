@@ -1,17 +1,17 @@
 //! Sample commands for webhooks.
 
+use alloc::vec;
+use alloc::vec::Vec;
+use core::net::IpAddr;
+
+use crate::codec::samples::values::{TIMESTAMP, label, queue};
+use crate::command::ConfigCommand;
+use crate::config::WebUrl;
+use crate::ids::{EventName, Revision, WebhookId};
+use crate::webhook::{MissedEvents, WebhookConfig, WebhookProgress, WebhookSecret};
+
 pub(super) fn commands() -> Vec<ConfigCommand> {
-    use alloc::vec;
-    use alloc::vec::Vec;
-    use core::net::IpAddr;
-
-    use ::ConfigCommand as C;
-
-    use crate::codec::samples::values::{TIMESTAMP, label, queue};
-    use crate::command::ConfigCommand;
-    use crate::config::WebUrl;
-    use crate::ids::{EventName, Revision, WebhookId};
-    use crate::webhook::{MissedEvents, WebhookConfig, WebhookProgress, WebhookSecret};
+    use ConfigCommand as C;
 
     let mut samples = Vec::new();
     for set in [true, false] {
