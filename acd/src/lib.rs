@@ -130,12 +130,23 @@ pub use features::webhooks::webhook;
 #[cfg(any(debug_assertions, feature = "mutations"))]
 #[doc(hidden)]
 pub use mutation::Mutation;
-pub use output::{audit_log, event, event_history, record, reply};
+pub use output::{audit_log, event, event_history, metrics, record, reply, report};
 pub use state::centre::{Centre, FIRST_EPOCH, StateToHash, Tables};
 pub use state::{
-    agent, catalogue, contact, dedup, erasure, identity, island, members, metrics, queue, scope,
-    site, timetable,
+    agent, catalogue, contact, dedup, erasure, identity, island, members, queue, scope, site,
+    timetable,
 };
-pub use values::{channel, customer_id, ids, level, limits, rejection, roles, rules, text, time};
+pub use values::{channel, customer_id, ids, level, limits, rejection, rules, text, time};
 pub use views::estimate::{ExpectedWait, Position};
-pub use views::{board, census, explain, impact, preview, report};
+pub use views::{board, census, explain, impact, preview};
+
+/// Role-based access control (RBAC).
+///
+/// Roles are replicated state: a role revoked in one log entry is gone for the next command on
+/// every replica. The `agent` and `node` roles are not granted manually. They derive from the
+/// roster and from membership, so they cannot outlive either.
+pub mod roles {
+    pub use crate::command::permissions::{is_administration, needed, needed_at};
+    pub use crate::state::principal::Principal;
+    pub use crate::values::roles::*;
+}

@@ -8,6 +8,7 @@ mod contact;
 mod identity;
 pub(crate) mod metadata;
 mod operations;
+pub(crate) mod permissions;
 mod put;
 mod site;
 mod subject;

@@ -1,7 +1,10 @@
-//! What applying a command produces: a reply, events, and the records that outlive the state.
+//! What applying a command produces: a reply, events, and the records and statistics that outlive
+//! the state.
 
 pub mod audit_log;
 pub mod event;
 pub mod event_history;
+pub mod metrics;
 pub mod record;
 pub mod reply;
+pub mod report;

@@ -12,7 +12,7 @@ pub(crate) mod invariants;
 pub mod island;
 pub(crate) mod lines;
 pub mod members;
-pub mod metrics;
+pub(crate) mod principal;
 pub mod queue;
 pub(crate) mod request_quota;
 pub(crate) mod roster;

@@ -7,7 +7,7 @@ pub mod ids;
 pub mod level;
 pub mod limits;
 pub mod rejection;
-pub mod roles;
+pub(crate) mod roles;
 pub mod rules;
 pub mod text;
 pub mod time;

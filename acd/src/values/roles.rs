@@ -1,18 +1,8 @@
-//! Role-based access control (RBAC).
-//!
-//! Roles are replicated state: a role revoked in one log entry is gone for the next command on
-//! every replica. The `agent` and `node` roles are not granted manually. They derive from the
-//! roster and from membership, so they cannot outlive either.
+//! Roles and sets of roles.
 
-use alloc::boxed::Box;
 use core::fmt;
 
 use crate::channel::small_set;
-use crate::command::Command;
-use crate::config::PrincipalOptions;
-use crate::ids::{PrincipalId, Revision, SiteId};
-use crate::level;
-use crate::scope::Scope;
 
 /// An access-control (RBAC) role, which permits a principal to run certain commands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -95,25 +85,6 @@ impl fmt::Display for Roles {
     }
 }
 
-/// An authenticated identity (a person or a machine) with its roles and scope.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Principal {
-    /// Id of the person or machine.
-    pub id: PrincipalId,
-    /// The explicitly granted roles.
-    pub roles: Roles,
-    /// If the principal is an ingress, the site at which its contacts' media is assumed to be
-    /// unless a contact names another.
-    pub site: Option<SiteId>,
-    /// Revision, incremented on each change.
-    pub revision: Revision,
-    /// The teams, queues and sites to which the principal is restricted, or `None` if unrestricted.
-    pub scope: Option<Box<Scope>>,
-    /// The principal's additional configuration fields. Currently empty; reserved for later feature
-    /// levels.
-    pub options: PrincipalOptions,
-}
-
 /// The roles that may report a customer's actions, such as hanging up; any one suffices.
 pub(crate) const CUSTOMER_ACTION_ROLES: Roles =
     Roles(1 << Role::Ingress as u8 | 1 << Role::Gateway as u8);
@@ -129,29 +100,3 @@ pub(crate) const AGENT_ACTION_ROLES: Roles =
 /// restrictions or act on behalf of many principals.
 pub(crate) const UNSCOPED_ROLES: Roles =
     Roles(1 << Role::Admin as u8 | 1 << Role::Gateway as u8 | 1 << Role::Node as u8);
-
-/// Returns the roles that permit `command`; any one suffices. See
-/// [`CommandMetadata::roles`](crate::command::CommandMetadata::roles).
-#[doc(alias = "required_roles")]
-pub fn needed(command: &Command) -> Roles {
-    command.metadata().roles
-}
-
-/// Returns the roles that permit `command` at feature level `level`; any one suffices. Below level
-/// 5, a wallboard's API key is not permitted to sign in.
-pub fn needed_at(command: &Command, level: u32) -> Roles {
-    let needed = needed(command);
-    match command {
-        Command::Duty(crate::command::OperationsCommand::SignIn { .. })
-            if level < level::WALLBOARD_SIGN_IN =>
-        {
-            Roles(needed.0 & !(1 << Role::Wallboard as u8))
-        }
-        _ => needed,
-    }
-}
-
-/// Returns whether `command` is administrative and therefore audited, whatever its outcome.
-pub fn is_administration(command: &Command) -> bool {
-    command.metadata().is_administration()
-}

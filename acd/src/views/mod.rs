@@ -1,5 +1,4 @@
-//! Read models, which are computed from the state or the records on request and never change
-//! them.
+//! Read models, which are computed from the state on request and never change it.
 
 pub mod board;
 pub mod census;
@@ -8,4 +7,3 @@ pub mod explain;
 pub mod impact;
 pub mod preview;
 pub(crate) mod probe;
-pub mod report;
