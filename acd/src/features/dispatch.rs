@@ -63,6 +63,10 @@ pub(crate) fn is_in_scope(centre: &Centre, scope: &Scope, command: &Command) -> 
     route!(command, |F| F::is_in_scope(centre, scope, command), misrouted())
 }
 
+pub(crate) fn is_urgent(command: &Command) -> bool {
+    route!(command, |F| F::is_urgent(command), misrouted())
+}
+
 pub(crate) fn is_allowed_on_island(command: &Command) -> bool {
     route!(command, |F| F::is_allowed_on_island(command), misrouted())
 }

@@ -147,6 +147,12 @@ pub(crate) trait Feature: Clone + Default {
         centre.covers_subject(scope, Self::metadata(command).subject)
     }
 
+    /// Returns whether operators need `command` during an incident. Such requests have their own
+    /// deduplication quota, which bulk work cannot exhaust.
+    fn is_urgent(_command: &Command) -> bool {
+        false
+    }
+
     /// Returns at least one sample of each command, with optional fields both present and absent.
     #[cfg(test)]
     fn samples() -> Vec<Command>;

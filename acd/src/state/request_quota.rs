@@ -16,6 +16,7 @@ use crate::command::{
     ClusterCommand, Command, ConfigCommand, IdentityCommand, OperationsCommand, Put, Request,
     SiteCommand,
 };
+use crate::features::dispatch;
 use crate::ids::{PrincipalId, RequestId};
 use crate::limits;
 use crate::time::LogTime;
@@ -64,8 +65,8 @@ pub(crate) struct RequestCharge {
 /// to a separate quota that bulk work cannot exhaust. Non-urgent commands are those that bulk
 /// operations send once per configuration object.
 fn is_urgent(command: &Command) -> bool {
-    use IdentityCommand as I;
     match command {
+        _ if dispatch::is_feature_command(command) => dispatch::is_urgent(command),
         Command::Cluster(command) => !matches!(command, ClusterCommand::Erase { .. }),
         Command::Site(command) => {
             !matches!(command, SiteCommand::Put { .. } | SiteCommand::Delete { .. })
@@ -73,12 +74,9 @@ fn is_urgent(command: &Command) -> bool {
         Command::Config(command) => {
             matches!(command, ConfigCommand::CloseQueue { .. } | ConfigCommand::ReopenQueue { .. })
         }
-        Command::Identity(command) => {
-            matches!(command, I::Revoke { .. } | I::DeleteSshKey { .. } | I::DeletePassword { .. })
-        }
+        Command::Identity(command) => matches!(command, IdentityCommand::Revoke { .. }),
         Command::Duty(command) => !matches!(command, OperationsCommand::Read { .. }),
-        Command::Drill(_) => true,
-        Command::Agent(_) | Command::Contact(_) | Command::Work(_) => false,
+        _ => false,
     }
 }
 

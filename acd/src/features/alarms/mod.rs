@@ -101,6 +101,10 @@ impl Feature for Alarms {
         Some(OperationsCommand::ShelveAlarm { alarm: alarm.clone(), duration }.into())
     }
 
+    fn is_urgent(_: &Command) -> bool {
+        true
+    }
+
     #[cfg(test)]
     fn samples() -> alloc::vec::Vec<Command> {
         samples::commands().into_iter().map(Command::from).collect()

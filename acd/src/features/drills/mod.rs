@@ -121,6 +121,10 @@ impl Feature for Drills {
         None
     }
 
+    fn is_urgent(_: &Command) -> bool {
+        true
+    }
+
     #[cfg(test)]
     fn samples() -> Vec<Command> {
         samples::commands().into_iter().map(Command::from).collect()

@@ -114,6 +114,10 @@ impl Feature for Elevations {
         Some(OperationsCommand::StepDown { elevation: Seq(centre.last_seq.0 + 1) }.into())
     }
 
+    fn is_urgent(_: &Command) -> bool {
+        true
+    }
+
     #[cfg(test)]
     fn samples() -> alloc::vec::Vec<Command> {
         samples::commands().into_iter().map(Command::from).collect()

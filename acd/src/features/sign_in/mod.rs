@@ -137,6 +137,13 @@ impl Feature for SignIn {
         }
     }
 
+    fn is_urgent(command: &Command) -> bool {
+        matches!(
+            command,
+            Command::Duty(_) | Command::Identity(IdentityCommand::DeletePassword { .. })
+        )
+    }
+
     #[cfg(test)]
     fn samples() -> Vec<Command> {
         samples::commands()

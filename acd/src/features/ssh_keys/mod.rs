@@ -95,6 +95,10 @@ impl Feature for KeyRegistry {
         None
     }
 
+    fn is_urgent(command: &Command) -> bool {
+        matches!(command, Command::Identity(IdentityCommand::DeleteSshKey { .. }))
+    }
+
     #[cfg(test)]
     fn samples() -> alloc::vec::Vec<Command> {
         samples::commands().into_iter().map(Command::from).collect()
