@@ -3156,6 +3156,67 @@ pub mod identity_command {
         Renew(Renew),
     }
 }
+/// Overrides the state machine's own completion of a telephone number.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CompletedNumber {
+    /// The number as the command has it, 1-200 bytes.
+    #[prost(string, tag = "1")]
+    pub written: ::prost::alloc::string::String,
+    /// The number in E.164. Absent: it stays as written.
+    #[prost(string, optional, tag = "2")]
+    pub full: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// Identifies an administrative request, so that a retry receives the original reply.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Request {
+    /// Chosen at random by the client: 16 bytes, big-endian.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub id: ::prost::bytes::Bytes,
+    /// The time of the first attempt: ms since 1970-01-01T00:00:00Z.
+    #[prost(uint64, tag = "2")]
+    pub issued_at_ms: u64,
+    /// For consoles, the elevation that authorises the request. The request is rejected if the elevation has ended or this
+    /// is 0. Absent for clients that need no elevation, such as scripts.
+    #[prost(uint64, optional, tag = "3")]
+    pub elevation: ::core::option::Option<u64>,
+}
+/// An entry's position in the audit log. Each hash covers the entry and its predecessor, so removals and changes are
+/// detectable.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AuditLink {
+    /// The sequence number, starting at 1.
+    #[prost(uint64, tag = "1")]
+    pub number: u64,
+    /// 16 bytes, big-endian.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub hash: ::prost::bytes::Bytes,
+}
+/// The audit log's metadata in the state. The entries themselves are records.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct AuditTrail {
+    /// The last entry.
+    #[prost(message, optional, tag = "1")]
+    pub last: ::core::option::Option<AuditLink>,
+    /// The last 32 reductions of the audit retention period at most, oldest first.
+    #[prost(message, repeated, tag = "2")]
+    pub shortened: ::prost::alloc::vec::Vec<ShortenedTrail>,
+}
+/// A reduction of the audit retention period.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ShortenedTrail {
+    /// The time of the change: ms since 1970-01-01T00:00:00Z.
+    #[prost(uint64, tag = "1")]
+    pub at_ms: u64,
+    /// The principal that made the change.
+    #[prost(string, tag = "2")]
+    pub principal: ::prost::alloc::string::String,
+    /// The new retention period.
+    #[prost(uint64, tag = "3")]
+    pub kept_ms: u64,
+    /// The previous retention period. Absent if it was unlimited.
+    #[prost(uint64, optional, tag = "4")]
+    pub before_ms: ::core::option::Option<u64>,
+}
 /// A site or membership command.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SiteCommand {
@@ -3477,425 +3538,6 @@ impl NodeRole {
             _ => None,
         }
     }
-}
-/// An agent's command on a contact. Contact ids are 1-128 printable ASCII bytes; a token identifies an offer.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct WorkCommand {
-    /// Required.
-    #[prost(
-        oneof = "work_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15"
-    )]
-    pub command: ::core::option::Option<work_command::Command>,
-}
-/// Nested message and enum types in `WorkCommand`.
-pub mod work_command {
-    /// Accepts an offer.
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-    pub struct Accept {
-        /// The contact.
-        #[prost(string, tag = "1")]
-        pub contact: ::prost::alloc::string::String,
-        /// The offer's fencing token.
-        #[prost(uint64, tag = "2")]
-        pub token: u64,
-    }
-    /// Declines an offer.
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-    pub struct Decline {
-        /// The contact.
-        #[prost(string, tag = "1")]
-        pub contact: ::prost::alloc::string::String,
-        /// The offer's fencing token.
-        #[prost(uint64, tag = "2")]
-        pub token: u64,
-    }
-    /// Puts the customer on hold.
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-    pub struct Hold {
-        /// The contact.
-        #[prost(string, tag = "1")]
-        pub contact: ::prost::alloc::string::String,
-        /// The offer's fencing token.
-        #[prost(uint64, tag = "2")]
-        pub token: u64,
-    }
-    /// Takes the customer off hold.
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-    pub struct Retrieve {
-        /// The contact.
-        #[prost(string, tag = "1")]
-        pub contact: ::prost::alloc::string::String,
-        /// The offer's fencing token.
-        #[prost(uint64, tag = "2")]
-        pub token: u64,
-    }
-    /// Ends the conversation; wrap-up starts, if the queue has it.
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-    pub struct End {
-        /// The contact.
-        #[prost(string, tag = "1")]
-        pub contact: ::prost::alloc::string::String,
-        /// The offer's fencing token.
-        #[prost(uint64, tag = "2")]
-        pub token: u64,
-    }
-    /// Ends conversation and wrap-up.
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-    pub struct Complete {
-        /// The contact.
-        #[prost(string, tag = "1")]
-        pub contact: ::prost::alloc::string::String,
-        /// The offer's fencing token.
-        #[prost(uint64, tag = "2")]
-        pub token: u64,
-        /// The disposition, 1-200 bytes. Unchanged if absent.
-        #[prost(string, optional, tag = "3")]
-        pub disposition: ::core::option::Option<::prost::alloc::string::String>,
-        /// Whether the issue was resolved. Unchanged if absent.
-        #[prost(bool, optional, tag = "4")]
-        pub resolved: ::core::option::Option<bool>,
-    }
-    /// Sets the disposition.
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-    pub struct SetDisposition {
-        /// The contact.
-        #[prost(string, tag = "1")]
-        pub contact: ::prost::alloc::string::String,
-        /// The offer's fencing token.
-        #[prost(uint64, tag = "2")]
-        pub token: u64,
-        /// The disposition, 1-200 bytes.
-        #[prost(string, tag = "3")]
-        pub disposition: ::prost::alloc::string::String,
-        /// Whether the issue was resolved.
-        #[prost(bool, tag = "4")]
-        pub resolved: bool,
-    }
-    /// Transfers the contact.
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-    pub struct Transfer {
-        /// The contact.
-        #[prost(string, tag = "1")]
-        pub contact: ::prost::alloc::string::String,
-        /// The offer's fencing token.
-        #[prost(uint64, tag = "2")]
-        pub token: u64,
-        /// The transfer target. Required.
-        #[prost(message, optional, tag = "3")]
-        pub to: ::core::option::Option<super::TransferTarget>,
-    }
-    /// Starts a consultation, which is a second contact linked to this one.
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-    pub struct Consult {
-        /// The contact.
-        #[prost(string, tag = "1")]
-        pub contact: ::prost::alloc::string::String,
-        /// The offer's fencing token.
-        #[prost(uint64, tag = "2")]
-        pub token: u64,
-        /// The id of the consultation contact.
-        #[prost(string, tag = "3")]
-        pub consult: ::prost::alloc::string::String,
-        /// The consultation target. Required.
-        #[prost(message, optional, tag = "4")]
-        pub to: ::core::option::Option<super::TransferTarget>,
-    }
-    /// Starts a conference of the customer, the agent and the consulted colleague. When one participant leaves, the others
-    /// continue. Since feature level 3.
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-    pub struct Conference {
-        /// The contact.
-        #[prost(string, tag = "1")]
-        pub contact: ::prost::alloc::string::String,
-        /// The offer's fencing token.
-        #[prost(uint64, tag = "2")]
-        pub token: u64,
-        /// The id of the consultation contact.
-        #[prost(string, tag = "3")]
-        pub consult: ::prost::alloc::string::String,
-    }
-    /// Mutes or unmutes the agent. Muting ends on hold, on transfer and with the conversation. Since feature level 3.
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-    pub struct Mute {
-        /// The contact.
-        #[prost(string, tag = "1")]
-        pub contact: ::prost::alloc::string::String,
-        /// The offer's fencing token.
-        #[prost(uint64, tag = "2")]
-        pub token: u64,
-        /// Whether the agent is muted.
-        #[prost(bool, tag = "3")]
-        pub muted: bool,
-    }
-    /// Sets the contact's notes, for later agents and the record, during the conversation or wrap-up. The current agent
-    /// replaces the whole text. New text from an agent who has transferred the contact, or sent after it closes, is
-    /// appended. Since feature level 3.
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-    pub struct SetNotes {
-        /// The contact.
-        #[prost(string, tag = "1")]
-        pub contact: ::prost::alloc::string::String,
-        /// The offer's fencing token.
-        #[prost(uint64, tag = "2")]
-        pub token: u64,
-        /// At most 2,000 bytes, also in total for all agents. Line breaks are the only control characters allowed. Empty
-        /// clears the notes.
-        #[prost(string, tag = "3")]
-        pub notes: ::prost::alloc::string::String,
-    }
-    /// Schedules a callback: a separate contact that waits in the same queue from the given time and prefers this agent.
-    /// Since feature level 3.
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-    pub struct CallBackAt {
-        /// The contact: a call, in conversation or wrap-up.
-        #[prost(string, tag = "1")]
-        pub contact: ::prost::alloc::string::String,
-        /// The offer's fencing token.
-        #[prost(uint64, tag = "2")]
-        pub token: u64,
-        /// The id of the callback.
-        #[prost(string, tag = "3")]
-        pub callback: ::prost::alloc::string::String,
-        /// The time of the call, at most 400 days from now: ms since 1970.
-        #[prost(uint64, tag = "4")]
-        pub at_ms: u64,
-        /// The number to call: 2-32 digits with an optional leading `+`. Defaults to the contact's number.
-        #[prost(string, optional, tag = "5")]
-        pub number: ::core::option::Option<::prost::alloc::string::String>,
-    }
-    /// Ends an internal or external consultation that the agent started. An unanswered consultation is withdrawn. Since
-    /// feature level 3.
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-    pub struct EndConsult {
-        /// The contact.
-        #[prost(string, tag = "1")]
-        pub contact: ::prost::alloc::string::String,
-        /// The offer's fencing token.
-        #[prost(uint64, tag = "2")]
-        pub token: u64,
-        /// The id of the consultation contact.
-        #[prost(string, tag = "3")]
-        pub consult: ::prost::alloc::string::String,
-    }
-    /// Starts or pauses recording, if the queue allows it. A pause lasts through hold and consultations, and ends on
-    /// transfer. Since feature level 3.
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-    pub struct Record {
-        /// The contact: a call in conversation.
-        #[prost(string, tag = "1")]
-        pub contact: ::prost::alloc::string::String,
-        /// The offer's fencing token.
-        #[prost(uint64, tag = "2")]
-        pub token: u64,
-        /// Whether it is recorded from now on.
-        #[prost(bool, tag = "3")]
-        pub on: bool,
-    }
-    /// Required.
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
-    pub enum Command {
-        #[prost(message, tag = "1")]
-        Accept(Accept),
-        #[prost(message, tag = "2")]
-        Decline(Decline),
-        #[prost(message, tag = "3")]
-        Hold(Hold),
-        #[prost(message, tag = "4")]
-        Retrieve(Retrieve),
-        #[prost(message, tag = "5")]
-        End(End),
-        #[prost(message, tag = "6")]
-        Complete(Complete),
-        #[prost(message, tag = "7")]
-        SetDisposition(SetDisposition),
-        #[prost(message, tag = "8")]
-        Transfer(Transfer),
-        #[prost(message, tag = "9")]
-        Consult(Consult),
-        #[prost(message, tag = "10")]
-        Conference(Conference),
-        #[prost(message, tag = "11")]
-        Mute(Mute),
-        #[prost(message, tag = "12")]
-        SetNotes(SetNotes),
-        #[prost(message, tag = "13")]
-        CallBackAt(CallBackAt),
-        #[prost(message, tag = "14")]
-        EndConsult(EndConsult),
-        #[prost(message, tag = "15")]
-        Record(Record),
-    }
-}
-/// The target of a transfer or consultation.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct TransferTarget {
-    /// Required.
-    #[prost(oneof = "transfer_target::Target", tags = "1, 2, 3")]
-    pub target: ::core::option::Option<transfer_target::Target>,
-}
-/// Nested message and enum types in `TransferTarget`.
-pub mod transfer_target {
-    /// Required.
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
-    pub enum Target {
-        /// A queue.
-        #[prost(string, tag = "1")]
-        Queue(::prost::alloc::string::String),
-        /// An agent. The contact waits for that agent in its current queue.
-        #[prost(string, tag = "2")]
-        Agent(::prost::alloc::string::String),
-        /// An external number: 2-32 digits with an optional leading `+`. Only for transferring calls, not for consultations.
-        /// Since feature level 3.
-        #[prost(string, tag = "3")]
-        Number(::prost::alloc::string::String),
-    }
-}
-/// The prefix common to all entry versions, used to check whether the rest can be decoded.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct EntryVersion {
-    /// Version of the format.
-    #[prost(uint32, tag = "1")]
-    pub format_version: u32,
-}
-/// An entry's timestamp, for decoding without the rest.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct EntryStamp {
-    /// Log time of the entry.
-    #[prost(uint64, tag = "2")]
-    pub stamp_ms: u64,
-}
-/// One log entry.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Entry {
-    /// Version of the format of the entry and of everything in it: 1.
-    #[prost(uint32, tag = "1")]
-    pub format_version: u32,
-    /// Log time of the entry: ms since 1970-01-01T00:00:00Z, up to the year 2999.
-    #[prost(uint64, tag = "2")]
-    pub stamp_ms: u64,
-    /// Up to 10,000 encoded Submission messages, in the order of application. They are stored as bytes so that a malformed
-    /// one is rejected individually.
-    #[prost(bytes = "bytes", repeated, tag = "3")]
-    pub submissions: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
-}
-/// A command with its sender and, for administrative commands, the request and reason.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct Submission {
-    /// The sender, as authenticated by the node: a slug of 1-63 bytes.
-    #[prost(string, tag = "1")]
-    pub principal: ::prost::alloc::string::String,
-    /// The administrative request. If absent, a retry counts as a new command.
-    #[prost(message, optional, tag = "2")]
-    pub request: ::core::option::Option<Request>,
-    /// The reason for an administrative command, if any; 1-200 bytes.
-    #[prost(string, optional, tag = "3")]
-    pub reason: ::core::option::Option<::prost::alloc::string::String>,
-    /// For an agent's command on a contact, the session epoch. If absent, the client that acts for the agent is
-    /// responsible for fencing sessions.
-    #[prost(uint64, optional, tag = "10")]
-    pub session: ::core::option::Option<u64>,
-    /// For an administrative command, the sender's sign-in method and origin, as reported by the receiving node; 1-200
-    /// bytes. Not part of what identifies a retry. Ignored below feature level 4.
-    #[prost(string, optional, tag = "14")]
-    pub way: ::core::option::Option<::prost::alloc::string::String>,
-    /// For an event that an ingress reports late: how long before the command the event happened. Used by `enqueue`, `bridged`,
-    /// `hang_up`, `hold`, `retrieve`, `end` and `transfer`. More than an hour counts as an hour. Since feature level 5.
-    #[prost(uint64, optional, tag = "15")]
-    pub age_ms: ::core::option::Option<u64>,
-    /// Telephone numbers of the command that the receiving node completed, at most 16. Nodes replace what a client sends here.
-    /// Not part of what identifies a retry. Ignored below feature level 5.
-    #[prost(message, repeated, tag = "16")]
-    pub numbers: ::prost::alloc::vec::Vec<CompletedNumber>,
-    /// The command. Required.
-    #[prost(oneof = "submission::Command", tags = "4, 5, 6, 7, 8, 9, 11, 12, 13")]
-    pub command: ::core::option::Option<submission::Command>,
-}
-/// Nested message and enum types in `Submission`.
-pub mod submission {
-    /// The command. Required.
-    #[derive(Clone, PartialEq, ::prost::Oneof)]
-    pub enum Command {
-        #[prost(message, tag = "4")]
-        Cluster(super::ClusterCommand),
-        #[prost(message, tag = "5")]
-        Contact(super::ContactCommand),
-        #[prost(message, tag = "6")]
-        Work(super::WorkCommand),
-        #[prost(message, tag = "7")]
-        Agent(super::AgentCommand),
-        #[prost(message, tag = "8")]
-        Site(super::SiteCommand),
-        #[prost(message, tag = "9")]
-        Config(super::ConfigCommand),
-        #[prost(message, tag = "11")]
-        Identity(super::IdentityCommand),
-        #[prost(message, tag = "12")]
-        Drill(super::DrillCommand),
-        #[prost(message, tag = "13")]
-        Duty(super::DutyCommand),
-    }
-}
-/// Overrides the state machine's own completion of a telephone number.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct CompletedNumber {
-    /// The number as the command has it, 1-200 bytes.
-    #[prost(string, tag = "1")]
-    pub written: ::prost::alloc::string::String,
-    /// The number in E.164. Absent: it stays as written.
-    #[prost(string, optional, tag = "2")]
-    pub full: ::core::option::Option<::prost::alloc::string::String>,
-}
-/// Identifies an administrative request, so that a retry receives the original reply.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Request {
-    /// Chosen at random by the client: 16 bytes, big-endian.
-    #[prost(bytes = "bytes", tag = "1")]
-    pub id: ::prost::bytes::Bytes,
-    /// The time of the first attempt: ms since 1970-01-01T00:00:00Z.
-    #[prost(uint64, tag = "2")]
-    pub issued_at_ms: u64,
-    /// For consoles, the elevation that authorises the request. The request is rejected if the elevation has ended or this
-    /// is 0. Absent for clients that need no elevation, such as scripts.
-    #[prost(uint64, optional, tag = "3")]
-    pub elevation: ::core::option::Option<u64>,
-}
-/// An entry's position in the audit log. Each hash covers the entry and its predecessor, so removals and changes are
-/// detectable.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct AuditLink {
-    /// The sequence number, starting at 1.
-    #[prost(uint64, tag = "1")]
-    pub number: u64,
-    /// 16 bytes, big-endian.
-    #[prost(bytes = "bytes", tag = "2")]
-    pub hash: ::prost::bytes::Bytes,
-}
-/// The audit log's metadata in the state. The entries themselves are records.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct AuditTrail {
-    /// The last entry.
-    #[prost(message, optional, tag = "1")]
-    pub last: ::core::option::Option<AuditLink>,
-    /// The last 32 reductions of the audit retention period at most, oldest first.
-    #[prost(message, repeated, tag = "2")]
-    pub shortened: ::prost::alloc::vec::Vec<ShortenedTrail>,
-}
-/// A reduction of the audit retention period.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ShortenedTrail {
-    /// The time of the change: ms since 1970-01-01T00:00:00Z.
-    #[prost(uint64, tag = "1")]
-    pub at_ms: u64,
-    /// The principal that made the change.
-    #[prost(string, tag = "2")]
-    pub principal: ::prost::alloc::string::String,
-    /// The new retention period.
-    #[prost(uint64, tag = "3")]
-    pub kept_ms: u64,
-    /// The previous retention period. Absent if it was unlimited.
-    #[prost(uint64, optional, tag = "4")]
-    pub before_ms: ::core::option::Option<u64>,
 }
 /// One event in a contact's history.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4244,113 +3886,6 @@ impl OverflowCause {
             "OVERFLOW_CAUSE_DRAINED" => Some(Self::Drained),
             _ => None,
         }
-    }
-}
-/// One item of a snapshot, at most 128 KiB.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct SnapshotItem {
-    /// Required.
-    #[prost(
-        oneof = "snapshot_item::Item",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 14"
-    )]
-    pub item: ::core::option::Option<snapshot_item::Item>,
-}
-/// Nested message and enum types in `SnapshotItem`.
-pub mod snapshot_item {
-    /// Required.
-    #[derive(Clone, PartialEq, ::prost::Oneof)]
-    pub enum Item {
-        /// First, once.
-        #[prost(message, tag = "1")]
-        Header(super::SnapshotHeader),
-        /// Once.
-        #[prost(message, tag = "2")]
-        Centre(super::Centre),
-        /// By number.
-        #[prost(message, tag = "3")]
-        Site(super::Site),
-        /// By number.
-        #[prost(message, tag = "4")]
-        Node(super::Node),
-        /// By id.
-        #[prost(message, tag = "5")]
-        Skill(super::Skill),
-        /// By number.
-        #[prost(message, tag = "6")]
-        Calendar(super::CalendarEntry),
-        /// By number.
-        #[prost(message, tag = "7")]
-        Queue(super::Queue),
-        /// By number.
-        #[prost(message, tag = "8")]
-        Agent(super::Agent),
-        /// By id.
-        #[prost(message, tag = "9")]
-        Principal(super::Principal),
-        /// By principal.
-        #[prost(message, tag = "10")]
-        Ingress(super::Ingress),
-        /// By principal.
-        #[prost(message, tag = "15")]
-        Holder(super::Holder),
-        /// By number.
-        #[prost(message, tag = "11")]
-        Contact(super::Contact),
-        /// In the order in which they were closed.
-        #[prost(message, tag = "12")]
-        ClosedContact(super::ClosedContact),
-        /// By request id.
-        #[prost(message, tag = "13")]
-        FirstAnswer(super::FirstAnswer),
-        /// After the first answers, by number, at most 32.
-        #[prost(message, tag = "16")]
-        Drill(super::Drill),
-        /// By number, at most 256: those still active when the latest was granted.
-        #[prost(message, tag = "17")]
-        Elevation(super::Elevation),
-        /// By id, at most 256.
-        #[prost(message, tag = "18")]
-        Alarm(super::Alarm),
-        /// The reporting days' timetable first, then by calendar.
-        #[prost(message, tag = "19")]
-        Timetable(super::Timetable),
-        /// By list and id, at most 256 a list.
-        #[prost(message, tag = "20")]
-        Choice(super::ChoiceEntry),
-        /// Statistics accumulated since the last tally record, in ordered parts.
-        #[prost(message, tag = "21")]
-        Tally(super::Tally),
-        /// By customer, at most 100,000.
-        #[prost(message, tag = "22")]
-        Erasure(super::Erasure),
-        /// By key, at most 10,000.
-        #[prost(message, tag = "23")]
-        SshKey(super::SshKey),
-        /// By key, at most 50,000.
-        #[prost(message, tag = "24")]
-        SignInSession(super::SignInSession),
-        /// By principal.
-        #[prost(message, tag = "25")]
-        Password(super::Password),
-        /// By key, at most 50,000.
-        #[prost(message, tag = "26")]
-        Invitation(super::Invitation),
-        /// By id, at most 16.
-        #[prost(message, tag = "27")]
-        Webhook(super::Webhook),
-        /// By principal.
-        #[prost(message, tag = "28")]
-        Voucher(super::Voucher),
-        /// By epoch, at most 1,000: those of the last 400 days.
-        #[prost(message, tag = "29")]
-        GivenBack(super::GivenBack),
-        /// By customer and contact, at most 10,000.
-        #[prost(message, tag = "30")]
-        OpenLine(super::OpenLine),
-        /// Last, once.
-        #[prost(message, tag = "14")]
-        Trailer(super::SnapshotTrailer),
     }
 }
 /// The first item of a snapshot. This field number and the item's are the same in every version.
@@ -6389,6 +5924,503 @@ impl Subject {
         }
     }
 }
+/// An agent's command on a contact. Contact ids are 1-128 printable ASCII bytes; a token identifies an offer.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WorkCommand {
+    /// Required.
+    #[prost(
+        oneof = "work_command::Command",
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15"
+    )]
+    pub command: ::core::option::Option<work_command::Command>,
+}
+/// Nested message and enum types in `WorkCommand`.
+pub mod work_command {
+    /// Accepts an offer.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Accept {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The offer's fencing token.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+    }
+    /// Declines an offer.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Decline {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The offer's fencing token.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+    }
+    /// Puts the customer on hold.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Hold {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The offer's fencing token.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+    }
+    /// Takes the customer off hold.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Retrieve {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The offer's fencing token.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+    }
+    /// Ends the conversation; wrap-up starts, if the queue has it.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct End {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The offer's fencing token.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+    }
+    /// Ends conversation and wrap-up.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Complete {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The offer's fencing token.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+        /// The disposition, 1-200 bytes. Unchanged if absent.
+        #[prost(string, optional, tag = "3")]
+        pub disposition: ::core::option::Option<::prost::alloc::string::String>,
+        /// Whether the issue was resolved. Unchanged if absent.
+        #[prost(bool, optional, tag = "4")]
+        pub resolved: ::core::option::Option<bool>,
+    }
+    /// Sets the disposition.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct SetDisposition {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The offer's fencing token.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+        /// The disposition, 1-200 bytes.
+        #[prost(string, tag = "3")]
+        pub disposition: ::prost::alloc::string::String,
+        /// Whether the issue was resolved.
+        #[prost(bool, tag = "4")]
+        pub resolved: bool,
+    }
+    /// Transfers the contact.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Transfer {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The offer's fencing token.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+        /// The transfer target. Required.
+        #[prost(message, optional, tag = "3")]
+        pub to: ::core::option::Option<super::TransferTarget>,
+    }
+    /// Starts a consultation, which is a second contact linked to this one.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Consult {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The offer's fencing token.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+        /// The id of the consultation contact.
+        #[prost(string, tag = "3")]
+        pub consult: ::prost::alloc::string::String,
+        /// The consultation target. Required.
+        #[prost(message, optional, tag = "4")]
+        pub to: ::core::option::Option<super::TransferTarget>,
+    }
+    /// Starts a conference of the customer, the agent and the consulted colleague. When one participant leaves, the others
+    /// continue. Since feature level 3.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Conference {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The offer's fencing token.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+        /// The id of the consultation contact.
+        #[prost(string, tag = "3")]
+        pub consult: ::prost::alloc::string::String,
+    }
+    /// Mutes or unmutes the agent. Muting ends on hold, on transfer and with the conversation. Since feature level 3.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Mute {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The offer's fencing token.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+        /// Whether the agent is muted.
+        #[prost(bool, tag = "3")]
+        pub muted: bool,
+    }
+    /// Sets the contact's notes, for later agents and the record, during the conversation or wrap-up. The current agent
+    /// replaces the whole text. New text from an agent who has transferred the contact, or sent after it closes, is
+    /// appended. Since feature level 3.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct SetNotes {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The offer's fencing token.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+        /// At most 2,000 bytes, also in total for all agents. Line breaks are the only control characters allowed. Empty
+        /// clears the notes.
+        #[prost(string, tag = "3")]
+        pub notes: ::prost::alloc::string::String,
+    }
+    /// Schedules a callback: a separate contact that waits in the same queue from the given time and prefers this agent.
+    /// Since feature level 3.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct CallBackAt {
+        /// The contact: a call, in conversation or wrap-up.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The offer's fencing token.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+        /// The id of the callback.
+        #[prost(string, tag = "3")]
+        pub callback: ::prost::alloc::string::String,
+        /// The time of the call, at most 400 days from now: ms since 1970.
+        #[prost(uint64, tag = "4")]
+        pub at_ms: u64,
+        /// The number to call: 2-32 digits with an optional leading `+`. Defaults to the contact's number.
+        #[prost(string, optional, tag = "5")]
+        pub number: ::core::option::Option<::prost::alloc::string::String>,
+    }
+    /// Ends an internal or external consultation that the agent started. An unanswered consultation is withdrawn. Since
+    /// feature level 3.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct EndConsult {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The offer's fencing token.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+        /// The id of the consultation contact.
+        #[prost(string, tag = "3")]
+        pub consult: ::prost::alloc::string::String,
+    }
+    /// Starts or pauses recording, if the queue allows it. A pause lasts through hold and consultations, and ends on
+    /// transfer. Since feature level 3.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Record {
+        /// The contact: a call in conversation.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The offer's fencing token.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+        /// Whether it is recorded from now on.
+        #[prost(bool, tag = "3")]
+        pub on: bool,
+    }
+    /// Required.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Command {
+        #[prost(message, tag = "1")]
+        Accept(Accept),
+        #[prost(message, tag = "2")]
+        Decline(Decline),
+        #[prost(message, tag = "3")]
+        Hold(Hold),
+        #[prost(message, tag = "4")]
+        Retrieve(Retrieve),
+        #[prost(message, tag = "5")]
+        End(End),
+        #[prost(message, tag = "6")]
+        Complete(Complete),
+        #[prost(message, tag = "7")]
+        SetDisposition(SetDisposition),
+        #[prost(message, tag = "8")]
+        Transfer(Transfer),
+        #[prost(message, tag = "9")]
+        Consult(Consult),
+        #[prost(message, tag = "10")]
+        Conference(Conference),
+        #[prost(message, tag = "11")]
+        Mute(Mute),
+        #[prost(message, tag = "12")]
+        SetNotes(SetNotes),
+        #[prost(message, tag = "13")]
+        CallBackAt(CallBackAt),
+        #[prost(message, tag = "14")]
+        EndConsult(EndConsult),
+        #[prost(message, tag = "15")]
+        Record(Record),
+    }
+}
+/// The target of a transfer or consultation.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TransferTarget {
+    /// Required.
+    #[prost(oneof = "transfer_target::Target", tags = "1, 2, 3")]
+    pub target: ::core::option::Option<transfer_target::Target>,
+}
+/// Nested message and enum types in `TransferTarget`.
+pub mod transfer_target {
+    /// Required.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Target {
+        /// A queue.
+        #[prost(string, tag = "1")]
+        Queue(::prost::alloc::string::String),
+        /// An agent. The contact waits for that agent in its current queue.
+        #[prost(string, tag = "2")]
+        Agent(::prost::alloc::string::String),
+        /// An external number: 2-32 digits with an optional leading `+`. Only for transferring calls, not for consultations.
+        /// Since feature level 3.
+        #[prost(string, tag = "3")]
+        Number(::prost::alloc::string::String),
+    }
+}
+/// A command with its sender and, for administrative commands, the request and reason.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Submission {
+    /// The sender, as authenticated by the node: a slug of 1-63 bytes.
+    #[prost(string, tag = "1")]
+    pub principal: ::prost::alloc::string::String,
+    /// The administrative request. If absent, a retry counts as a new command.
+    #[prost(message, optional, tag = "2")]
+    pub request: ::core::option::Option<Request>,
+    /// The reason for an administrative command, if any; 1-200 bytes.
+    #[prost(string, optional, tag = "3")]
+    pub reason: ::core::option::Option<::prost::alloc::string::String>,
+    /// For an agent's command on a contact, the session epoch. If absent, the client that acts for the agent is
+    /// responsible for fencing sessions.
+    #[prost(uint64, optional, tag = "10")]
+    pub session: ::core::option::Option<u64>,
+    /// For an administrative command, the sender's sign-in method and origin, as reported by the receiving node; 1-200
+    /// bytes. Not part of what identifies a retry. Ignored below feature level 4.
+    #[prost(string, optional, tag = "14")]
+    pub way: ::core::option::Option<::prost::alloc::string::String>,
+    /// For an event that an ingress reports late: how long before the command the event happened. Used by `enqueue`, `bridged`,
+    /// `hang_up`, `hold`, `retrieve`, `end` and `transfer`. More than an hour counts as an hour. Since feature level 5.
+    #[prost(uint64, optional, tag = "15")]
+    pub age_ms: ::core::option::Option<u64>,
+    /// Telephone numbers of the command that the receiving node completed, at most 16. Nodes replace what a client sends here.
+    /// Not part of what identifies a retry. Ignored below feature level 5.
+    #[prost(message, repeated, tag = "16")]
+    pub numbers: ::prost::alloc::vec::Vec<CompletedNumber>,
+    /// The command. Required.
+    #[prost(oneof = "submission::Command", tags = "4, 5, 6, 7, 8, 9, 11, 12, 13")]
+    pub command: ::core::option::Option<submission::Command>,
+}
+/// Nested message and enum types in `Submission`.
+pub mod submission {
+    /// The command. Required.
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Command {
+        #[prost(message, tag = "4")]
+        Cluster(super::ClusterCommand),
+        #[prost(message, tag = "5")]
+        Contact(super::ContactCommand),
+        #[prost(message, tag = "6")]
+        Work(super::WorkCommand),
+        #[prost(message, tag = "7")]
+        Agent(super::AgentCommand),
+        #[prost(message, tag = "8")]
+        Site(super::SiteCommand),
+        #[prost(message, tag = "9")]
+        Config(super::ConfigCommand),
+        #[prost(message, tag = "11")]
+        Identity(super::IdentityCommand),
+        #[prost(message, tag = "12")]
+        Drill(super::DrillCommand),
+        #[prost(message, tag = "13")]
+        Duty(super::DutyCommand),
+    }
+}
+/// A command of any group.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct AnyCommand {
+    /// Required.
+    #[prost(oneof = "any_command::Command", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9")]
+    pub command: ::core::option::Option<any_command::Command>,
+}
+/// Nested message and enum types in `AnyCommand`.
+pub mod any_command {
+    /// Required.
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Command {
+        #[prost(message, tag = "1")]
+        Cluster(super::ClusterCommand),
+        #[prost(message, tag = "2")]
+        Contact(super::ContactCommand),
+        #[prost(message, tag = "3")]
+        Work(super::WorkCommand),
+        #[prost(message, tag = "4")]
+        Agent(super::AgentCommand),
+        #[prost(message, tag = "5")]
+        Site(super::SiteCommand),
+        #[prost(message, tag = "6")]
+        Config(super::ConfigCommand),
+        #[prost(message, tag = "7")]
+        Identity(super::IdentityCommand),
+        #[prost(message, tag = "8")]
+        Drill(super::DrillCommand),
+        #[prost(message, tag = "9")]
+        Duty(super::DutyCommand),
+    }
+}
+/// One item of a snapshot, at most 128 KiB.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SnapshotItem {
+    /// Required.
+    #[prost(
+        oneof = "snapshot_item::Item",
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 14"
+    )]
+    pub item: ::core::option::Option<snapshot_item::Item>,
+}
+/// Nested message and enum types in `SnapshotItem`.
+pub mod snapshot_item {
+    /// Required.
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Item {
+        /// First, once.
+        #[prost(message, tag = "1")]
+        Header(super::SnapshotHeader),
+        /// Once.
+        #[prost(message, tag = "2")]
+        Centre(super::Centre),
+        /// By number.
+        #[prost(message, tag = "3")]
+        Site(super::Site),
+        /// By number.
+        #[prost(message, tag = "4")]
+        Node(super::Node),
+        /// By id.
+        #[prost(message, tag = "5")]
+        Skill(super::Skill),
+        /// By number.
+        #[prost(message, tag = "6")]
+        Calendar(super::CalendarEntry),
+        /// By number.
+        #[prost(message, tag = "7")]
+        Queue(super::Queue),
+        /// By number.
+        #[prost(message, tag = "8")]
+        Agent(super::Agent),
+        /// By id.
+        #[prost(message, tag = "9")]
+        Principal(super::Principal),
+        /// By principal.
+        #[prost(message, tag = "10")]
+        Ingress(super::Ingress),
+        /// By principal.
+        #[prost(message, tag = "15")]
+        Holder(super::Holder),
+        /// By number.
+        #[prost(message, tag = "11")]
+        Contact(super::Contact),
+        /// In the order in which they were closed.
+        #[prost(message, tag = "12")]
+        ClosedContact(super::ClosedContact),
+        /// By request id.
+        #[prost(message, tag = "13")]
+        FirstAnswer(super::FirstAnswer),
+        /// After the first answers, by number, at most 32.
+        #[prost(message, tag = "16")]
+        Drill(super::Drill),
+        /// By number, at most 256: those still active when the latest was granted.
+        #[prost(message, tag = "17")]
+        Elevation(super::Elevation),
+        /// By id, at most 256.
+        #[prost(message, tag = "18")]
+        Alarm(super::Alarm),
+        /// The reporting days' timetable first, then by calendar.
+        #[prost(message, tag = "19")]
+        Timetable(super::Timetable),
+        /// By list and id, at most 256 a list.
+        #[prost(message, tag = "20")]
+        Choice(super::ChoiceEntry),
+        /// Statistics accumulated since the last tally record, in ordered parts.
+        #[prost(message, tag = "21")]
+        Tally(super::Tally),
+        /// By customer, at most 100,000.
+        #[prost(message, tag = "22")]
+        Erasure(super::Erasure),
+        /// By key, at most 10,000.
+        #[prost(message, tag = "23")]
+        SshKey(super::SshKey),
+        /// By key, at most 50,000.
+        #[prost(message, tag = "24")]
+        SignInSession(super::SignInSession),
+        /// By principal.
+        #[prost(message, tag = "25")]
+        Password(super::Password),
+        /// By key, at most 50,000.
+        #[prost(message, tag = "26")]
+        Invitation(super::Invitation),
+        /// By id, at most 16.
+        #[prost(message, tag = "27")]
+        Webhook(super::Webhook),
+        /// By principal.
+        #[prost(message, tag = "28")]
+        Voucher(super::Voucher),
+        /// By epoch, at most 1,000: those of the last 400 days.
+        #[prost(message, tag = "29")]
+        GivenBack(super::GivenBack),
+        /// By customer and contact, at most 10,000.
+        #[prost(message, tag = "30")]
+        OpenLine(super::OpenLine),
+        /// Last, once.
+        #[prost(message, tag = "14")]
+        Trailer(super::SnapshotTrailer),
+    }
+}
+/// The prefix common to all entry versions, used to check whether the rest can be decoded.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EntryVersion {
+    /// Version of the format.
+    #[prost(uint32, tag = "1")]
+    pub format_version: u32,
+}
+/// An entry's timestamp, for decoding without the rest.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EntryStamp {
+    /// Log time of the entry.
+    #[prost(uint64, tag = "2")]
+    pub stamp_ms: u64,
+}
+/// One log entry.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Entry {
+    /// Version of the format of the entry and of everything in it: 1.
+    #[prost(uint32, tag = "1")]
+    pub format_version: u32,
+    /// Log time of the entry: ms since 1970-01-01T00:00:00Z, up to the year 2999.
+    #[prost(uint64, tag = "2")]
+    pub stamp_ms: u64,
+    /// Up to 10,000 encoded Submission messages, in the order of application. They are stored as bytes so that a malformed
+    /// one is rejected individually.
+    #[prost(bytes = "bytes", repeated, tag = "3")]
+    pub submissions: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
+}
 /// The prefix common to all record versions, used to check whether the rest can be decoded.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RecordVersion {
@@ -6640,38 +6672,6 @@ pub struct AuditRecord {
     /// the URL's server, so this cannot serve as an undo. Absent for other commands and before feature level 4.
     #[prost(message, optional, tag = "10")]
     pub before: ::core::option::Option<AnyCommand>,
-}
-/// A command of any group.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct AnyCommand {
-    /// Required.
-    #[prost(oneof = "any_command::Command", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9")]
-    pub command: ::core::option::Option<any_command::Command>,
-}
-/// Nested message and enum types in `AnyCommand`.
-pub mod any_command {
-    /// Required.
-    #[derive(Clone, PartialEq, ::prost::Oneof)]
-    pub enum Command {
-        #[prost(message, tag = "1")]
-        Cluster(super::ClusterCommand),
-        #[prost(message, tag = "2")]
-        Contact(super::ContactCommand),
-        #[prost(message, tag = "3")]
-        Work(super::WorkCommand),
-        #[prost(message, tag = "4")]
-        Agent(super::AgentCommand),
-        #[prost(message, tag = "5")]
-        Site(super::SiteCommand),
-        #[prost(message, tag = "6")]
-        Config(super::ConfigCommand),
-        #[prost(message, tag = "7")]
-        Identity(super::IdentityCommand),
-        #[prost(message, tag = "8")]
-        Drill(super::DrillCommand),
-        #[prost(message, tag = "9")]
-        Duty(super::DutyCommand),
-    }
 }
 /// A rejection, as returned to the client.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
