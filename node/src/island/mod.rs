@@ -43,8 +43,8 @@ use tokio::sync::{Mutex as Turn, Notify, OnceCell};
 pub use self::host::{HostResources, IslandHost, IslandHostError, NewIsland};
 use self::merge::PartCursors;
 pub use self::merge_status::earliest_record_time;
-pub use self::preconditions::has_rejoined;
-use self::preconditions::{StartConditions, is_island_abandoned, is_past_merge_retention};
+pub use self::preconditions::{StartConditions, has_calls_to_continue, has_rejoined};
+use self::preconditions::{is_island_abandoned, is_past_merge_retention};
 use self::quorum_history::QuorumTracker;
 use crate::identity::node_principal;
 use crate::node::Node;
@@ -126,7 +126,7 @@ impl<RT: AsyncRuntime> UnmergedIsland<RT> {
     /// Returns whether this island has calls that are not yet merged into the cluster, which the
     /// site's next island must therefore take over.
     fn has_calls_to_continue(&self, node: &Node<RT>) -> bool {
-        !is_fully_merged(node, self.epoch) && !self.is_superseded(node)
+        has_calls_to_continue(self.node.state().view().centre(), node.state().view().centre())
     }
 
     /// Returns whether this island's view of its calls is stale: no ingress is attached to it, and

@@ -46,10 +46,20 @@ pub(super) fn is_past_merge_retention(ended_at: LogTime, wall_ms: u64) -> bool {
     LogTime(wall_ms).since(ended_at) > GIVEN_BACK_KEPT
 }
 
+/// Returns whether the island with the state `island` has calls that are not yet merged into
+/// `cluster`, which the site's next island must therefore take over.
+pub fn has_calls_to_continue(island: &Centre, cluster: &Centre) -> bool {
+    let merge = island.island().and_then(|own| cluster.merge_of(own.island.epoch));
+    !merge.is_some_and(|merge| merge.whole) && !island.is_passed_over(cluster)
+}
+
 /// The inputs for deciding whether a node may start an island.
-pub(super) struct StartConditions<'a> {
+pub struct StartConditions<'a> {
+    /// The node's copy of the cluster state.
     pub centre: &'a Centre,
+    /// The node that would host the island.
     pub node: NodeId,
+    /// Whether the node has stopped after a fatal error.
     pub has_halted: bool,
     /// The time since the node last confirmed a quorum, or `None` if it has not done so since
     /// startup.
