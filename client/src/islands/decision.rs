@@ -260,7 +260,8 @@ impl ObservedCluster {
         let go = self
             .choose_local_island(self.is_new)
             .filter(|_| self.is_new || !self.has_recent_quorum());
-        go.or(end).unwrap_or_else(|| self.choose_island_node(self.local_nodes()))
+        go.or(end)
+            .unwrap_or_else(|| self.choose_island_node(self.local_nodes(), self.no_quorum_ms()))
     }
 
     fn decide_at_island(&self, epoch: u64, address: &str) -> Decision {
@@ -292,17 +293,25 @@ impl ObservedCluster {
             }
             (true, _) => Decision::Stay,
             // The link failed again before the merge completed. No other node knows the island's
-            // calls.
-            (false, true) => self.choose_island_node([node].into_iter()),
+            // calls or can merge them, so a quorum at other nodes does not help.
+            (false, true) => {
+                let no_quorum_ms = node.says.heard_ms.unwrap_or(node.answers_for_ms);
+                self.choose_island_node([node].into_iter(), Some(no_quorum_ms))
+            }
         }
     }
 
-    /// Chooses the best of `nodes` that is willing and due to start an island.
+    /// Chooses the best of `nodes` that is willing and due to start an island after `no_quorum_ms`
+    /// without a quorum.
     ///
     /// Nodes that missed the last merge rank last, because they do not know its conversations.
     /// Nodes with an out-of-date island rank just above them.
-    fn choose_island_node<'a>(&self, nodes: impl Iterator<Item = &'a ObservedNode>) -> Decision {
-        let Some(unheard_ms) = self.no_quorum_ms().filter(|ago| *ago > QUORUM_RECENT_MS) else {
+    fn choose_island_node<'a>(
+        &self,
+        nodes: impl Iterator<Item = &'a ObservedNode>,
+        no_quorum_ms: Option<u64>,
+    ) -> Decision {
+        let Some(unheard_ms) = no_quorum_ms.filter(|ago| *ago > QUORUM_RECENT_MS) else {
             return Decision::Stay;
         };
         let is_time = |node: &&ObservedNode| {

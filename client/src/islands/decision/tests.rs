@@ -386,6 +386,16 @@ fn repeated_partition_begins_new_island_unless_operator_ended_it() {
 }
 
 #[test]
+fn quorum_at_another_site_does_not_block_the_successor_of_an_unmerged_island() {
+    let decision = |quorum_age_ms| {
+        let ended = with_island(observed_node(1, "kyiv", quorum_age_ms), 7, State::Ended);
+        decide(&view(vec![ended, observed_node(2, "lviv", 0)]), &on(7))
+    };
+    assert_eq!(decision(ISLAND_DELAY_MS - 1), Decision::Stay);
+    assert_eq!(decision(ISLAND_DELAY_MS), begin(1));
+}
+
+#[test]
 fn island_survives_node_restart_but_not_node_loss() {
     let lost =
         |silent_ms, other| view(vec![unresponsive(observed_node(1, "kyiv", 0), silent_ms), other]);
