@@ -4,19 +4,23 @@
 //! site that is out of service. Such a node then relays for the lost site. A relayed session
 //! belongs to the lost site rather than the node's, so its agent is offered only the lost site's
 //! contacts and does not hold up a drain of the node's site.
+//!
+//! A site whose nodes are all witnesses cannot host its own sessions, so it may need a relay even
+//! while it is in service.
 
 use crate::agent::{Agent, Session};
 use crate::event::SiteState;
 use crate::ids::{NodeId, PrincipalId, SiteId};
+use crate::level;
 use crate::site::{NodeRole, Site};
 use crate::state::centre::Centre;
 use crate::table::Slot;
 
 impl Centre {
     /// Returns whether `node` accepts the event streams of ingresses at `site` on that site's
-    /// behalf during a partial partition. This requires that `site` is lost but not drained, and
-    /// that the node is at another site and is either a witness or at a site that is out of
-    /// service.
+    /// behalf during a partial partition. This requires that `site` is undrained, and either lost
+    /// or without nodes other than witnesses. The node must be at another site, and be a witness or
+    /// at a site that is out of service.
     pub fn relays_streams(&self, node: NodeId, site: &SiteId) -> bool {
         let Some(relay) = self.nodes.get(&node).filter(|relay| !relay.leaving) else {
             return false;
@@ -24,10 +28,20 @@ impl Centre {
         let host = self.sites.get(relay.site);
         (relay.role == NodeRole::Witness || host.state.is_out())
             && host.id() != site
-            && self.site(site).is_some_and(|site| site.can_be_relayed(self.feature_level))
+            && self.sites.find(site.as_str()).is_some_and(|site| self.may_need_relay(site))
     }
 
-    /// Returns whether `node` hosts agent sessions on behalf of the lost site `site` during a
+    /// Returns whether a site is undrained and has no node that could serve its agents.
+    fn may_need_relay(&self, slot: Slot<Site>) -> bool {
+        let site = self.sites.get(slot);
+        let nodes = || self.nodes.values().filter(|node| node.site == slot);
+        let has_only_witnesses =
+            nodes().next().is_some() && nodes().all(|node| node.role == NodeRole::Witness);
+        site.can_be_relayed(self.feature_level)
+            || has_only_witnesses && site.drain.is_none() && self.supports_level(level::RELAYS)
+    }
+
+    /// Returns whether `node` hosts agent sessions on behalf of `site` during a
     /// partial partition.
     ///
     /// The node must be relaying the site's ingress streams (`Self::relays_streams`), and one of
@@ -38,7 +52,7 @@ impl Centre {
         self.relays_streams(node, site) && attached.any(|(id, _)| self.is_connector_of(id, site))
     }
 
-    /// Returns the lost site on whose behalf `node` would host an agent's new session, or `None`
+    /// Returns the site on whose behalf `node` would host an agent's new session, or `None`
     /// for an ordinary login.
     ///
     /// The agent is taken to work at the site of the `principal` that logs them in, or else at
