@@ -35,17 +35,21 @@ use crate::cluster::{noop_observers, start_all, submit_as_operator};
 /// The documented time within which a site is served again after a partial partition.
 const RECOVERY_BOUND: Duration = Duration::from_secs(15);
 
-fn site_config(id: &str) -> SiteConfig {
+pub(super) fn site_config(id: &str) -> SiteConfig {
     SiteConfig::new(SiteId::new(id).unwrap(), Label::new(id).unwrap())
 }
 
-async fn configure(world: &World, cluster: &Arc<Cluster>, command: impl Into<Command>) {
+pub(super) async fn configure(world: &World, cluster: &Arc<Cluster>, command: impl Into<Command>) {
     let submission = Submission::new(PrincipalId::new(ADMIN).unwrap(), command.into());
     let answer = submit_as_operator(world, cluster, 1, submission).await;
     assert!(matches!(answer, Answer::Committed { .. }), "{answer:?}");
 }
 
-async fn register_connector(world: &World, cluster: &Arc<Cluster>, site: &str) -> PrincipalId {
+pub(super) async fn register_connector(
+    world: &World,
+    cluster: &Arc<Cluster>,
+    site: &str,
+) -> PrincipalId {
     let connector = PrincipalId::new("pbx").unwrap();
     let grant = ConfigCommand::PutPrincipal {
         principal: connector.clone(),
@@ -171,19 +175,25 @@ enum Relay {
 
 #[test]
 fn site_is_served_through_a_witness() {
-    assert_served_through_relay(Relay::Witness);
+    assert_served_through_relay(Relay::Witness, false);
 }
 
 #[test]
 fn site_is_served_through_a_drained_site() {
-    assert_served_through_relay(Relay::Drained);
+    assert_served_through_relay(Relay::Drained, false);
+}
+
+#[test]
+fn leadership_does_not_move_out_of_reach_of_a_drained_relay() {
+    assert_served_through_relay(Relay::Drained, true);
 }
 
 /// Asserts that a site is still served when it can reach only a relay node of the given `kind`.
 ///
 /// Four links between five sites fail, so that the relay also cannot reach a third site. No voter
-/// reaches all sites, so leadership does not move.
-fn assert_served_through_relay(kind: Relay) {
+/// reaches all sites, so leadership does not move. With `has_rival`, the leader also loses the
+/// third site, which only a voter without a link to the relay still reaches.
+fn assert_served_through_relay(kind: Relay, has_rival: bool) {
     const SITES: [&str; 5] = ["kyiv", "lviv", "dnipro", "odesa", "kharkiv"];
     run(1, move |world: World| async move {
         let network = Network::new(&world);
@@ -217,6 +227,10 @@ fn assert_served_through_relay(kind: Relay) {
 
         network.partition(&[&[Host::Node(local)], &[leader, far, other].map(Host::Node)]);
         network.partition(&[&[Host::Node(relay)], &[Host::Node(far)]]);
+        if has_rival {
+            network.partition(&[&[Host::Node(leader)], &[Host::Node(far)]]);
+            network.partition(&[&[Host::Node(relay)], &[Host::Node(other)]]);
+        }
         let failed_at = <NodeRuntime as AsyncRuntime>::Instant::now();
         let submit = async |command: Command| match submit_as_operator(
             &world,

@@ -32,13 +32,20 @@ pub struct Links {
 impl Links {
     /// Returns the undrained sites to which all of the leader's links are down.
     pub fn unreachable_sites<'a>(&self, centre: &'a Centre) -> BTreeSet<&'a SiteId> {
-        unreachable_from(&self.own, centre)
+        let mut sites = unreachable_from(&self.own, centre);
+        sites.retain(|site| is_undrained(site, centre));
+        sites
     }
 
     /// Counts the sites that the leader reaches and that `peer` reports as unreachable.
+    ///
+    /// A drained site counts only while the leader cannot reach some undrained site, for which the
+    /// drained site may be the relay.
     pub fn sites_lost_by(&self, peer: NodeId, centre: &Centre) -> usize {
         let Some((links, _)) = self.peers.get(&peer) else { return 0 };
-        unreachable_from(links, centre).difference(&self.unreachable_sites(centre)).count()
+        let (own, peers) = (unreachable_from(&self.own, centre), unreachable_from(links, centre));
+        let may_relay = own.iter().any(|site| is_undrained(site, centre));
+        peers.difference(&own).filter(|site| may_relay || is_undrained(site, centre)).count()
     }
 
     /// Counts the sites that the leader cannot reach and that `peer` has recently reached.
@@ -53,13 +60,16 @@ impl Links {
     }
 }
 
-/// Returns the undrained sites to which all of a node's `links` are down. A node has no link to
+fn is_undrained(site: &SiteId, centre: &Centre) -> bool {
+    centre.site(site).is_some_and(|site| site.drain.is_none())
+}
+
+/// Returns the sites to which all of a node's `links` are down. A node has no link to
 /// itself, so it reaches its own site.
 fn unreachable_from<'a>(links: &NodeLinks, centre: &'a Centre) -> BTreeSet<&'a SiteId> {
     let is_down = |node: NodeId| links.get(&node) == Some(&LinkState::Down);
     let is_unreachable = |site: &&SiteId| {
-        centre.site(site).is_some_and(|site| site.drain.is_none())
-            && centre.nodes().filter(|(_, at)| at == site).all(|(node, _)| is_down(node.0))
+        centre.nodes().filter(|(_, at)| at == site).all(|(node, _)| is_down(node.0))
     };
     let suspects = centre.nodes().filter(|(node, _)| is_down(node.0));
     suspects.map(|(_, site)| site).filter(is_unreachable).collect()
