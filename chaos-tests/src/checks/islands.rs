@@ -21,6 +21,7 @@ use acd::time::LogTime;
 use bytes::Bytes;
 use prost::Message;
 use proto::stored::v1;
+use v1::site_state::State;
 use v1::snapshot_item::Item;
 
 use super::{Bounds, Findings, Invariant, Verdict, contacts, fencing, idempotency, offers};
@@ -477,7 +478,13 @@ fn state_outside_islands(
     while !rest.is_empty() {
         let item = v1::SnapshotItem::decode_length_delimited(&mut rest);
         items.push(match item.expect("the data was just written").item {
-            Some(Item::Site(site)) => Item::Site(v1::Site { metrics: None, ..site }),
+            Some(Item::Site(site)) => {
+                // A drain completes if the merge closes the last call of the site's agents.
+                let state = site.state.filter(|state| {
+                    !matches!(state.state, Some(State::Draining(_) | State::Drained(_)))
+                });
+                Item::Site(v1::Site { state, metrics: None, ..site })
+            }
             Some(Item::Queue(queue)) => Item::Queue(v1::Queue {
                 credits: Vec::new(),
                 current_site: None,

@@ -18,8 +18,9 @@ use chaos_tests::layer1::islands::{run, run_full_nodes};
 use crate::history_builder::{MORNING_MS, contact, principal};
 
 /// Names of the faults that the island test seeds must cover between them: node crashes at every
-/// step, and lost and delayed merge chunks.
-const FAULTS: [&str; 13] = [
+/// step, lost and delayed merge chunks, combined network faults, and callers served through each
+/// kind of relay.
+const FAULTS: [&str; 19] = [
     "island",
     "node_falls_before_it_has_an_island",
     "node_falls_before_it_names_its_island",
@@ -33,17 +34,29 @@ const FAULTS: [&str; 13] = [
     "cut_off",
     "partial_partition",
     "short_outage",
+    "several_failed_links",
+    "short_outage_with_failed_links",
+    "drain",
+    "served_through_witness",
+    "served_through_drained_site",
+    "served_through_returning_site",
 ];
 
 /// Seeds with rare cases: a node misses that another node at its site has merged an island; a
 /// leader fails before declaring a site lost.
 const RARE_SEEDS: [u64; 2] = [1_852, 2_321];
 
+/// Seeds with mixed faults that fail if a defect returns.
+const REGRESSION_SEEDS: &[u64] = &[
+    97,  // A merge is interrupted, and only another site's node still has a quorum.
+    378, // A site whose only node is a witness reaches the quorum only through a relay.
+];
+
 #[test]
 fn island_calls_merge_exactly_once_without_disconnects() {
     let mut faults: BTreeMap<String, u64> = BTreeMap::new();
     let mut acknowledged = 0;
-    for seed in (0..12).chain(RARE_SEEDS) {
+    for seed in (0..12).chain(RARE_SEEDS).chain(REGRESSION_SEEDS.iter().copied()) {
         let outcome = run(seed, None);
         assert!(
             outcome.report.passes(),

@@ -1,62 +1,62 @@
 //! Simulated gateways. Every second they poll the nodes and choose a side with the real gateway's
 //! logic; in between they relay user actions.
 
+use std::time::Duration;
+
 use acd::codec::given_back_to_stored;
-use acd::command::{AgentCommand, ContactCommand, Submission};
-use acd::ids::SiteId;
+use acd::command::{AgentCommand, Command, ContactCommand, Submission};
+use acd::event::SiteState;
+use acd::ids::{NodeId, SiteId};
 use client::islands::{Decision, Side};
+use node::island::StartConditions;
 use proto::api::v1 as api;
 
+use super::IslandWorld;
 use super::node::{Island, Node};
 use super::probe;
-use super::setup::{self, ISLAND_DELAY, SITES};
-use super::{IslandWorld, LOST_TIMEOUT};
+use super::setup::{self, ISLAND_DELAY};
 use crate::history::Outcome;
 use crate::mutation::Mutation;
 
 impl IslandWorld {
-    /// Returns a node's response to `Islands.GetIsland`.
-    fn island_response(&self, node: &Node) -> api::GetIslandResponse {
+    /// Returns a node's response to an `Islands.GetIsland` request from the gateway of `caller`.
+    fn island_response(&self, node: &Node, caller: &SiteId) -> api::GetIslandResponse {
         let quorum_age_ms = self.now - node.last_quorum;
-        // An island continues from the previous one, which only one node holds.
-        let cluster_view = &self.applied_state(node).centre;
-        let connector = setup::connector_principal(&self.sites[node.site].site);
-        let is_up_to_date = |island: &Island| {
-            let own = island.current.centre.island();
-            own.is_some_and(|own| {
-                !own.island.is_out_of_date(connector.as_str(), cluster_view.merges())
-            })
+        let centre = &self.applied_state(node).centre;
+        let connector = setup::connector_principal(caller);
+        let is_peer =
+            |other: &&Node| other.is_running() && other.site == node.site && other.id != node.id;
+        let peer_islands = self.nodes.iter().filter(is_peer).filter_map(|peer| {
+            Some((peer.id.0, peer.islands.last()?.current.centre.island()?.island.clone()))
+        });
+        let last = node.islands.last().filter(|last| !last.is_serving());
+        let conditions = StartConditions {
+            centre,
+            node: node.id,
+            has_halted: false,
+            quorum_age: Some(Duration::from_millis(quorum_age_ms)),
+            staleness: Some(Duration::from_millis(node.lag)),
+            wall_ms: self.stamp().0,
+            requester: connector.as_str(),
+            by_operator: false,
+            ended_by: None,
+            has_unmerged_calls: last.is_some_and(|last| last.has_calls_to_continue(centre)),
+            peer_islands: peer_islands.collect(),
         };
-        let continues = node
-            .islands
-            .last()
-            .is_some_and(|last| !last.is_serving() && last.is_needed(cluster_view));
-        let has_one = |other: &&Node| {
-            other.site == node.site
-                && other.id != node.id
-                && !continues
-                && other.islands.last().is_some_and(is_up_to_date)
-        };
-        let refuses = match self.nodes.iter().filter(|other| other.is_running()).find(has_one) {
-            Some(other) => format!("{} has an island", other.address()),
-            None if quorum_age_ms <= LOST_TIMEOUT => "it hears a majority".to_owned(),
-            None => String::new(),
-        };
-        let merged = cluster_view.merges().map(given_back_to_stored);
+        let site = &self.sites[node.site].site;
         api::GetIslandResponse {
             node: node.id.0,
-            site: SITES[node.site].to_owned(),
+            site: site.to_string(),
             heard_ms: Some(quorum_age_ms),
-            in_service: self.is_in_service(node),
+            in_service: self.has_rejoined(node),
             after_ms: Some(ISLAND_DELAY.0),
-            refuses,
+            refuses: conditions.refusal().unwrap_or_default(),
             island: node.islands.last().map(Island::status),
-            given_back: merged.collect(),
-            accepts_sessions: Some(true),
-            site_active: Some(self.is_in_service(node)),
-            // Relays are simulated with real nodes, in the `partial_partition` tests.
-            relays_streams: false,
-            relays_sessions: false,
+            given_back: centre.merges().map(given_back_to_stored).collect(),
+            accepts_sessions: Some(self.plan.topology.witness_site != Some(node.site)),
+            site_active: Some(centre.site(site).is_some_and(|site| site.state.takes_offers())),
+            relays_streams: centre.relays_streams(node.id, caller),
+            relays_sessions: centre.relays_sessions(node.id, caller),
         }
     }
 
@@ -66,7 +66,9 @@ impl IslandWorld {
         let is_reached =
             |node: &&Node| node.is_running() && self.plan.has_link(site_index, node.site, self.now);
         let reached = self.nodes.iter().filter(is_reached);
-        let answers = reached.map(|node| (node.address(), self.island_response(node))).collect();
+        let caller = &self.sites[site_index].site;
+        let answers =
+            reached.map(|node| (node.address(), self.island_response(node, caller))).collect();
         let before = self.sites[site_index].remote_node.clone();
         let decision = self.sites[site_index].decide(self.now, answers);
         if self.mutation == Some(Mutation::PlacementIgnored) {
@@ -160,17 +162,41 @@ impl IslandWorld {
         };
         let Some((centre, node)) = side_state else { return site_name.step_disconnected(is_busy) };
         let reaches = |site: &SiteId| {
-            let other = SITES.iter().position(|site_name| *site_name == site.as_str());
-            other.is_some_and(|other| self.plan.has_link(site_index, other, now))
+            self.plan.has_link(site_index, self.plan.topology.site_index(site.as_str()), now)
         };
         let submissions = site_name.next_commands(centre, node, reaches, is_busy);
         for submission in submissions {
             let outcome = self.submit(site_index, &submission).unwrap_or(Outcome::Unknown);
+            if matches!(outcome, Outcome::Committed { .. })
+                && let Some(relay) = self.relayed_probe_kind(site_index, node, &submission.command)
+            {
+                self.count_fault(relay);
+            }
             for (held, verdict) in self.sites[site_index].on_outcome(submission, &outcome) {
                 let stamp = self.stamp();
                 self.sides.record_disconnect(&held, verdict, stamp);
             }
         }
+    }
+
+    /// Returns the kind of relay that `node` is for a site, as the report names it, if `command`
+    /// connects one of the site's probe calls.
+    fn relayed_probe_kind(
+        &self,
+        site_index: usize,
+        node: NodeId,
+        command: &Command,
+    ) -> Option<&'static str> {
+        let centre = &self.cluster.centre;
+        let is_relayed_probe = matches!(command, Command::Contact(ContactCommand::Bridged { .. }))
+            && probe::is_probe_command(command)
+            && centre.relays_sessions(node, &self.sites[site_index].site);
+        let relay = self.nodes.iter().find(|relay| is_relayed_probe && relay.id == node)?;
+        Some(match centre.site(&self.sites[relay.site].site)?.state {
+            _ if self.plan.topology.witness_site == Some(relay.site) => "served_through_witness",
+            SiteState::Draining | SiteState::Drained => "served_through_drained_site",
+            _ => "served_through_returning_site",
+        })
     }
 
     /// Submits a command to the cluster or island that a site uses. Returns `None` if no reply

@@ -2,10 +2,11 @@
 //! ([`acd::island`]).
 //!
 //! ```text
-//! city       callers, agents, and the connector that links them to a side: the cluster or the site's island
+//! site       callers, agents, and the connector that links them to a side: the cluster or the site's island
 //! gateways   every second: client::islands::decide
 //! nodes      start, end and merge islands; may crash at any step and restart
-//! plan       the partition schedule
+//! scenario   the kind of fault and the topology that a seed selects
+//! plan       the fault schedule
 //! probe      calls that measure liveness
 //! whole      the same scenarios with complete nodes
 //! ```
@@ -21,6 +22,7 @@ mod node;
 mod nodes;
 mod plan;
 mod probe;
+mod scenario;
 mod setup;
 mod site;
 mod whole;
@@ -38,8 +40,8 @@ use acd::time::{LogTime, Millis};
 use client::islands::Side;
 
 use self::node::{AppliedState, Node};
-use self::plan::{Plan, Scenario};
-use self::setup::{NODES, SITES};
+use self::plan::Plan;
+use self::scenario::Scenario;
 use self::site::SimSite;
 pub use self::whole::run_full_nodes;
 use super::{SeedOutcome, panic_message};
@@ -65,7 +67,7 @@ const FINISH_TIMEOUT: u64 = 120_000;
 /// Runs the island simulation for `seed`, optionally with an injected bug.
 pub fn run(seed: u64, mutation: Option<Mutation>) -> SeedOutcome {
     let mut world = IslandWorld::new(seed, mutation);
-    let panic = catch_unwind(AssertUnwindSafe(|| world.run_scenario(Scenario::of(seed)))).err();
+    let panic = catch_unwind(AssertUnwindSafe(|| world.run_scenario())).err();
     let IslandWorld {
         cluster, sides, mut liveness, plan, sites, now, faults, acknowledged, ..
     } = world;
@@ -121,7 +123,7 @@ struct IslandWorld {
     /// Start of the current leaderless period, or `None` if there is a leader.
     leaderless_since: Option<u64>,
     /// For each site, the time since which the leader has been unable to reach it.
-    unreachable_since: [Option<u64>; SITES.len()],
+    unreachable_since: Vec<Option<u64>>,
     /// Island merge chunks that the network has delayed, with their arrival times.
     delayed_chunks: Vec<(u64, Submission)>,
     faults: BTreeMap<String, u64>,
@@ -132,16 +134,17 @@ impl IslandWorld {
     fn new(seed: u64, mutation: Option<Mutation>) -> Self {
         let mut rng = SplitMix64::new(seed, "islands");
         let plan = Plan::new(seed, &mut rng);
-        let nodes = (1..).zip(NODES).map(|(number, site)| {
-            let site = SITES
-                .iter()
-                .position(|candidate| *candidate == site)
-                .expect("every node has a known site");
-            Node::new(NodeId(number), site, STEP * rng.below(2))
+        let topology = plan.topology;
+        let nodes = (1..).zip(topology.nodes).map(|(number, site)| {
+            Node::new(NodeId(number), topology.site_index(site), STEP * rng.below(2))
         });
         Self {
             nodes: nodes.collect(),
-            sites: SITES.map(|site| SimSite::new(seed, setup::site(site))).into(),
+            sites: topology
+                .sites
+                .iter()
+                .map(|site| SimSite::new(seed, setup::site(site)))
+                .collect(),
             // Start at a random point in a 15-minute interval.
             start_time: LogTime(START_MS + 1_000 * rng.below(900)),
             faults: BTreeMap::from([(
@@ -156,16 +159,19 @@ impl IslandWorld {
             sides: PartitionSides::default(),
             liveness: Liveness::default(),
             leaderless_since: None,
-            unreachable_since: Default::default(),
+            unreachable_since: vec![None; topology.sites.len()],
             delayed_chunks: Vec::new(),
             acknowledged: 0,
         }
     }
 
-    fn run_scenario(&mut self, scenario: Scenario) {
+    fn run_scenario(&mut self) {
+        for fault in self.plan.combinations().collect::<Vec<_>>() {
+            self.count_fault(fault);
+        }
         let is_level_4 = self.mutation == Some(Mutation::ReturningSiteIdle);
         let level = if is_level_4 { 4 } else { CLUSTER_VERSION_MAX };
-        for submission in setup::initial_commands(scenario, level) {
+        for submission in setup::initial_commands(self.plan.topology, level) {
             let answer = self.commit(submission);
             answer.expect("the centre can be configured");
         }
@@ -206,6 +212,18 @@ impl IslandWorld {
             }
             self.step_site(at);
         }
+        self.record_exemptions();
+    }
+
+    /// Records the sites to which the liveness invariant does not apply in this step.
+    fn record_exemptions(&mut self) {
+        let leader = self.plan.sites().find(|site| self.plan.may_lead(*site, self.now));
+        for node in &self.nodes {
+            let states = (&self.cluster.centre, &self.applied_state(node).centre);
+            if !self.plan.requires_service(node.site, self.now, leader, states) {
+                self.liveness.record_exemption(&self.sites[node.site].site, self.now);
+            }
+        }
     }
 
     fn stamp(&self) -> LogTime {
@@ -232,11 +250,7 @@ impl IslandWorld {
     /// sites and advances log time.
     fn run_leader(&mut self) {
         let now = self.now;
-        let may_lead = |node: &&Node| {
-            node.is_running()
-                && self.plan.has_quorum(node.site, now)
-                && self.plan.leader_site(now).is_none_or(|site| site == node.site)
-        };
+        let may_lead = |node: &&Node| node.is_running() && self.plan.may_lead(node.site, now);
         let Some(leader) = self.nodes.iter().find(may_lead) else {
             self.leaderless_since.get_or_insert(now);
             return;
@@ -244,7 +258,7 @@ impl IslandWorld {
         let (leader, principal, site_name) = (leader.id, leader.principal(), leader.site);
         let mut all: Vec<Command> = Vec::new();
         if let Some(since) = self.leaderless_since.take() {
-            self.unreachable_since = Default::default();
+            self.unreachable_since.fill(None);
             let gap = Millis(now - since);
             all.push(ClusterCommand::TermStarted { leader, gap }.into());
         }
@@ -264,6 +278,12 @@ impl IslandWorld {
                 LOST_TIMEOUT.. if state != Some(SiteState::Lost) => {
                     all.push(SiteCommand::Lost { site }.into());
                 }
+                // Losing a site does not end the sessions that its nodes relay for other sites.
+                LOST_TIMEOUT.. => {
+                    let nodes = self.plan.topology.nodes_at(at);
+                    let relays = nodes.filter(|node| self.cluster.centre.has_connections(*node));
+                    all.extend(relays.map(|node| Command::from(SiteCommand::NodeLost { node })));
+                }
                 SUSPECT_TIMEOUT..LOST_TIMEOUT if state == Some(SiteState::Active) => {
                     all.push(SiteCommand::Suspect { site }.into());
                 }
@@ -278,6 +298,20 @@ impl IslandWorld {
         for submission in all.chain(late).collect::<Vec<_>>() {
             // The replies are not needed.
             let _ = self.commit(submission);
+        }
+        self.apply_drains();
+    }
+
+    /// Starts and lifts the planned drains, as an operator would.
+    fn apply_drains(&mut self) {
+        for site in self.plan.sites() {
+            let (id, is_drained) =
+                (self.plan.topology.sites[site], self.plan.is_drained(site, self.now));
+            if let Some(command) = setup::drain_command(&self.cluster.centre, id, is_drained) {
+                let answer = self.commit(Submission::new(setup::principal(setup::ADMIN), command));
+                answer.expect("the site's state permits the command");
+                self.count_fault(if is_drained { "drain" } else { "drain_lifted" });
+            }
         }
     }
 }

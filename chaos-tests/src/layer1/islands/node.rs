@@ -11,6 +11,7 @@ use acd::ids::{NodeId, PrincipalId};
 use acd::island::MergeBuilder;
 use acd::record::{self, Record};
 use acd::time::LogTime;
+use node::island::has_calls_to_continue;
 use proto::api::v1 as api;
 use proto::api::v1::island_status::State;
 
@@ -107,9 +108,8 @@ impl Island {
     }
 
     /// Returns whether the island has unmerged calls from which the next island must continue.
-    pub(super) fn is_needed(&self, cluster: &Centre) -> bool {
-        let is_whole = cluster.merge_of(self.epoch).is_some_and(|merge| merge.whole);
-        !is_whole && !self.is_superseded(cluster)
+    pub(super) fn has_calls_to_continue(&self, cluster: &Centre) -> bool {
+        has_calls_to_continue(&self.current.centre, cluster)
     }
 
     /// Returns the commands that merge this island into the cluster, one for each chunk available

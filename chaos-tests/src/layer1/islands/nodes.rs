@@ -1,8 +1,9 @@
 //! Node behaviour during island mode. A node may crash at any step and resumes after a restart.
 
-use acd::command::{ClusterCommand, SiteCommand};
-use acd::event::SiteState;
+use acd::agent::Agent;
+use acd::command::{AgentCommand, ClusterCommand, SiteCommand};
 use acd::time::Millis;
+use node::island::has_rejoined;
 
 use super::node::{AppliedState, Island, Node};
 use super::setup;
@@ -19,10 +20,10 @@ impl IslandWorld {
         node.applied.as_ref().unwrap_or(&self.cluster)
     }
 
-    /// Returns whether a node sees its site as active.
-    pub(super) fn is_in_service(&self, node: &Node) -> bool {
+    /// Returns whether a node sees its site as back in the cluster.
+    pub(super) fn has_rejoined(&self, node: &Node) -> bool {
         let site = self.applied_state(node).centre.site(&self.sites[node.site].site);
-        site.is_some_and(|site| site.state == SiteState::Active)
+        site.is_some_and(has_rejoined)
     }
 
     fn node_index(&self, address: &str) -> Option<usize> {
@@ -166,12 +167,21 @@ impl IslandWorld {
         let node = &mut self.nodes[at];
         let applied = node.applied.clone()?;
         // The link may have failed again before the previous island was merged.
-        let last = node.islands.last().filter(|last| last.is_needed(&applied.centre));
+        let last = node.islands.last().filter(|last| last.has_calls_to_continue(&applied.centre));
         let first = last.map(|island| island.current.clone());
         let mut island = Island::new(epoch, first.unwrap_or(applied));
         let start_command = node.say(ClusterCommand::Isolated { epoch, node: node.id });
         let entry = island.apply(stamp, start_command, &mut self.sides);
         assert!(entry.results[0].is_ok(), "island mode did not start: {:?}", entry.results);
+        // A real island reports the sessions that do not reconnect. Those of other sites never do.
+        let visitors = self.sites.iter().enumerate().filter(|(site, _)| *site != node.site);
+        for agent in visitors.flat_map(|(_, site)| setup::agents(&site.site)) {
+            let session = island.current.centre.agent(&agent).and_then(Agent::live_session);
+            if let Some(session) = session {
+                let lost = node.say(AgentCommand::SessionLost { agent, epoch: session.epoch });
+                island.apply(stamp, lost, &mut self.sides);
+            }
+        }
         node.islands.push(island);
         self.count_fault("island");
         (!self.maybe_crash(at, "node_falls_before_it_names_its_island", 10)).then_some(epoch)
@@ -185,7 +195,7 @@ impl IslandWorld {
         if cluster_view.is_some_and(|cluster_view| cluster_view.whole) {
             return true;
         }
-        let is_back = node.applied.is_none() && self.is_in_service(node);
+        let is_back = node.applied.is_none() && self.has_rejoined(node);
         if !is_back || self.maybe_crash(at, "node_falls_before_it_ends_an_island", 5) {
             return false;
         }

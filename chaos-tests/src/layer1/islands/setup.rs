@@ -1,35 +1,28 @@
-//! Centre configuration for island runs: three sites with island mode enabled, and two shared
-//! queues.
+//! Centre configuration for island runs: sites with island mode enabled, and two shared queues.
 
+use acd::Centre;
 use acd::command::{ClusterCommand, Command, ConfigCommand, Put, SiteCommand, Submission};
 use acd::config::{
     AgentConfig, Assignment, Grade, QueueConfig, ReturnMode, SiteConfig, SiteOptions, WholeSite,
 };
+use acd::event::SiteState;
 use acd::ids::{AgentId, PrincipalId, QueueId, SiteId};
 use acd::roles::{Role, Roles};
+use acd::site::NodeRole;
 use acd::text::Label;
 use acd::time::Millis;
 
-use super::plan::Scenario;
 use super::probe;
-
-/// Site of each node, starting with node 1. No site holds a quorum alone.
-pub(super) const NODES: [&str; 5] = ["kyiv", "kyiv", "lviv", "lviv", "dnipro"];
-pub(super) const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
+use super::scenario::Topology;
 
 /// Time without a quorum after which a site enters island mode.
 pub(super) const ISLAND_DELAY: Millis = Millis::seconds(10);
-/// Time for which a site that returns from a partition is held out of service before it gets work.
-const RETURN_HOLD: Millis = Millis::seconds(4);
-/// Time for which a returning site is held out of service, in scenarios that test returning sites.
-/// It exceeds the liveness bound, so that an idle returning site is detected.
-const LONG_RETURN_HOLD: Millis = Millis::seconds(30);
 
 /// The queue at which customers arrive. Agents transfer them to `SERVICE`.
 pub(super) const SALES: &str = "sales";
 pub(super) const SERVICE: &str = "service";
 
-const ADMIN: &str = "olena";
+pub(super) const ADMIN: &str = "olena";
 const AGENTS: usize = 3;
 
 // All IDs here are slugs, and every slug is a valid label.
@@ -62,30 +55,53 @@ pub(super) fn agents(site: &SiteId) -> Vec<AgentId> {
 }
 
 /// Returns the cluster's initial commands, in order.
-pub(super) fn initial_commands(scenario: Scenario, feature_level: u32) -> Vec<Submission> {
+pub(super) fn initial_commands(topology: Topology, feature_level: u32) -> Vec<Submission> {
     let init = ClusterCommand::Init {
         cluster: label("test"),
-        site: site(SITES[0]),
+        site: site(topology.nodes[0]),
         admin: principal(ADMIN),
         replay: false,
         rules: Some(feature_level),
     };
     let mut all: Vec<Command> = vec![init.into()];
-    all.extend(configuration(scenario));
+    all.extend(configuration(topology));
     // `Init` has already added the first node.
-    for site_name in &NODES[1..] {
+    for site_name in &topology.nodes[1..] {
         all.push(SiteCommand::AddNode { site: site(site_name) }.into());
     }
+    all.extend(witness_command(topology));
     all.into_iter().map(|command| Submission::new(principal(ADMIN), command)).collect()
 }
 
-/// Returns the commands with which the administrator configures the contact centre for `scenario`.
-pub(super) fn configuration(scenario: Scenario) -> Vec<Command> {
-    let hold = if scenario == Scenario::Islands { RETURN_HOLD } else { LONG_RETURN_HOLD };
+/// Returns the command that makes a node the witness, if the topology has one.
+pub(super) fn witness_command(topology: Topology) -> Option<Command> {
+    let node = topology.nodes_at(topology.witness_site?).next()?;
+    let role = NodeRole::Witness;
+    Some(SiteCommand::SetNodeRole { node, role, fewer: false, expected: None }.into())
+}
+
+/// Returns the command that starts or lifts a site's drain, if `centre` does not match
+/// `should_be_drained` yet. A lost site cannot be drained.
+pub(super) fn drain_command(centre: &Centre, id: &str, should_be_drained: bool) -> Option<Command> {
+    let (site, expected) = (site(id), None);
+    let current = centre.site(&site)?;
+    let command = match (current.drain.is_some(), should_be_drained) {
+        (false, true) if current.state != SiteState::Lost => {
+            let (deadline, expiry) = (Millis::seconds(5), Millis::minutes(60));
+            SiteCommand::Drain { site, deadline, expiry, callback: false, force: false, expected }
+        }
+        (true, false) => SiteCommand::CancelDrain { site, expected },
+        _ => return None,
+    };
+    Some(command.into())
+}
+
+/// Returns the commands with which the administrator configures the contact centre.
+pub(super) fn configuration(topology: Topology) -> Vec<Command> {
     let mut all: Vec<Command> = Vec::new();
-    for site_name in SITES {
+    for site_name in topology.sites {
         let mut config = SiteConfig::new(site(site_name), label(site_name));
-        config.return_mode = ReturnMode::After(hold);
+        config.return_mode = ReturnMode::After(topology.return_hold);
         let options = SiteOptions { island: Some(ISLAND_DELAY), ..SiteOptions::default() };
         all.push(Put::new(WholeSite { config, options }).into());
     }
@@ -99,7 +115,7 @@ pub(super) fn configuration(scenario: Scenario) -> Vec<Command> {
         };
         all.push(ConfigCommand::PutQueue { config, expected: None }.into());
     }
-    for site_name in SITES.map(site) {
+    for site_name in topology.sites.iter().copied().map(site) {
         let put = ConfigCommand::PutPrincipal {
             principal: connector_principal(&site_name),
             roles: Roles::of(&[Role::Ingress, Role::Gateway]),

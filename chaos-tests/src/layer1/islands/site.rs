@@ -4,7 +4,7 @@
 //! does: it reattaches its calls, retries unanswered commands, and re-enqueues callers that the new
 //! side does not know. Simulated users act on the state of their current side.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use acd::Centre;
 use acd::agent::Presence;
@@ -35,6 +35,8 @@ const NOTES_BYTES: usize = 1_900;
 /// Probability, in percent, that a new call arrives in a simulation step. This keeps about two of a
 /// site's three agents busy.
 const CALL_PERCENT: u64 = 8;
+/// Minimum age, in milliseconds, at which a real desktop reopens a session at a relay.
+const SESSION_MOVE_DELAY: u64 = 3_000;
 
 /// A live call at a simulated site's connector.
 #[derive(Debug, Default)]
@@ -68,6 +70,12 @@ pub(super) struct SimSite {
     /// Address of the node at another site that hosts this site's sessions, or `None` if a local
     /// node does.
     pub(super) remote_node: Option<String>,
+    /// Virtual time at which the sessions last moved to another node.
+    moved_at: u64,
+    /// Whether the sessions were opened, or are being reopened, while their node relays them.
+    is_relayed: bool,
+    /// Agents that must log in again because their node has become a relay.
+    reopening: BTreeSet<AgentId>,
     prober: Prober,
     /// Virtual time at which the cluster last executed a command from this site.
     pub(super) last_executed: Option<u64>,
@@ -96,6 +104,9 @@ impl SimSite {
             ),
             placement: PlacementTracker::default(),
             remote_node: None,
+            moved_at: 0,
+            is_relayed: false,
+            reopening: BTreeSet::new(),
             prober: Prober::default(),
             last_executed: None,
             connector: setup::connector_principal(&site),
@@ -128,15 +139,25 @@ impl SimSite {
     fn place_sessions(&mut self, now: u64, observed: &ObservedCluster) {
         let placement = self.placement.update(now, observed);
         let is_still_valid = |remote: &String| {
-            matches!(placement.advice(remote), NodeAdvice::Preferred | NodeAdvice::Neutral)
+            !matches!(placement.advice(remote), NodeAdvice::Vacate | NodeAdvice::Stalled)
         };
-        if self.side != Side::Cluster || self.remote_node.as_ref().is_some_and(is_still_valid) {
+        if self.side != Side::Cluster {
             return;
         }
-        let mut others = observed.nodes.iter().filter(|node| node.says.site != observed.site);
-        let preferred =
-            others.find(|node| placement.advice(&node.address) == NodeAdvice::Preferred);
-        self.remote_node = preferred.map(|node| node.address.clone());
+        let must_move = !self.remote_node.as_ref().is_some_and(is_still_valid);
+        if must_move {
+            let mut others = observed.nodes.iter().filter(|node| node.says.site != observed.site);
+            let preferred = others.find(|node| placement.advice(&node.address).is_preferred());
+            (self.remote_node, self.moved_at) = (preferred.map(|node| node.address.clone()), now);
+        }
+        let is_relay = |remote: &String| placement.advice(remote) == NodeAdvice::Relay;
+        let is_at_relay = self.remote_node.as_ref().is_some_and(is_relay);
+        if must_move || !is_at_relay {
+            self.is_relayed = is_at_relay;
+        } else if !self.is_relayed && now - self.moved_at >= SESSION_MOVE_DELAY {
+            self.is_relayed = true;
+            self.reopening.extend(self.agents.iter().cloned());
+        }
     }
 
     /// Tracks the wait of the current probe call, or places the next probe call when it is due.
@@ -341,7 +362,13 @@ impl SimSite {
         for id in self.agents.clone() {
             let is_probe = is_probe(id.as_str());
             let Some(agent) = centre.agent(&id) else { continue };
-            let Some(session) = agent.live_session().filter(|at| Some(at.site) == host) else {
+            let must_reopen = self.reopening.remove(&id);
+            // A relayed session belongs to this site, not to the site of its node.
+            let session = agent.live_session().filter(|session| {
+                let hosted_at = centre.node(session.node).map_or(session.site, |node| node.site);
+                !must_reopen && Some(hosted_at) == host
+            });
+            let Some(session) = session else {
                 submissions.push(self.say(AgentCommand::LogIn { agent: id, node }));
                 continue;
             };

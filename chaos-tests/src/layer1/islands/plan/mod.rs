@@ -1,8 +1,14 @@
-//! The partition schedule, and which side has a quorum at each time.
+//! The fault schedule, and which sites have a quorum at each time.
+
+mod mixed;
 
 use std::ops::Range;
 
-use super::setup::{NODES, SITES};
+use acd::Centre;
+use acd::event::SiteState;
+
+use super::scenario::{Scenario, Topology};
+use super::setup;
 use crate::workload::SplitMix64;
 
 /// Time for which customers keep calling after the last partition, in milliseconds.
@@ -18,96 +24,113 @@ const QUORUM_SITE_VARIANT: u64 = 4;
 /// milliseconds.
 const LEADER_TRANSFER_DELAY: u64 = 8_000;
 
-/// The kind of network fault that a seed injects.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Scenario {
-    /// Sites are partitioned for long enough to start islands.
-    Islands,
-    /// Only the link between the leader's site and one other site fails.
-    PartialPartition,
-    /// Sites are partitioned for long enough to be marked as lost, but not to enter island mode.
-    ShortOutages,
-}
-
-impl Scenario {
-    pub(super) fn of(seed: u64) -> Self {
-        match seed % 10 {
-            5 => Self::PartialPartition,
-            6 => Self::ShortOutages,
-            _ => Self::Islands,
-        }
-    }
-
-    /// Returns the name under which the report counts this scenario's partitions.
-    pub(super) fn fault_name(self) -> &'static str {
-        match self {
-            Self::Islands => "cut_off",
-            Self::PartialPartition => "partial_partition",
-            Self::ShortOutages => "short_outage",
-        }
-    }
-}
-
-/// A failed link between the leader's site and one other site. Sites are positions in [`SITES`].
+/// A failed link between two sites.
 struct LinkCut {
-    leader: usize,
-    site: usize,
+    sites: [usize; 2],
     time: Range<u64>,
-    /// Time at which the site that still reaches both others takes over leadership. `None` if that
-    /// site is not eligible, in which case only session placement can restore service.
-    transfer_at: Option<u64>,
+}
+
+/// The leadership from the start of `time` until its end, or until a later term begins.
+struct Term {
+    /// The leader's site, or `None` if there is no leader.
+    leader: Option<usize>,
+    time: Range<u64>,
 }
 
 /// The fault schedule of a seed. Times are virtual milliseconds.
 pub(super) struct Plan {
+    pub(super) topology: Topology,
     /// Number of votes per site.
-    votes: [usize; SITES.len()],
-    /// Partitions, as site index and interval.
+    votes: Vec<usize>,
+    /// Partitions of a site from all others, as site index and interval.
     partitions: Vec<(usize, Range<u64>)>,
     links: Vec<LinkCut>,
+    /// Periods in which it matters which site leads, in order. Complete nodes ignore them.
+    terms: Vec<Term>,
+    /// Drains, as site index and interval.
+    drains: Vec<(usize, Range<u64>)>,
     /// Time at which customers stop calling.
     pub(super) load_until: u64,
 }
 
 impl Plan {
     pub(super) fn new(seed: u64, rng: &mut SplitMix64) -> Self {
-        let (mut partitions, mut links) = (Vec::new(), Vec::new());
-        let mut from = 20_000;
-        let count = SITES.len() as u64;
-        match Scenario::of(seed) {
-            Scenario::Islands => return Self::with_islands(seed, rng),
-            Scenario::PartialPartition => {
-                for _ in 0..rng.between(2, 3) {
-                    let leader = rng.below(count);
-                    let site = ((leader + rng.between(1, count - 1)) % count) as usize;
-                    let time = from..from + rng.between(20_000, 45_000);
-                    let transfer_at = rng.percent(50).then_some(from + LEADER_TRANSFER_DELAY);
-                    // A site that is still returning cannot take over sessions.
-                    from = time.end + rng.between(32_000, 40_000);
-                    links.push(LinkCut { leader: leader as usize, site, time, transfer_at });
-                }
+        let topology = Topology::of(seed);
+        let votes = (0..topology.sites.len()).map(|site| topology.nodes_at(site).count());
+        let mut plan = Self {
+            topology,
+            votes: votes.collect(),
+            partitions: Vec::new(),
+            links: Vec::new(),
+            terms: Vec::new(),
+            drains: Vec::new(),
+            load_until: 0,
+        };
+        let faults_until = match Scenario::of(seed) {
+            Scenario::Islands => plan.add_islands(seed, rng),
+            Scenario::PartialPartition => plan.add_partial_partitions(rng),
+            Scenario::ShortOutages => plan.add_short_outages(rng),
+            Scenario::MixedFaults => plan.add_mixed_faults(rng),
+        };
+        Self { load_until: faults_until + TRAILING_LOAD_MS, ..plan }
+    }
+
+    /// Returns the indexes of all sites.
+    pub(super) fn sites(&self) -> Range<usize> {
+        0..self.votes.len()
+    }
+
+    /// Plans failures of one of the leader's links. Returns the time at which the faults end.
+    ///
+    /// In half of the cases, the third site takes over leadership. In the others, only session
+    /// placement can restore service.
+    fn add_partial_partitions(&mut self, rng: &mut SplitMix64) -> u64 {
+        let (count, mut from) = (self.sites().len() as u64, 20_000);
+        for _ in 0..rng.between(2, 3) {
+            let leader = rng.below(count);
+            let sites = [leader, (leader + rng.between(1, count - 1)) % count];
+            let sites = sites.map(|site| site as usize);
+            let time = from..from + rng.between(20_000, 45_000);
+            self.terms.push(Term { leader: Some(sites[0]), time: time.clone() });
+            if rng.percent(50) {
+                let leader = self.sites().find(|site| !sites.contains(site));
+                self.terms.push(Term { leader, time: from + LEADER_TRANSFER_DELAY..time.end });
             }
-            Scenario::ShortOutages => {
-                for _ in 0..rng.between(2, 5) {
-                    let until = from + rng.between(3_400, 9_400);
-                    partitions.push((rng.below(count) as usize, from..until));
-                    from = until + rng.between(1_000, 30_000);
-                }
-            }
+            // A site that is still returning cannot take over sessions.
+            from = time.end + rng.between(32_000, 40_000);
+            self.links.push(LinkCut { sites, time });
         }
-        Self { votes: voters_per_site(), partitions, links, load_until: from + TRAILING_LOAD_MS }
+        from
+    }
+
+    /// Plans outages that are shorter than the island delay. Returns the time at which the faults
+    /// end.
+    fn add_short_outages(&mut self, rng: &mut SplitMix64) -> u64 {
+        let mut from = 20_000;
+        for _ in 0..rng.between(2, 5) {
+            from = self.add_short_outage(from, rng) + rng.between(1_000, 30_000);
+        }
+        from
+    }
+
+    /// Plans a short outage of a random site, starting at `from`. Returns its end.
+    fn add_short_outage(&mut self, from: u64, rng: &mut SplitMix64) -> u64 {
+        let until = from + rng.between(3_400, 9_400);
+        self.partitions.push((rng.below(self.sites().len() as u64) as usize, from..until));
+        until
     }
 
     /// Plans partitions of one site that last long enough for island mode, often recurring soon
     /// after the site returns.
     ///
     /// Sometimes a second site is partitioned at the same time, leaving no quorum. If the first
-    /// site holds a quorum alone, it continues and the other sites become islands.
-    fn with_islands(seed: u64, rng: &mut SplitMix64) -> Self {
-        let count = SITES.len() as u64;
+    /// site holds a quorum alone, it continues and the other sites become islands. Returns
+    /// the time at which the faults end.
+    fn add_islands(&mut self, seed: u64, rng: &mut SplitMix64) -> u64 {
+        let count = self.sites().len() as u64;
         let site = rng.below(count);
         let first = rng.between(20_000, 50_000);
-        let (mut from, mut partitions) = (first, Vec::new());
+        let (mut from, partitions) = (first, &mut self.partitions);
         for _ in 0..rng.between(1, 3) {
             let until = from + rng.between(13_000, 40_000);
             partitions.push((site as usize, from..until));
@@ -125,12 +148,10 @@ impl Plan {
                 from = until + rng.between(300, 6_000);
             }
         }
-        let mut votes = voters_per_site();
         if seed % SEED_VARIANTS == QUORUM_SITE_VARIANT {
-            votes[site as usize] = NODES.len();
+            self.votes[site as usize] = self.topology.nodes.len();
         }
-        let last = partitions.iter().map(|(_, cut)| cut.end).max().unwrap_or(first);
-        Self { votes, partitions, links: Vec::new(), load_until: last + TRAILING_LOAD_MS }
+        partitions.iter().map(|(_, cut)| cut.end).max().unwrap_or(first)
     }
 
     /// Returns whether `site` is partitioned from the other sites at `at`.
@@ -140,8 +161,8 @@ impl Plan {
 
     /// Returns whether `site` and `other_site` can reach each other at `time`.
     pub(super) fn has_link(&self, site: usize, other_site: usize, time: u64) -> bool {
-        let is_down = self.link_cut(time).is_some_and(|cut| {
-            [(site, other_site), (other_site, site)].contains(&(cut.leader, cut.site))
+        let is_down = self.links.iter().any(|cut| {
+            cut.time.contains(&time) && cut.sites.contains(&site) && cut.sites.contains(&other_site)
         });
         site == other_site
             || !is_down
@@ -149,17 +170,15 @@ impl Plan {
                 && !self.is_partitioned(other_site, time)
     }
 
-    fn link_cut(&self, at: u64) -> Option<&LinkCut> {
-        self.links.iter().find(|cut| cut.time.contains(&at))
+    fn term(&self, time: u64) -> Option<&Term> {
+        self.terms.iter().rfind(|term| term.time.contains(&time))
     }
 
-    /// Returns the leader's site during a partial partition, or `None` if any site with a quorum
-    /// may lead.
-    pub(super) fn leader_site(&self, time: u64) -> Option<usize> {
-        let cut = self.link_cut(time)?;
-        match cut.transfer_at.is_some_and(|transfer_at| transfer_at <= time) {
-            true => (0..SITES.len()).find(|site| ![cut.leader, cut.site].contains(site)),
-            false => Some(cut.leader),
+    /// Returns whether a node at `site` may be the leader at `time`.
+    pub(super) fn may_lead(&self, site: usize, time: u64) -> bool {
+        match self.term(time) {
+            Some(term) => term.leader == Some(site),
+            None => self.reaches_majority(site, time),
         }
     }
 
@@ -172,22 +191,72 @@ impl Plan {
 
     /// Returns whether, at `time`, `site` can reach a leader that has a quorum.
     pub(super) fn has_quorum(&self, site: usize, time: u64) -> bool {
-        if let Some(leader) = self.leader_site(time) {
-            return self.has_link(site, leader, time);
+        match self.term(time) {
+            Some(term) => term.leader.is_some_and(|leader| self.has_link(site, leader, time)),
+            None => self.reaches_majority(site, time),
         }
-        let reached = (0..SITES.len()).filter(|other| self.has_link(site, *other, time));
+    }
+
+    /// Returns whether `site` has links to a majority of the voters at `time`.
+    fn reaches_majority(&self, site: usize, time: u64) -> bool {
+        let reached = self.sites().filter(|other| self.has_link(site, *other, time));
         let reached: usize = reached.map(|other| self.votes[other]).sum();
         let all: usize = self.votes.iter().sum();
         2 * reached > all
+    }
+
+    /// Returns whether the operator wants `site` to be drained at `time`.
+    pub(super) fn is_drained(&self, site: usize, time: u64) -> bool {
+        self.drains.iter().any(|(drained, period)| *drained == site && period.contains(&time))
+    }
+
+    /// Returns whether the liveness invariant applies to `site` at `time`: the site is undrained,
+    /// and reaches a quorum or may start an island.
+    ///
+    /// `cluster` is the latest committed state, and `local` is the state at the site's node. A site
+    /// reaches a quorum if it has a link to the leader or to one of its followers. An election is
+    /// no excuse: without a `leader`, any site that can win one counts as the leader's.
+    pub(super) fn requires_service(
+        &self,
+        site: usize,
+        time: u64,
+        leader: Option<usize>,
+        (cluster, local): (&Centre, &Centre),
+    ) -> bool {
+        let id = setup::site(self.topology.sites[site]);
+        let is_drained = cluster.site(&id).is_some_and(|site| site.drain.is_some());
+        // A partitioned node cannot learn that its site's drain was lifted.
+        let local_state = local.site(&id).map(|site| site.state);
+        let may_start_island = self.topology.witness_site != Some(site)
+            && !matches!(local_state, Some(SiteState::Draining | SiteState::Drained));
+        let leader = leader.filter(|leader| self.reaches_majority(*leader, time));
+        let mut leaders = self.sites().filter(|candidate| {
+            leader.map_or_else(|| self.reaches_majority(*candidate, time), |at| at == *candidate)
+        });
+        let is_reached = |leader: usize| {
+            let mut neighbours = self.sites().filter(|other| self.has_link(site, *other, time));
+            neighbours.any(|neighbour| self.has_link(neighbour, leader, time))
+        };
+        !is_drained && (may_start_island || leaders.any(is_reached))
     }
 
     /// Returns the number of planned site partitions and link failures.
     pub(super) fn partition_count(&self) -> u64 {
         (self.partitions.len() + self.links.len()) as u64
     }
-}
 
-/// Returns the number of voters at each site.
-fn voters_per_site() -> [usize; SITES.len()] {
-    SITES.map(|site| NODES.into_iter().filter(|node| *node == site).count())
+    /// Returns the names of the fault combinations that occur in the plan, once per occurrence.
+    pub(super) fn combinations(&self) -> impl Iterator<Item = &'static str> {
+        let failed_links =
+            |time: u64| self.links.iter().filter(move |cut| cut.time.contains(&time));
+        let overlaps = self
+            .links
+            .iter()
+            .filter(move |cut| failed_links(cut.time.start).any(|other| other.sites != cut.sites));
+        let outages = self.partitions.iter();
+        let outages = outages.filter(move |(_, time)| failed_links(time.start).next().is_some());
+        overlaps
+            .map(|_| "several_failed_links")
+            .chain(outages.map(|_| "short_outage_with_failed_links"))
+    }
 }

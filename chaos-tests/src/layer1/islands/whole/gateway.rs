@@ -14,7 +14,7 @@ use proto::api::v1 as api;
 use proto::api::v1::island_status::State;
 use proto::api::v1::islands_client::IslandsClient;
 
-use super::super::setup::{self, NODES};
+use super::super::setup;
 use super::super::site::SimSite;
 use super::super::{LOST_TIMEOUT, POLL_INTERVAL};
 use super::{IslandRun, SUBMIT_TIMEOUT};
@@ -66,7 +66,7 @@ impl<'a> Gateway<'a> {
     /// Polls the nodes' island status and, if necessary, switches the site between the cluster and
     /// an island.
     async fn poll_nodes(&mut self) {
-        let request = (1..=NODES.len() as u64).map(|node| {
+        let request = (1..=self.run.topology.nodes.len() as u64).map(|node| {
             let mut islands = self.islands_client(node);
             async move {
                 let says = islands.get_island(api::GetIslandRequest {});

@@ -1,13 +1,15 @@
 //! Island scenarios with complete nodes, including Raft, files and connections, in virtual time.
 //!
 //! ```text
-//!  0 s   five nodes at three sites bootstrap a cluster, which is then configured
+//!  0 s   five nodes bootstrap a cluster, which is then configured
 //!        one site and its connector are partitioned once or twice, and its nodes lose power or are killed;
-//!        or only the link between the leader's site and another site fails; or a site is partitioned briefly
+//!        or only the link between the leader's site and another site fails; or a site is partitioned briefly;
+//!        or several links fail at once, with short outages and drains
 //!        all faults heal, all callers are served, and every island is fully merged
 //! ```
 
 mod gateway;
+mod mixed;
 mod seen;
 
 use std::cell::Cell;
@@ -27,8 +29,8 @@ use openraft_rt::AsyncRuntime;
 use self::gateway::Gateway;
 use self::seen::{IslandObserver, Observations};
 use super::super::simulation::wait_until;
-use super::plan::Scenario;
-use super::setup::{self, NODES, SITES};
+use super::scenario::{Scenario, Topology};
+use super::setup;
 use super::{SeedOutcome, SeedRun};
 use crate::cluster::{ADMIN, Cluster};
 use crate::history;
@@ -80,7 +82,8 @@ async fn simulate(
             Arc::new(IslandObserver::new(observations.clone(), mutation, node)) as Arc<dyn Observer>
         })
     };
-    let mut cluster = Cluster::found(&world, &network, &NODES, Profile::Metro, observers);
+    let topology = Topology::of(seed);
+    let mut cluster = Cluster::found(&world, &network, topology.nodes, Profile::Metro, observers);
     cluster.enable_islands();
     let cluster = Arc::new(cluster);
     for node in cluster.nodes() {
@@ -88,21 +91,24 @@ async fn simulate(
     }
     wait_until(&world, BOOTSTRAP_TIMEOUT, || {
         let members = |node| cluster.read(node, |centre| centre.nodes().count());
-        cluster.nodes().into_iter().all(|node| members(node) == Some(NODES.len()))
+        cluster.nodes().into_iter().all(|node| members(node) == Some(topology.nodes.len()))
     })
     .await;
 
     let transport = SimTransport::new(&world, &network, &cluster);
     let (has_load, is_over) = (Cell::new(true), Cell::new(false));
-    let run = IslandRun { world, network, cluster, transport, observations, has_load, is_over };
-    run.configure(Scenario::of(seed), SplitMix64::new(seed, ADMIN)).await;
-    let gateways = SITES.map(|site| Gateway::new(&run, seed, setup::site(site)).run());
+    let run =
+        IslandRun { topology, world, network, cluster, transport, observations, has_load, is_over };
+    run.configure(SplitMix64::new(seed, ADMIN)).await;
+    let gateways =
+        topology.sites.iter().map(|site| Gateway::new(&run, seed, setup::site(site)).run());
     let (faults, acknowledged) = futures::join!(run.inject_faults(seed), join_all(gateways));
     (faults, acknowledged.into_iter().sum())
 }
 
 /// State shared by the tasks of an island simulation run.
 struct IslandRun {
+    topology: Topology,
     world: World,
     network: Network,
     cluster: Arc<Cluster>,
@@ -124,9 +130,9 @@ impl IslandRun {
         LogTime(START_MS).plus(Millis(self.now()))
     }
 
-    async fn configure(&self, scenario: Scenario, mut rng: SplitMix64) {
+    async fn configure(&self, mut rng: SplitMix64) {
         let admin = PrincipalId::new(ADMIN).expect("a valid principal");
-        for command in setup::configuration(scenario) {
+        for command in setup::configuration(self.topology) {
             let (id, issued_at) = (RequestId(rng.next().into()), self.log_time());
             let request = Some(Request { id, issued_at, elevation: None });
             let submission = Submission { request, ..Submission::new(admin.clone(), command) };
@@ -145,6 +151,7 @@ impl IslandRun {
                 self.partition_without_island(scenario, &mut SplitMix64::new(seed, "lines")).await;
                 (1, 0)
             }
+            Scenario::MixedFaults => (self.inject_mixed_faults(seed).await, 0),
         };
         self.has_load.set(false);
         wait_until(&self.world, FINISH_TIMEOUT, || lock(&self.observations).is_quiescent()).await;
@@ -157,8 +164,10 @@ impl IslandRun {
     /// Partitions one site from the leader's site for a long time, or from all sites briefly.
     async fn partition_without_island(&self, scenario: Scenario, rng: &mut SplitMix64) {
         sleep_random(rng, 3_000, 5_000).await;
-        let leader = NODES[self.cluster.leader().expect("no fault so far") as usize - 1];
-        let others: Vec<_> = SITES.into_iter().filter(|site| *site != leader).collect();
+        let leader =
+            self.topology.nodes[self.cluster.leader().expect("no fault so far") as usize - 1];
+        let others: Vec<_> =
+            self.topology.sites.iter().copied().filter(|site| *site != leader).collect();
         let site = *rng.pick(&others).expect("there are three sites");
         let inside = self.hosts(|at| at == site);
         if scenario == Scenario::PartialPartition {
@@ -173,11 +182,11 @@ impl IslandRun {
 
     /// Returns the node and connector hosts of the sites for which `is_included` returns `true`.
     fn hosts(&self, is_included: impl Fn(&str) -> bool) -> Vec<Host> {
-        let nodes = (1..).map(Host::Node).zip(NODES);
+        let nodes = (1..).map(Host::Node).zip(self.topology.nodes.iter().copied());
         let connector = |site_name| {
             (self.transport.host(&setup::connector_principal(&setup::site(site_name))), site_name)
         };
-        let all = nodes.chain(SITES.map(connector));
+        let all = nodes.chain(self.topology.sites.iter().copied().map(connector));
         all.filter(|(_, site)| is_included(site)).map(|(host, _)| host).collect()
     }
 
@@ -198,9 +207,9 @@ impl IslandRun {
     /// and crashes.
     async fn force_islands(&self, seed: u64) -> (u64, u64) {
         let mut rng = SplitMix64::new(seed, "lines");
-        let site = SITES[rng.below(SITES.len() as u64) as usize];
-        let nodes: Vec<u64> =
-            (1..).zip(NODES).filter(|(_, at)| *at == site).map(|(node, _)| node).collect();
+        let index = rng.below(self.topology.sites.len() as u64) as usize;
+        let site = self.topology.sites[index];
+        let nodes: Vec<u64> = self.topology.nodes_at(index).map(|node| node.0).collect();
         // Most seeds have a single partition, since a second one doubles the run time.
         let (cuts, is_cut) = (1 + u64::from(rng.percent(30)), Cell::new(true));
         let cutting = async {
