@@ -160,6 +160,8 @@ pub const EVENT_AGE: u32 = 5;
 /// The feature level from which a drill's report includes the contacts that the drilled site served
 /// in island mode.
 pub const ISLAND_DRILL_REPORTS: u32 = 5;
+/// The feature level from which a failed link between two sites raises an alarm.
+pub const LINK_ALARMS: u32 = 5;
 /// The feature level that introduced join tokens that replace a lost node.
 pub const NODE_REPLACEMENT: u32 = 5;
 /// The feature level from which the numbers of administrative requests and of elevations (grants of

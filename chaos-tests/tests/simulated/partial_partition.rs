@@ -28,7 +28,8 @@ use node::config::Profile;
 use node::submit::Answer;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::api::v1::islands_client::IslandsClient;
-use proto::api::v1::{BeginIslandRequest, GetIslandRequest};
+use proto::api::v1::reads_client::ReadsClient;
+use proto::api::v1::{BeginIslandRequest, GetClusterRequest, GetIslandRequest};
 
 use crate::cluster::{noop_observers, start_all, submit_as_operator};
 
@@ -96,6 +97,36 @@ fn leadership_moves_to_the_site_that_reaches_all_and_stays_there() {
         network.heal_all();
         NodeRuntime::sleep(RECOVERY_BOUND).await;
         assert_eq!(cluster.leader(), Some(first));
+    });
+}
+
+#[test]
+fn failed_link_is_reported_at_both_ends_until_it_recovers() {
+    const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
+    run(1, |world: World| async move {
+        let network = Network::new(&world);
+        let cluster = Cluster::found(&world, &network, &SITES, Profile::Metro, noop_observers());
+        let cluster = start_all(cluster).await;
+        let transport = SimTransport::new(&world, &network, &cluster);
+        let mut reads = [1, 2].map(|node| {
+            let channel = transport.channel(&PrincipalId::new(ADMIN).unwrap(), node);
+            ReadsClient::with_origin(channel, Uri::from_static("https://quorumcall"))
+        });
+
+        network.partition(&[&[Host::Node(1)], &[Host::Node(2)]]);
+        for is_down in [true, false] {
+            NodeRuntime::sleep(2 * RECOVERY_BOUND).await;
+            for (client, far_end) in reads.iter_mut().zip([2, 1]) {
+                let response = client.get_cluster(GetClusterRequest::default()).await.unwrap();
+                let status = response.into_inner().cluster.unwrap();
+                let has_alarm = status.alarms.iter().any(|it| it.id == "site-link-down:kyiv~lviv");
+                assert_eq!(has_alarm, is_down, "{:?}", status.alarms);
+                for node in &status.nodes {
+                    assert_eq!(node.reached_by_leader, is_down && node.node == far_end, "{node:?}");
+                }
+            }
+            network.heal_all();
+        }
     });
 }
 

@@ -83,6 +83,7 @@ const ALARM_EXPLANATIONS: &[(&[&str], AlarmExplanation)] = &[
     (&["site-lost"], || tr!("advice-site-lost")),
     (&["island"], || tr!("advice-island")),
     (&["site-silent"], || tr!("advice-site-unreachable")),
+    (&["site-link-down"], || tr!("advice-link-down")),
     (&["site-returning-by-hand"], || tr!("advice-site-returning")),
     (&["drain-expired"], || tr!("advice-drain-expired")),
     (&["node-silent"], || tr!("advice-node-unreachable")),
@@ -117,7 +118,7 @@ const ALARM_EXPLANATIONS: &[(&[&str], AlarmExplanation)] = &[
 fn suggested_commands(kind: &str) -> (&'static str, Option<&'static str>) {
     const END_BREAKS_COMMAND: &str = "agent ready --queue QUEUE --presence not-ready";
     match kind {
-        "no-quorum" => ("cluster status", None),
+        "no-quorum" | "site-link-down" => ("cluster status", None),
         "site-lost" | "island" => ("site show SITE", None),
         "site-silent" => ("site failover SITE --unplanned", None),
         "site-returning-by-hand" | "drain-expired" => ("site return SITE", None),

@@ -17,6 +17,7 @@ mod addresses;
 mod continuity;
 mod credentials;
 mod debounce;
+mod links;
 mod recent_service;
 mod rollback;
 mod rules;
@@ -52,11 +53,12 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         // When this leader first saw each member, and each disconnected connector.
         let (mut tracked, mut gone) = (BTreeMap::new(), BTreeMap::new());
         let (mut recent, mut misplaced) = (RecentSamples::default(), BTreeMap::new());
-        let mut answering = BTreeMap::new();
+        let (mut answering, mut failed_links) = (BTreeMap::new(), BTreeMap::new());
         loop {
             RT::sleep(CHECK_INTERVAL).await;
             if !self.is_unfenced() || !self.is_established_leader() {
-                (before, tracked, gone, recent, misplaced, answering) = Default::default();
+                (before, tracked, gone, recent, misplaced, answering, failed_links) =
+                    Default::default();
                 continue;
             }
             let collected = self.collect_facts(&mut tracked, &mut gone, &mut recent).await;
@@ -68,6 +70,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             now.extend(rollback::rollback_alarms(&facts.nodes, &self.cloned_disks()));
             now.extend(self.reachability_alarms(&mut misplaced, &active_alarms));
             now.extend(self.credential_alarms(&active_alarms));
+            now.extend(self.link_alarms(&mut failed_links, &active_alarms));
             let visibility = self.visibility(&mut answering, &facts, &active_alarms).await;
             keep_unproven(&mut now, &active_alarms, &facts, &visibility);
             if let Some(before) = &before {

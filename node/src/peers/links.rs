@@ -107,7 +107,10 @@ impl LinkTracker {
     pub(super) fn start_round(&self) -> bool {
         let mut inner = self.inner();
         inner.rounds += 1;
-        inner.rounds % ROUNDS_PER_REPORT == 1 || inner.rounds <= inner.watched_until
+        // Only peers can tell a failed link from a failed node.
+        let has_outage =
+            inner.peers.values().any(|peer| peer.link_state() == Some(LinkState::Down));
+        has_outage || inner.rounds % ROUNDS_PER_REPORT == 1 || inner.rounds <= inner.watched_until
     }
 
     /// Records that a probe was sent to `node`.
@@ -170,6 +173,20 @@ impl LinkTracker {
             all.insert(own_id);
         }
         all
+    }
+
+    /// Returns whether the link to `node` is down, while `peer` has reached `node` since it failed.
+    pub(super) fn is_reached_only_by(&self, peer: NodeId, node: NodeId) -> bool {
+        let inner = self.inner();
+        let report = inner.peers.get(&peer).and_then(PeerLink::report);
+        let (Some((links, report_age)), Some(direct)) = (report, inner.peers.get(&node)) else {
+            return false;
+        };
+        // An older report may predate the failure of the node itself.
+        let is_newer = |(_, since): &(Duration, Age)| since() > report_age + UNREACHABLE_TIMEOUT;
+        matches!(links.get(&node), Some(LinkState::Up(_)))
+            && direct.link_state() == Some(LinkState::Down)
+            && direct.last_response.as_ref().is_none_or(is_newer)
     }
 
     /// Removes peers that are no longer members.
@@ -282,5 +299,20 @@ mod tests {
         assert_eq!(rounds(7), [true, false, false, false, false, true, false]);
         lines.watch();
         assert_eq!(rounds(7), [true, true, true, true, true, false, false]);
+    }
+
+    #[test]
+    fn only_a_report_after_the_failure_shows_that_a_node_is_up() {
+        let links = LinkTracker::default();
+        let report = |age_ms, state| {
+            links.on_response(3, ROUND_TRIP, age(age_ms), Some(NodeLinks::from([(2, state)])));
+            links.is_reached_only_by(3, 2)
+        };
+        links.on_response(2, ROUND_TRIP, age(5_000), None);
+        links.asked(2, age(4_000));
+        assert!(!report(2_500, UP), "the node may have failed since");
+        assert!(report(500, UP));
+        assert!(!report(500, LinkState::Down));
+        assert!((0..3).all(|_| links.start_round()), "an outage keeps the reports fresh");
     }
 }

@@ -203,6 +203,11 @@ impl PeerProbes {
         self.links.unreachable_nodes(own_id)
     }
 
+    /// Returns whether the link to `node` is down, while `peer` has reached `node` since it failed.
+    pub fn is_reached_only_by(&self, peer: NodeId, node: NodeId) -> bool {
+        self.links.is_reached_only_by(peer, node)
+    }
+
     /// Requests peers' link states every second for the next few seconds, on behalf of a watcher.
     pub fn watch_links(&self) {
         self.links.watch();

@@ -1855,6 +1855,10 @@ pub mod watch_response {
         /// Whether the entry continues in the next message. A watch interrupted here resumes with the whole entry.
         #[prost(bool, tag = "3")]
         pub more: bool,
+        /// Set if events after the previous message, and up to this log time, were or may have been
+        /// withheld because their customer was erased.
+        #[prost(uint64, optional, tag = "4")]
+        pub erased_until_ms: ::core::option::Option<u64>,
     }
     /// The end of a watch.
     #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2407,6 +2411,10 @@ pub struct NodeStatus {
     /// up.
     #[prost(bool, tag = "20")]
     pub went_back: bool,
+    /// Whether the responding node cannot reach the node, but the leader can. The node then takes part
+    /// in replication, and the other fields date from the last direct contact.
+    #[prost(bool, tag = "21")]
+    pub reached_by_leader: bool,
 }
 /// A site.
 #[derive(Clone, PartialEq, ::prost::Message)]

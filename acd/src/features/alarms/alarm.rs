@@ -113,6 +113,8 @@ texts! {
     island(site) = "site {site} is partitioned and in island mode: it serves local callers only";
     /// Alarm text for a site that is unreachable but not yet declared lost.
     site_silent(site) = "all nodes at {site} are unreachable: no contacts are routed there";
+    /// Alarm text for a failed link between two sites that both reach the leader.
+    link_down(one, other) = "the link between sites {one} and {other} is down";
     /// Alarm text for a recovered site that is waiting for an operator to return it to service.
     site_returning(site) = "site {site} has recovered and is waiting for `quorumcall site return {site}`";
     /// Alarm text for a site that did not return to service when its drain expired.

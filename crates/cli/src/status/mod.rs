@@ -169,10 +169,10 @@ impl StatusReport {
         } = cluster;
         note_zone(&time_zone);
         let nodes = NodeRow::build_all(nodes, &freshness);
-        let survival = FaultTolerance::of(&nodes);
         let sites = sites.into_iter().map(|site| SiteRow::of(site, &nodes, &freshness));
         let sites = sites.collect();
         let lines = LinkRow::build_all(lines, lines_shortened, &nodes, &freshness);
+        let survival = FaultTolerance::of(&nodes, &lines);
         Ok(Self {
             name,
             id,

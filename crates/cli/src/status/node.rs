@@ -127,15 +127,20 @@ impl NodeRow {
             records_missing_from_ms,
             records_missing_to_ms,
             went_back,
+            reached_by_leader,
         } = stored;
         let intended = stored::NodeRole::try_from(role).unwrap_or_default();
         // The responding node receives no heartbeats from itself.
         let answers = id == freshness.node;
+        let is_known_up = answers || reached_by_leader;
+        // These figures change constantly, and would date from before the link failed.
+        let (applied, round_trip_us) =
+            if reached_by_leader { (None, None) } else { (applied, round_trip_us) };
         let state = match heard_ms {
             _ if answers && freshness.halted.is_some() => "halted",
             _ if !member => "joining",
-            Some(ms) if !answers && ms >= UNREACHABLE_MS_MIN => "silent",
-            None if !answers && applied.is_none() => "unknown",
+            Some(ms) if !is_known_up && ms >= UNREACHABLE_MS_MIN => "silent",
+            None if !is_known_up && applied.is_none() => "unknown",
             _ if went_back => "went-back",
             // A node without a quorum may still remember this node as the leader.
             _ if !freshness.has_recent_leader() => "leaderless",
@@ -327,6 +332,8 @@ mod tests {
         assert_eq!(row(api::NodeStatus { leads: true, ..node_seen(200) }).state, "leading");
         // An isolated node may still remember this node as the leader.
         assert_eq!(row(api::NodeStatus { leads: true, ..node_seen(3_000) }).state, "silent");
+        let remote = row(api::NodeStatus { reached_by_leader: true, ..node_seen(60_000) });
+        assert_eq!((remote.state, remote.lag), ("following", None));
         let unknown = row(api::NodeStatus { node: 3, member: true, ..api::NodeStatus::default() });
         assert_eq!((unknown.state, unknown.role, unknown.lag), ("unknown", "learner", None));
     }

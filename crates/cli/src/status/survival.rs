@@ -7,7 +7,7 @@ use acd::members::survival;
 use i18n::{localise_received, tr};
 use serde::Serialize;
 
-use super::{NodeRow, format_node};
+use super::{LinkRow, NodeRow, format_node};
 
 #[derive(Debug, Serialize)]
 pub(super) struct FaultTolerance {
@@ -26,10 +26,13 @@ pub(super) struct FaultTolerance {
     voters: usize,
     /// Sites without which the currently available voters would have no quorum.
     needed_now: Vec<String>,
+    /// Pairs of sites that have available voters, but no working link between them.
+    #[serde(skip)]
+    failed_links: BTreeSet<[String; 2]>,
 }
 
 impl FaultTolerance {
-    pub(super) fn of(nodes: &[NodeRow]) -> Self {
+    pub(super) fn of(nodes: &[NodeRow], links: &[LinkRow]) -> Self {
         let voting: Vec<_> = nodes.iter().filter(|node| node.is_voting()).collect();
         let sites: Vec<_> = voting.iter().filter_map(|node| SiteId::new(&node.site).ok()).collect();
         let acd::members::Survival { automatic, needed, why } = survival(&sites);
@@ -38,8 +41,21 @@ impl FaultTolerance {
         let (unreachable, catching_up): (Vec<&NodeRow>, Vec<_>) =
             lost.into_iter().partition(|node| node.is_unreachable());
         let site_names: BTreeSet<_> = answering.iter().map(|node| node.site.as_str()).collect();
-        let is_needed = |site: &&str| {
-            answering.iter().filter(|node| node.site != *site).count() * 2 <= voting.len()
+        let pair = |one: &str, other: &str| [one.min(other), one.max(other)].map(str::to_owned);
+        let failed_links: BTreeSet<_> = links
+            .iter()
+            .filter(|link| link.is_broken())
+            .filter(|link| site_names.contains(&*link.from) && site_names.contains(&*link.to))
+            .map(|link| pair(&link.from, &link.to))
+            .collect();
+        // A quorum needs a leader that reaches a majority of the voters directly.
+        let is_needed = |lost: &&str| {
+            let remaining = || answering.iter().filter(|node| node.site != *lost);
+            !remaining().any(|leader| {
+                let reached = remaining()
+                    .filter(|node| !failed_links.contains(&pair(&leader.site, &node.site)));
+                reached.count() * 2 > voting.len()
+            })
         };
         Self {
             automatic,
@@ -49,6 +65,7 @@ impl FaultTolerance {
             catching_up: catching_up.iter().map(|node| node.id).collect(),
             voters: voting.len(),
             needed_now: site_names.into_iter().filter(is_needed).map(str::to_owned).collect(),
+            failed_links,
         }
     }
 
@@ -84,7 +101,9 @@ impl FaultTolerance {
         };
         let unreachable = names(&self.silent).map(|nodes| tr!("quorum-nodes-unreachable", nodes));
         let lagging = names(&self.catching_up).map(|nodes| tr!("quorum-nodes-catching-up", nodes));
-        let unreachable: Vec<_> = unreachable.into_iter().chain(lagging).collect();
+        let links =
+            self.failed_links.iter().map(|[one, other]| tr!("quorum-link-down", one, other));
+        let unreachable: Vec<_> = unreachable.into_iter().chain(lagging).chain(links).collect();
         if unreachable.is_empty() {
             return format_tolerance(&self.why);
         }
@@ -98,7 +117,7 @@ impl FaultTolerance {
 
 /// Describes the shortfall if the available voters do not form a quorum.
 pub fn quorum_shortfall(nodes: &[NodeRow]) -> Option<String> {
-    FaultTolerance::of(nodes).quorum_shortfall()
+    FaultTolerance::of(nodes, &[]).quorum_shortfall()
 }
 
 /// Formats the fault tolerance for display. `risk` describes the site losses that the cluster would
@@ -125,7 +144,7 @@ mod tests {
             let voter = api::NodeStatus { voter: true, member: true, ..Default::default() };
             NodeRow::of(api::NodeStatus { node, site, heard_ms: last_seen_ms, ..voter }, &freshness)
         });
-        FaultTolerance::of(&rows.collect::<Vec<_>>()).describe(true)
+        FaultTolerance::of(&rows.collect::<Vec<_>>(), &[]).describe(true)
     }
 
     #[test]
@@ -156,8 +175,30 @@ mod tests {
         };
         let rows = [(1, "kyiv"), (2, "lviv"), (3, "dnipro")].map(row);
         assert_eq!(
-            FaultTolerance::of(&rows).describe(true),
+            FaultTolerance::of(&rows, &[]).describe(true),
             "QUORUM IS LOST IF kyiv or lviv ALSO FAILS: node 3 catching up"
+        );
+    }
+
+    #[test]
+    fn failed_link_makes_the_site_between_its_ends_essential() {
+        let freshness = Freshness::of(Some(api::Freshness { node: 1, ..Default::default() }));
+        let freshness = freshness.expect("an answer");
+        let rows = [(1, "kyiv"), (2, "lviv"), (3, "dnipro")].map(|(node, site)| {
+            let reached_by_leader = node == 2;
+            let heard_ms = Some(if reached_by_leader { 60_000 } else { 100 });
+            let voter = api::NodeStatus { voter: true, member: true, ..Default::default() };
+            let site = site.to_owned();
+            NodeRow::of(
+                api::NodeStatus { node, site, heard_ms, reached_by_leader, ..voter },
+                &freshness,
+            )
+        });
+        let down = api::LineStatus { from: "kyiv".into(), to: "lviv".into(), ..Default::default() };
+        let links = LinkRow::build_all(vec![down], false, &rows, &freshness);
+        assert_eq!(
+            FaultTolerance::of(&rows, &links).describe(true),
+            "QUORUM IS LOST IF dnipro ALSO FAILS: link kyiv × lviv down"
         );
     }
 }

@@ -18,6 +18,7 @@ advice-node-address-mismatch = Peers use a different address for the node than t
 advice-node-certificate = Peers will reject the node once its certificate expires. Check its log to see why renewal fails.
 advice-node-cloned = The node's data directory was copied, and both copies are running. Stop the clone and delete its directory.
 advice-node-high-latency = The node's link is too slow for the timing profile, so it lags behind. Set a slower profile in node.toml on every node, and restart them one at a time.
+advice-link-down = Two sites cannot reach each other, although both reach the leader. The cluster keeps working, but another failure may cost it the quorum, and calls between these sites may fail. Check the WAN link, routes and firewalls between them.
 advice-node-inbound-blocked = The node can reach its peers, but they cannot reach it. Open its port in every firewall and NAT on the path, or update its address in the cluster.
 advice-node-unreachable = The node is unreachable, but other nodes at its site are up. Start it on its machine: `systemctl start quorumcall-node`.
 advice-queue-below-target = The service level is below target. The alarm clears when the recent service level recovers. Recall agents from breaks, or move agents to the queue.

@@ -35,6 +35,7 @@ alarm-node-certificate-expiring = the certificate of node { $node } at { $site }
     .released = the certificate of node { $node } at { $site } ends, and is not renewed
 alarm-node-cloned = node { $node } was cloned and is running at both { $one } and { $other }: stop the clone
     .released = the disk of node { $node } runs twice, at { $one } and { $other }: stop the copy
+alarm-link-down = the link between sites { $one } and { $other } is down
 alarm-node-high-latency = latency to node { $node } is too high for the profile in node.toml: set a slower profile on every node
     .released = node { $node } is further away than the profile in node.toml allows: choose a slower one on every node
 alarm-node-inbound-blocked = peers cannot reach node { $node } at { $at }: check firewalls, NAT and `quorumcall node address`

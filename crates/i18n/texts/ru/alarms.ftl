@@ -23,6 +23,7 @@ alarm-node-address-mismatch = узел { $node } объявляет адрес {
 alarm-node-certificate-expired = срок действия сертификата узла { $node } ({ $site }) истёк
 alarm-node-certificate-expiring = срок действия сертификата узла { $node } ({ $site }) истекает, сертификат не продлён
 alarm-node-cloned = узел { $node } клонирован и работает по адресам { $one } и { $other }: остановите клон
+alarm-link-down = канал между площадками { $one } и { $other } не работает
 alarm-node-high-latency = задержка до узла { $node } слишком велика для профиля в node.toml: задайте более медленный профиль на всех узлах
 alarm-node-inbound-blocked = другие узлы не могут подключиться к узлу { $node } по адресу { $at }: проверьте брандмауэры, NAT и `quorumcall node address`
 alarm-node-unreachable = узел { $node } ({ $site }) недоступен

@@ -23,6 +23,7 @@ alarm-node-address-mismatch = вузол { $node } оголошує адресу
 alarm-node-certificate-expired = строк дії сертифіката вузла { $node } ({ $site }) минув
 alarm-node-certificate-expiring = строк дії сертифіката вузла { $node } ({ $site }) спливає, сертифікат не поновлено
 alarm-node-cloned = вузол { $node } клоновано, він працює за адресами { $one } і { $other }: зупиніть клон
+alarm-link-down = канал між майданчиками { $one } і { $other } не працює
 alarm-node-high-latency = затримка до вузла { $node } завелика для профілю в node.toml: задайте повільніший профіль на всіх вузлах
 alarm-node-inbound-blocked = інші вузли не можуть з’єднатися з вузлом { $node } за адресою { $at }: перевірте брандмауери, NAT і `quorumcall node address`
 alarm-node-unreachable = вузол { $node } ({ $site }) недоступний

@@ -64,6 +64,7 @@ pub(super) fn cluster() -> api::ClusterStatus {
         records_missing_from_ms: None,
         records_missing_to_ms: None,
         went_back: false,
+        reached_by_leader: false,
     };
     api::ClusterStatus {
         name: "Three cities".into(),

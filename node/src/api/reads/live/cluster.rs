@@ -164,6 +164,9 @@ pub(in crate::api) fn add_local_data<RT: AsyncRuntime>(
         let is_own = *number == node.number();
         status.voter = !votes.is_empty() && votes.iter().all(|voters| voters.contains(number));
         status.leads = freshness.leader == Some(*number);
+        status.reached_by_leader = freshness
+            .leader
+            .is_some_and(|leader| node.peer_probes().is_reached_only_by(leader, *number));
         status.applied = match is_own {
             true => Some(freshness.applied),
             false => heard.map(|(reading, _)| reading.applied),
