@@ -21,6 +21,8 @@ pub struct Watch {
     /// Events received so far for the next log entry. A large entry arrives in several messages,
     /// and the resume token advances only with the last.
     partial_entry: Vec<stored::Event>,
+    /// The latest erasure notice that the caller has not taken yet.
+    erased_until_ms: Option<u64>,
 }
 
 /// The events of one log entry.
@@ -75,12 +77,23 @@ impl Watch {
         let token = request.get_ref().after.unwrap_or_default();
         let mut client = WatchesClient::new(channel).max_decoding_message_size(answer_bytes_max());
         let responses = client.watch(request).await.map_err(|status| failed(&status))?;
-        Ok(Self { responses: responses.into_inner(), token, partial_entry: Vec::new() })
+        Ok(Self {
+            responses: responses.into_inner(),
+            token,
+            partial_entry: Vec::new(),
+            erased_until_ms: None,
+        })
     }
 
     /// Returns the token from which to resume.
     pub fn token(&self) -> api::Token {
         self.token
+    }
+
+    /// Returns the log time, in ms, up to which events may have been withheld because their
+    /// customer was erased. Call this after [`next`](Self::next); each notice is returned once.
+    pub fn take_erased_until_ms(&mut self) -> Option<u64> {
+        self.erased_until_ms.take()
     }
 
     /// Waits until the watch has started. All later events will be delivered.
@@ -96,8 +109,8 @@ impl Watch {
         }
     }
 
-    /// Waits for the next entry with events. A scoped principal may also receive entries without
-    /// events, which only advance the token. Cancel safe.
+    /// Waits for the next entry with events. Entries without events advance the token for a scoped
+    /// principal, or accompany an [erasure notice](Self::take_erased_until_ms). Cancel safe.
     pub async fn next(&mut self) -> Result<WatchEntry, WatchError> {
         loop {
             let response = self.next_message().await?;
@@ -105,6 +118,7 @@ impl Watch {
             match response.news {
                 Some(News::Entry(entry)) => {
                     self.partial_entry.extend(entry.events);
+                    self.erased_until_ms = self.erased_until_ms.max(entry.erased_until_ms);
                     if token.index > self.token.index {
                         self.token = token;
                         let events = std::mem::take(&mut self.partial_entry);

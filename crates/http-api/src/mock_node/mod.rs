@@ -450,7 +450,7 @@ impl MockNode {
         let happened = self.with_state(|seen| seen.happened.clone());
         let later = (1..).zip(happened).filter(|(index, _)| *index > after.index);
         let entries = later.map(|(index, event)| {
-            let entry = Entry { stamp_ms: now_ms(), events: vec![event], more: false };
+            let entry = Entry { stamp_ms: now_ms(), events: vec![event], ..Entry::default() };
             told(index, News::Entry(entry))
         });
         let started = told(after.index, News::Started(Started {}));

@@ -40,7 +40,7 @@ impl ErasedCustomers {
     }
 
     /// Returns the log index of the latest erasure.
-    pub(crate) fn latest_index(&self) -> u64 {
+    pub fn latest_index(&self) -> u64 {
         self.0.iter().map(|erasure| erasure.index).max().unwrap_or(0)
     }
 

@@ -76,6 +76,8 @@ impl<RT: AsyncRuntime> Watches for WatchesService<RT> {
             kinds,
             entry: None,
             last_message_at: LogTime(0),
+            erased_until: None,
+            reported_erasure: 0,
             runtime: PhantomData,
         };
         let next = match after {
@@ -175,6 +177,11 @@ struct OpenWatch<RT> {
     /// The log entry whose events are partially sent, and the number of its events already
     /// processed.
     entry: Option<(Arc<EntryEvents>, usize)>,
+    /// The log time up to which events of erased customers may have been withheld, to be reported
+    /// in the next message.
+    erased_until: Option<LogTime>,
+    /// The log index of the latest erasure that was reported for reads from event files.
+    reported_erasure: u64,
     runtime: PhantomData<fn() -> RT>,
 }
 
@@ -209,7 +216,19 @@ impl<RT: AsyncRuntime> OpenWatch<RT> {
             self.watch.skip_past(applied);
         }
         self.backlog = read.into();
+        self.note_purged_events(at.index);
         Ok(())
+    }
+
+    /// Notes that the event files after log index `cursor` may lack events, if a customer was
+    /// erased since. Purged events leave no trace, so the erasure itself is the only evidence.
+    fn note_purged_events(&mut self, cursor: u64) {
+        let view = self.state.view();
+        let erasure = ErasedCustomers::by(view.centre()).latest_index();
+        if self.kinds.has_customer_data() && erasure > cursor.max(self.reported_erasure) {
+            self.reported_erasure = erasure;
+            self.erased_until = Some(view.centre().now());
+        }
     }
 
     /// Returns the next message, which holds at least one event or just a new cursor.
@@ -228,14 +247,17 @@ impl<RT: AsyncRuntime> OpenWatch<RT> {
                                 continue;
                             }
                             self.last_message_at = stamp;
-                            let news = Entry { stamp_ms: stamp.0, ..Entry::default() };
+                            let erased_until_ms = self.erased_until.take().map(|until| until.0);
+                            let news =
+                                Entry { stamp_ms: stamp.0, erased_until_ms, ..Entry::default() };
                             return Ok(message(self.last_sent, News::Entry(news)));
                         }
                     }
                 }
             };
             let (events, upto) = self.select_events(&entry, from);
-            if events.is_empty() {
+            let erased_until_ms = self.erased_until.take().map(|until| until.0);
+            if events.is_empty() && erased_until_ms.is_none() {
                 continue;
             }
             let more = upto < entry.events.len();
@@ -243,7 +265,7 @@ impl<RT: AsyncRuntime> OpenWatch<RT> {
                 self.last_sent = self.watch.token();
             }
             self.last_message_at = entry.timestamp;
-            let news = Entry { stamp_ms: entry.timestamp.0, events, more };
+            let news = Entry { stamp_ms: entry.timestamp.0, events, more, erased_until_ms };
             if more {
                 self.entry = Some((entry, upto));
             }
@@ -277,9 +299,9 @@ impl<RT: AsyncRuntime> OpenWatch<RT> {
     }
 
     /// Returns the events for one message, and the offset of the next event to send or the end of
-    /// the entry.
+    /// the entry. Withholds, and notes, the closing events of erased customers.
     fn select_events(
-        &self,
+        &mut self,
         entry: &EntryEvents,
         from: usize,
     ) -> (Vec<proto::stored::v1::Event>, usize) {
@@ -288,9 +310,11 @@ impl<RT: AsyncRuntime> OpenWatch<RT> {
         let forgotten = LazyCell::new(|| ErasedCustomers::by(self.state.view().centre()));
         for (at, event) in entry.events.iter().enumerate().skip(from) {
             let is_over = matches!(event, Event::Contact { what: ContactEvent::Closed(_), .. });
-            let is_included = self.kinds.contains(event)
-                && !(is_over && names_erased_customer(&forgotten, entry.index, event));
-            if !is_included {
+            if !self.kinds.contains(event) {
+                continue;
+            }
+            if is_over && names_erased_customer(&forgotten, entry.index, event) {
+                self.erased_until = self.erased_until.max(Some(entry.timestamp));
                 continue;
             }
             if bytes >= MESSAGE_BYTES {

@@ -395,3 +395,69 @@ async fn watch_ends_when_role_is_removed() {
     assert_eq!(status.code(), Code::PermissionDenied, "{status}");
     assert!(status.message().contains("vera has ingress"), "{status}");
 }
+
+/// Closes a call and erases its customer. Returns the token from before the call.
+async fn close_and_erase_call(centre: &TestCentre) -> api::Token {
+    const CUSTOMER: &str = "+380441234567";
+    let before = token(centre, 1).await;
+    let attributes = acd::text::Attributes::default().with_prepended("from", CUSTOMER).unwrap();
+    let attributes = attributes.as_bytes().to_vec().into();
+    let call = proto::stored::v1::Enqueue { attributes, ..call("c-1", "billing") };
+    retry_until_committed(async || centre.contacts(1, "edge").enqueue(call.clone()).await).await;
+    centre.hang_up("c-1").await;
+    let (request, customer) = (Some(request()), CUSTOMER.to_owned());
+    let erase = api::EraseCustomerRequest { request, reason: None, customer };
+    retry_until_committed(async || {
+        centre.administration(1, ADMIN).erase_customer(erase.clone()).await
+    })
+    .await;
+    centre.cluster.assert_converged().await;
+    before
+}
+
+/// Asserts that a watch from `after` gets an erasure notice before any event of a later contact.
+async fn assert_erasure_is_notified(centre: &TestCentre, after: api::Token) {
+    centre.enqueue("later", "loans").await;
+    let mut contacts = watch(centre, 1, Some(after), &[Kind::Contact]).await;
+    started(&mut contacts).await;
+    loop {
+        let (_, News::Entry(entry)) = next(&mut contacts).await else { panic!("the watch ended") };
+        if entry.erased_until_ms.is_some() {
+            return;
+        }
+        let is_later = |event: &Event| matches!(&event.event, Some(event::Event::Contact(about)) if about.contact == "later");
+        assert!(!entry.events.iter().any(is_later), "events were withheld without notice");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn watch_reports_withheld_event_of_erased_customer() {
+    let centre = TestCentre::open("").await;
+    let before = close_and_erase_call(&centre).await;
+    assert_erasure_is_notified(&centre, before).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn watch_from_disk_reports_purged_events_of_erased_customer() {
+    let centre = TestCentre::open("[limits]\nwatch_events = 1024\n").await;
+    let before = close_and_erase_call(&centre).await;
+    // Evict the call's events from memory.
+    for first in (0..1_100).step_by(50) {
+        let skills = (first..first + 50).map(|number| put_skill(&format!("skill-{number}")));
+        join_all(skills.map(|skill| centre.cluster.reply(1, ADMIN, skill))).await;
+    }
+    wait_for("the events are purged", async || {
+        let (events, mut cursor) = (centre.cluster.node(1).events(), before.index);
+        loop {
+            let entries = events.read_after(cursor).ok()?;
+            let Some(last) = entries.last() else { return Some(()) };
+            let mut all = entries.iter().flat_map(|entry| entry.events.iter());
+            if all.any(|event| matches!(event, acd::event::Event::Contact { .. })) {
+                return None;
+            }
+            cursor = last.index;
+        }
+    })
+    .await;
+    assert_erasure_is_notified(&centre, before).await;
+}

@@ -21,7 +21,7 @@ use proto::api::v1 as api;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
-use super::{Subscription, checkpoint, format_entry};
+use super::{Subscription, checkpoint, erasure_notice, format_entry};
 use crate::cluster::nodes::Nodes;
 use crate::cluster::watch_source::{WatchAttempt, WatchSource};
 use crate::protocol::permits::Permit;
@@ -124,6 +124,10 @@ impl EventFeed {
                 Ok(Ok(happened)) => {
                     let source = self.source.nodes.source();
                     let text = format_entry(&happened, self.watch.token(), source);
+                    if let Some(until_ms) = self.watch.take_erased_until_ms() {
+                        let notice = erasure_notice(self.watch.token(), until_ms, source);
+                        return Some(notice + text.as_deref().unwrap_or_default());
+                    }
                     if text.is_some() {
                         return text;
                     }

@@ -228,6 +228,22 @@ pub(crate) fn checkpoint(token: api::Token, source: &str) -> String {
     format!("event: checkpoint\nid: {position}\ndata:{event}\n\n")
 }
 
+/// Formats a server-sent `events-missed` message: events up to the log time `until_ms` may have
+/// been withheld because their customer was erased. Like a [`checkpoint`], it has an event name and
+/// no space after `data:`, so only clients that ask for it receive it.
+pub(super) fn erasure_notice(token: api::Token, until_ms: u64, source: &str) -> String {
+    let event = serde_json::json!({
+        "specversion": "1.0",
+        "id": format!("{}-stream.events-missed", format_event_id(token)),
+        "source": source,
+        "type": "quorumcall.stream.events-missed",
+        "subject": "stream",
+        "datacontenttype": "application/json",
+        "data": { "to": format_time(until_ms) },
+    });
+    format!("event: events-missed\ndata:{event}\n\n")
+}
+
 /// Formats a log entry as server-sent events. An entry without events becomes a `checkpoint`
 /// message. Returns `None` if all of the entry's events are hidden from API clients.
 pub(crate) fn format_entry(
@@ -404,5 +420,13 @@ mod tests {
             Subscription::parse(Some(""), Some("agent"))
                 .is_ok_and(|wanted| wanted.kinds == [Kind::Agent])
         );
+    }
+
+    #[test]
+    fn erasure_notice_is_a_named_event_that_keeps_the_cursor() {
+        let text = erasure_notice(api::Token { epoch: 5, index: 41 }, 5_000, "//c");
+        let data = text.strip_prefix("event: events-missed\ndata:").expect("a name and no id");
+        let event: Value = serde_json::from_str(data).expect("a CloudEvent");
+        assert_eq!(event["data"]["to"], "1970-01-01T00:00:05Z");
     }
 }

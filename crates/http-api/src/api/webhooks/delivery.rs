@@ -223,6 +223,15 @@ impl Delivery {
             self.record_missed_range(self.read_position.1, read.stamp_ms);
             self.next_check = Instant::now();
         }
+        if let Some(to_ms) = read.erased_until_ms {
+            // An erasure is not a delivery failure and raises no alarm, so its notice is queued
+            // like an event, in a lane of its own.
+            let (after, from_ms) = self.read_position;
+            let (id, body) =
+                self.missed_notice(stored::MissedEvents { from_ms, to_ms, told_ms: None });
+            let (subject, stamp_ms) = (String::new(), read.stamp_ms);
+            self.lanes.push(PendingEvent { subject, id, after, stamp_ms, contact_seq: None, body });
+        }
         self.read_position = (read.token, read.stamp_ms);
         read.events.into_iter().for_each(|letter| self.lanes.push(letter));
     }

@@ -36,6 +36,9 @@ pub(super) struct EntryEvents {
     pub events: Vec<PendingEvent>,
     /// Whether events were lost just before this log entry, because they had expired on every node.
     pub has_gap: bool,
+    /// The log time up to which events after the previous entry may have been withheld, because
+    /// their customer was erased.
+    pub erased_until_ms: Option<u64>,
 }
 
 pub(super) struct Reader {
@@ -107,7 +110,8 @@ impl Reader {
                 }
             };
             let has_gap = std::mem::take(has_gap);
-            let read = EntryEvents { token, stamp_ms: happened.stamp_ms, events, has_gap };
+            let (stamp_ms, erased_until_ms) = (happened.stamp_ms, watch.take_erased_until_ms());
+            let read = EntryEvents { token, stamp_ms, events, has_gap, erased_until_ms };
             match timeout(SEND_TIMEOUT, entries.reserve()).await {
                 Ok(permit) => permit.ok()?.send(read),
                 Err(_) => {

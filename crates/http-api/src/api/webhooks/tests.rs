@@ -160,7 +160,8 @@ impl Fixture {
 
     async fn supply_entry(&self, index: u64, events: Vec<PendingEvent>, has_gap: bool) {
         let token = api::Token { epoch: 1, index };
-        let read = EntryEvents { token, stamp_ms: now_ms(), events, has_gap };
+        let read =
+            EntryEvents { token, stamp_ms: now_ms(), events, has_gap, erased_until_ms: None };
         assert!(self.reads.send(read).await.is_ok(), "the delivery task is running");
     }
 
@@ -447,4 +448,29 @@ async fn each_revision_gets_its_own_test_event() {
     let reported =
         scene.wait_for_progress(|reported| reported.waiting == 0 && reported.index == 1).await;
     assert_eq!(reported.failure, None);
+}
+
+#[tokio::test]
+async fn erased_events_are_notified_without_an_alarm() {
+    let (mut scene, mut crm) = fixture().await;
+    let (token, erased_until_ms) = (api::Token { epoch: 1, index: 9 }, Some(5_000));
+    let read = EntryEvents {
+        token,
+        stamp_ms: now_ms(),
+        events: Vec::new(),
+        has_gap: false,
+        erased_until_ms,
+    };
+    assert!(scene.reads.send(read).await.is_ok(), "the delivery task is running");
+    let post = crm.next().await;
+    let event: Value = serde_json::from_slice(&post.body).expect("JSON");
+    assert_eq!(event["type"], "quorumcall.webhook.events-missed");
+    assert_eq!(
+        event["data"],
+        json!({ "from": "1970-01-01T00:00:01Z", "to": "1970-01-01T00:00:05Z" })
+    );
+    let pending = scene.wait_for_progress(|reported| reported.waiting == 1).await;
+    assert_eq!(pending.index, 0, "another gateway would repeat the notice");
+    post.respond(StatusCode::OK);
+    assert_eq!(scene.wait_for_progress(|reported| reported.index == 9).await.missed, None);
 }
