@@ -57,6 +57,7 @@ pub struct QueueEntry {
     pub preferred_wait: Option<Duration>,
     /// The maximum number of waiting contacts.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[serde(default, deserialize_with = "i18n::ranged::optional::<_, _, 1, 100_000>")]
     pub length_max: Option<u32>,
     /// The maximum waiting time. `0s` means no limit.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -129,6 +130,7 @@ pub enum ScreenPopEntry {
 #[serde(deny_unknown_fields)]
 pub struct CallbacksEntry {
     /// The maximum number of attempts.
+    #[serde(deserialize_with = "i18n::ranged::integer::<_, _, 1, 20>")]
     pub attempts: u8,
     /// The delay between attempts.
     pub pause: Duration,
@@ -139,6 +141,7 @@ pub struct CallbacksEntry {
 #[serde(deny_unknown_fields)]
 pub struct RecordingEntry {
     /// The percentage of conversations to record. With 0, only agents start recordings.
+    #[serde(deserialize_with = "i18n::ranged::integer::<_, _, 0, 100>")]
     pub share: u8,
     /// The retention period of recordings.
     pub keep: Duration,
@@ -191,6 +194,7 @@ impl QueueEntry {
 #[serde(deny_unknown_fields)]
 pub struct TargetEntry {
     /// The percentage of contacts to answer within the threshold.
+    #[serde(deserialize_with = "i18n::ranged::integer::<_, _, 1, 100>")]
     pub percent: u8,
     /// The service level threshold.
     pub within: Duration,
@@ -216,6 +220,7 @@ pub struct StepEntry {
     pub extra_queues: Vec<Text<QueueId>>,
     /// Required skills, each with its minimum level.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[serde(deserialize_with = "i18n::ranged::table::<_, _, _, 1, 10>")]
     pub skills: BTreeMap<Text<SkillId>, u32>,
 }
 
@@ -232,7 +237,10 @@ pub enum SitePolicyEntry {
         spill_after: Duration,
     },
     /// Distributes contacts among sites in the given proportions.
-    Shares(BTreeMap<Text<SiteId>, u32>),
+    Shares(
+        #[serde(deserialize_with = "i18n::ranged::table::<_, _, _, 1, 1_000>")]
+        BTreeMap<Text<SiteId>, u32>,
+    ),
     /// Prefers the site with the most available agents.
     FreeCapacity {
         /// How many more available agents another site needs in order to be preferred.

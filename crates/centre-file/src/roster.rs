@@ -32,13 +32,16 @@ pub struct AgentEntry {
     pub home_site: Text<SiteId>,
     /// The queues that the agent serves, each with a grade from 1 (first choice) to 10.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[serde(deserialize_with = "i18n::ranged::table::<_, _, _, 1, 10>")]
     pub queues: BTreeMap<Text<QueueId>, u32>,
     /// The agent's skills, each with a level from 1 to 10 (best).
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[serde(deserialize_with = "i18n::ranged::table::<_, _, _, 1, 10>")]
     pub skills: BTreeMap<Text<SkillId>, u32>,
     /// The maximum number of concurrent contacts per medium. Omitted values default to those of
     /// [`Capacity::default`].
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[serde(deserialize_with = "i18n::ranged::table::<_, _, _, 0, 20>")]
     pub capacity: BTreeMap<Named<Medium>, u8>,
     /// For each medium, the other media that may interrupt it. Omitted values default to those of
     /// [`Capacity::default`].

@@ -31,6 +31,7 @@ pub struct SiteEntry {
     pub return_after: Option<ReturnAfter>,
     /// The priority for hosting the leader, from 0 (last resort) to 100 (first choice).
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[serde(default, deserialize_with = "i18n::ranged::optional::<_, _, 0, 100>")]
     pub leader_priority: Option<u8>,
     /// How long the site goes without quorum before entering island mode, or never.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -52,6 +53,7 @@ pub struct NumbersEntry {
     pub area: Option<String>,
     /// The length of a local number without its area code.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[serde(default, deserialize_with = "i18n::ranged::optional::<_, _, 0, 15>")]
     pub local_digits: Option<u8>,
     /// The international dialling prefix.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -345,6 +345,38 @@ fn errors_are_localised() {
 }
 
 #[test]
+fn bounded_integers_state_their_real_range() {
+    let site = "[[site]]\nid = \"kyiv\"\nname = \"Kyiv\"\n";
+    let queue = format!("{site}[[skill]]\nid = \"s\"\nname = \"S\"\n{MINIMAL_QUEUE}");
+    let agent = format!("{queue}[[agent]]\nid = \"a\"\nname = \"A\"\nhome_site = \"kyiv\"\n");
+    for (head, setting, min, max) in [
+        (site, "leader_priority = @", 0, 100),
+        ("[settings]\n", "numbers = { country = \"48\", local_digits = @ }", 0, 15),
+        (queue.as_str(), "length_max = @", 1, 100_000),
+        (queue.as_str(), "callbacks = { attempts = @, pause = \"1m\" }", 1, 20),
+        (queue.as_str(), "recording = { share = @, keep = \"1d\" }", 0, 100),
+        (queue.as_str(), "target = { percent = @, within = \"20s\" }", 1, 100),
+        (queue.as_str(), "site_policy = { shares = { kyiv = @ } }", 1, 1_000),
+        (queue.as_str(), "step = [{ after = \"0s\", skills = { s = @ } }]", 1, 10),
+        (agent.as_str(), "queues = { ps = @ }", 1, 10),
+        (agent.as_str(), "skills = { s = @ }", 1, 10),
+        (agent.as_str(), "capacity = { chat = @ }", 0, 20),
+    ] {
+        let file = |value: &str| format!("{head}{}\n", setting.replace('@', value));
+        for value in ["-1", "5000000000", "\"5\""] {
+            let message = error(&file(value)).to_string();
+            let expected = format!("expected an integer from {min} to {max}, found {value}");
+            assert!(message.ends_with(&expected), "{setting}: {message}");
+        }
+        // The stated range is the one that validation enforces.
+        for (value, is_valid) in [(min - 1, false), (min, true), (max, true), (max + 1, false)] {
+            let parsed = CentreFile::parse(&file(&i64::to_string(&value)));
+            assert_eq!(parsed.is_ok(), is_valid, "{setting}, {value}: {:?}", parsed.err());
+        }
+    }
+}
+
+#[test]
 fn validation_errors_name_the_entry() {
     let text = format!("{MINIMAL_QUEUE}length_max = 0\n");
     assert_eq!(

@@ -40,6 +40,7 @@ mod message;
 pub mod numbers;
 mod placeholders;
 mod prompt;
+pub mod ranged;
 mod received;
 mod refusal;
 mod search_term;

@@ -12,7 +12,7 @@ fn reword(message: &str) -> Option<String> {
     let kinds = ["invalid type: ", "invalid value: "];
     let rest = kinds.into_iter().find_map(|kind| message.strip_prefix(kind))?;
     let (found, expected) = rest.rsplit_once(", expected ")?;
-    let up_to = |max: u32| tr!("expected-integer-up-to", max);
+    let up_to = |max: u32| tr!("expected-integer-between", min = 0, max);
     let expected = match expected {
         "u8" => up_to(u8::MAX.into()),
         "u16" => up_to(u16::MAX.into()),
@@ -25,7 +25,10 @@ fn reword(message: &str) -> Option<String> {
         "a sequence" => tr!("expected-list").into(),
         _ if expected.starts_with("a tuple") => tr!("expected-list").into(),
         _ if expected == "a map" || expected.starts_with("struct ") => tr!("expected-table").into(),
-        _ => return None,
+        _ => {
+            let (min, max) = expected.split_once("..=")?;
+            tr!("expected-integer-between", min, max)
+        }
     };
     let found = match found {
         "sequence" => "[…]",

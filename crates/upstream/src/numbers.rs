@@ -34,6 +34,7 @@ pub struct NumberPlan {
     pub national: String,
     /// The length of a local number without its area code, or 0 if there are no local numbers.
     #[serde(default)]
+    #[serde(deserialize_with = "i18n::ranged::integer::<_, _, 0, 15>")]
     pub local_digits: u8,
     /// The numbering plans of other sites, by site id. A site without an entry is assumed to be in
     /// the same country as this site.

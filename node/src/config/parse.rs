@@ -22,7 +22,7 @@ const FILE_BYTES_MAX: u64 = 1 << 20;
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct RawNodeConfig {
-    node: Spanned<u64>,
+    node: Spanned<i64>,
     site: Spanned<String>,
     listen: Spanned<String>,
     address: Spanned<String>,
@@ -30,7 +30,7 @@ struct RawNodeConfig {
     data: Option<String>,
     profile: Option<Spanned<Profile>>,
     timing: Option<Spanned<RawTiming>>,
-    threads: Option<Spanned<u64>>,
+    threads: Option<Spanned<i64>>,
     #[serde(default)]
     log: RawLog,
     #[serde(default)]
@@ -43,34 +43,34 @@ struct RawNodeConfig {
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct RawTiming {
-    rtt_ms: Spanned<u64>,
-    heartbeat_ms: Spanned<u64>,
-    election_ms: Spanned<(u64, u64)>,
+    rtt_ms: Spanned<i64>,
+    heartbeat_ms: Spanned<i64>,
+    election_ms: Spanned<(i64, i64)>,
 }
 
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct RawLog {
-    snapshot_after_bytes: Option<Spanned<u64>>,
-    kept_entries: Option<Spanned<u64>>,
+    snapshot_after_bytes: Option<Spanned<i64>>,
+    kept_entries: Option<Spanned<i64>>,
 }
 
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct RawEvents {
-    keep_hours: Option<Spanned<u64>>,
-    keep_bytes: Option<Spanned<u64>>,
+    keep_hours: Option<Spanned<i64>>,
+    keep_bytes: Option<Spanned<i64>>,
 }
 
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct RawLimits {
-    inbound_commands: Option<Spanned<u64>>,
-    inbound_bytes: Option<Spanned<u64>>,
-    batch_commands: Option<Spanned<u64>>,
-    batch_bytes: Option<Spanned<u64>>,
-    batches_in_flight: Option<Spanned<u64>>,
-    watch_events: Option<Spanned<u64>>,
+    inbound_commands: Option<Spanned<i64>>,
+    inbound_bytes: Option<Spanned<i64>>,
+    batch_commands: Option<Spanned<i64>>,
+    batch_bytes: Option<Spanned<i64>>,
+    batches_in_flight: Option<Spanned<i64>>,
+    watch_events: Option<Spanned<i64>>,
 }
 
 #[derive(Deserialize)]
@@ -192,14 +192,14 @@ impl ConfigSource<'_> {
 
     fn bounded(
         &self,
-        value: Option<Spanned<u64>>,
+        value: Option<Spanned<i64>>,
         bound: &SettingRange,
     ) -> Result<u64, ConfigError> {
         let Some(value) = value else { return Ok(bound.default) };
         let SettingRange { key, min, max, default } = *bound;
         let number = *value.as_ref();
-        if (min..=max).contains(&number) {
-            return Ok(number);
+        if let Some(valid) = u64::try_from(number).ok().filter(|it| (min..=max).contains(it)) {
+            return Ok(valid);
         }
         Err(self.refuse(
             Some(value.span()),
@@ -213,7 +213,7 @@ impl ConfigSource<'_> {
 pub(super) fn parse(text: &str, path: &Path) -> Result<NodeConfig, ConfigError> {
     let source = ConfigSource { text, path };
     let written: RawNodeConfig = source.deserialise()?;
-    if *written.node.as_ref() == 0 {
+    if *written.node.as_ref() < 1 {
         return Err(source.refuse(
             Some(written.node.span()),
             "node",
@@ -223,7 +223,7 @@ pub(super) fn parse(text: &str, path: &Path) -> Result<NodeConfig, ConfigError> 
     }
     let dir = path.parent().unwrap_or(Path::new(""));
     Ok(NodeConfig {
-        node: NodeId(*written.node.as_ref()),
+        node: NodeId(written.node.as_ref().unsigned_abs()),
         site: source.site(&written.site)?,
         listen: source.address("listen", &written.listen, true)?,
         address: source.address("address", &written.address, false)?,
@@ -280,10 +280,13 @@ fn read_timing(
             ));
         }
     };
+    // Zero is out of bounds too, so the check states the range for a negative value.
+    let millis = |ms: i64| u64::try_from(ms).unwrap_or(0);
+    let (shortest_ms, longest_ms) = *written.election_ms.as_ref();
     Timing {
-        rtt_ms: *written.rtt_ms.as_ref(),
-        heartbeat_ms: *written.heartbeat_ms.as_ref(),
-        election_ms: *written.election_ms.as_ref(),
+        rtt_ms: millis(*written.rtt_ms.as_ref()),
+        heartbeat_ms: millis(*written.heartbeat_ms.as_ref()),
+        election_ms: (millis(shortest_ms), millis(longest_ms)),
     }
     .check()
     .map_err(|error| {

@@ -134,6 +134,10 @@ fn errors_give_location_cause_and_remedy() {
             "error E-CONFIG-VALUE: /etc/q/node.toml, line 7: invalid value for `batch_bytes`\n  why: the value must be between 131072 and 1048576, not 5\n  do:  use a value in this range, or omit the key for the default of 262144",
         ),
         (
+            format!("{VALID_CONFIG}threads = -1\n"),
+            "error E-CONFIG-VALUE: /etc/q/node.toml, line 6: invalid value for `threads`\n  why: the value must be between 1 and 64, not -1\n",
+        ),
+        (
             format!("{VALID_CONFIG}threads = 0\n"),
             "error E-CONFIG-VALUE: /etc/q/node.toml, line 6: invalid value for `threads`\n  why: the value must be between 1 and 64, not 0\n  do:  use a value in this range, or omit the key for the default of",
         ),
