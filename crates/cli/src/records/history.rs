@@ -33,6 +33,20 @@ impl HistoryRow {
     }
 }
 
+/// Returns the accepted offer that first connected the contact, if the history includes it.
+pub(super) fn first_answer(history: &[stored::Moment]) -> Option<&Offered> {
+    let mut offer = None;
+    for moment in history {
+        match &moment.what {
+            Some(What::Offered(offered)) => offer = Some(offered),
+            Some(What::Plain(plain)) if *plain == i32::from(Plain::Connected) => return offer,
+            Some(What::LeftOut(_) | What::Shortened(_)) => return None,
+            _ => {}
+        }
+    }
+    None
+}
+
 /// Returns the agents who, according to the history, transferred the contact and were still in
 /// wrap-up when it closed.
 pub(super) fn agents_in_wrap_up(history: &[HistoryRow]) -> Vec<&str> {

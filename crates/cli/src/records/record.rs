@@ -8,7 +8,7 @@ use prost::Message;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use super::history::{HistoryRow, agents_in_wrap_up};
+use super::history::{HistoryRow, agents_in_wrap_up, first_answer};
 use crate::output::{PropertyList, duration, format_past};
 use crate::text::labels;
 
@@ -127,6 +127,10 @@ pub(crate) struct Record {
     /// The contact's history. Empty if it only waited until it closed, or if the record predates
     /// feature level 3.
     way: Vec<HistoryRow>,
+    /// The first agent to answer. The record itself names only an agent who had the contact when it
+    /// closed, and so none if the contact was requeued.
+    #[serde(skip)]
+    first_answer: Option<stored::moment::Offered>,
     #[serde(skip)]
     pub outcome_text: &'static str,
 }
@@ -143,7 +147,11 @@ impl Record {
             consult_of: stored.consult_of.clone(),
             attributes: attributes(&stored.attributes),
             way: stored.way.iter().filter_map(HistoryRow::of).collect(),
-            outcome_text: labels::outcome(stored.outcome()).1,
+            first_answer: first_answer(&stored.way).cloned(),
+            outcome_text: match (stored.outcome(), stored.answered_ms) {
+                (stored::Outcome::Abandoned, Some(_)) => tr!("outcome-abandoned-requeued-detail"),
+                (outcome, _) => labels::outcome(outcome).1,
+            },
         }
     }
 
@@ -157,11 +165,15 @@ impl Record {
             .fact("queue", &contact.queue)
             .fact("arrived", format_arrival(contact.arrived_ms, now_ms, &contact.site))
             .fact("ingress", &contact.ingress);
-        match (contact.answered_ms, &contact.agent) {
-            (Some(answered), agent) => {
-                let agent = agent.as_deref().unwrap_or(tr!("contact-unknown-agent"));
+        let (agent, agent_site) = match (&contact.agent, &self.first_answer) {
+            (None, Some(offer)) => (Some(offer.agent.as_str()), Some(offer.site.as_str())),
+            (agent, _) => (agent.as_deref(), contact.agent_site.as_deref()),
+        };
+        match contact.answered_ms {
+            Some(answered) => {
+                let agent = agent.unwrap_or(tr!("contact-unknown-agent"));
                 let waited = duration(answered.saturating_sub(contact.arrived_ms));
-                let by = match &contact.agent_site {
+                let by = match agent_site {
                     Some(site) => {
                         tr!("contact-answered-by-at-site", agent, site, waited)
                     }
@@ -169,7 +181,7 @@ impl Record {
                 };
                 facts.fact("answered", by);
             }
-            (None, _) => {
+            None => {
                 facts.fact("answered", tr!("word-no"));
             }
         }
@@ -239,6 +251,30 @@ mod tests {
         assert!(text.contains("1m 16s, 0s, 0s") && text.contains("1m ago: handled"), "{text}");
         let json = serde_json::to_value(&record).expect("JSON");
         assert_eq!((&json["outcome"], &json["talk_ms"]), (&"handled".into(), &76_000.into()));
+    }
+
+    #[test]
+    fn caller_who_abandons_after_a_requeue_was_answered_by_a_known_agent() {
+        use stored::moment::{Offered, What};
+        let offered =
+            |agent: &str| What::Offered(Offered { agent: agent.into(), site: "lviv".into() });
+        let history = [
+            offered("anna"),
+            What::OfferEnded(stored::OfferEnd::Rona.into()),
+            offered("lesia"),
+            What::Plain(stored::Plain::Connected.into()),
+            What::Transferred("support".into()),
+            offered("bohdan"),
+        ];
+        let record = Record::of(&stored::ContactRecord {
+            outcome: stored::Outcome::Abandoned.into(),
+            answered_ms: Some(23_000),
+            way: history.map(|what| stored::Moment { after_ms: 0, what: Some(what) }).into(),
+            ..stored::ContactRecord::default()
+        });
+        let text = record.properties(160_000).text();
+        assert!(text.contains("by lesia at lviv after 23s"), "{text}");
+        assert!(text.contains("abandoned after being requeued"), "{text}");
     }
 
     #[test]

@@ -280,7 +280,7 @@ fn missing_object_exits_with_code_1() {
     });
     let run_result = node.run(&["contact", "explain", "c-9"]).assert_ok();
     assert!(
-        run_result.out.starts_with("contact c-9: closed (abandoned before being answered)"),
+        run_result.out.starts_with("contact c-9: closed (abandoned while waiting)"),
         "{}",
         run_result.out
     );

@@ -170,7 +170,7 @@ fn closed_contact_is_reported_as_closed() {
         ..api::GetContactResponse::default()
     };
     let text = ClosedExplanation::of(&id, place(Some(closed))).expect("known").table();
-    assert!(text.starts_with("contact c-1: closed (abandoned before being answered), "), "{text}");
+    assert!(text.starts_with("contact c-1: closed (abandoned while waiting), "), "{text}");
     let unknown = ClosedExplanation::of(&id, place(None)).expect_err("unknown");
     assert_eq!(unknown.code, ErrorCode::NotFound);
 }
