@@ -69,6 +69,7 @@ drill-follow-interrupted = stopped following drill { $drill }; it continues and 
 drill-follow-interrupted-remedy = check its progress with `quorumcall drill show { $drill }`, or end it with `quorumcall drill abort { $drill }`
 drill-goal-met = met
 drill-goal-met-for = met for { $profiles }
+drill-goal-not-measured = not measured
 drill-goal-missed = MISSED
 drill-invalid-abort-rule = expected a condition such as `longest-wait=60s` or `service-level=80%`
 drill-invalid-duration = expected a duration from 10s to 1h

@@ -60,6 +60,7 @@ drill-follow-interrupted = учения { $drill } продолжаются и �
 drill-follow-interrupted-remedy = `quorumcall drill show { $drill }` покажет, как они идут, `quorumcall drill abort { $drill }` их прекратит
 drill-goal-met = достигнута
 drill-goal-met-for = достигнута для { $profiles }
+drill-goal-not-measured = не измерено
 drill-goal-missed = НЕ ДОСТИГНУТА
 drill-invalid-abort-rule = напишите `longest-wait=60s` или `service-level=80%`
 drill-invalid-duration = можно от 10s до 1h

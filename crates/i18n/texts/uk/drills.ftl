@@ -60,6 +60,7 @@ drill-follow-interrupted = навчання { $drill } тривають і за�
 drill-follow-interrupted-remedy = `quorumcall drill show { $drill }` покаже, як вони йдуть, `quorumcall drill abort { $drill }` їх припинить
 drill-goal-met = досягнуто
 drill-goal-met-for = досягнуто для { $profiles }
+drill-goal-not-measured = не виміряно
 drill-goal-missed = НЕ ДОСЯГНУТО
 drill-invalid-abort-rule = напишіть `longest-wait=60s` або `service-level=80%`
 drill-invalid-duration = можна від 10s до 1h

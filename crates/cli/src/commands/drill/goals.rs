@@ -31,31 +31,40 @@ pub(super) struct Goal {
     pub profile: Option<&'static str>,
     /// The maximum time after the fault.
     pub limit_ms: u64,
-    /// Whether the target was met. `None` if undecided.
+    /// Whether the target was met. `None` if undecided, or if the drill could not measure it.
     pub met: Option<bool>,
+    /// Whether the drill is over, so that `met` cannot change.
+    #[serde(skip)]
+    is_final: bool,
 }
 
 impl Goal {
-    /// Evaluates all targets. If `is_over`, a milestone that was not reached counts as missed.
-    pub(super) fn evaluate_all(times: &Milestones, is_over: bool) -> Vec<Self> {
-        let met = |at: Option<u64>, limit_ms| match at {
-            Some(at) => Some(at.saturating_sub(times.fault_ms) <= limit_ms),
-            None => is_over.then_some(false),
+    /// Evaluates all targets. `longest_wait_ms` is the longest wait of any contact in the drill.
+    ///
+    /// A target is missed only if the drill tested it: the failure outlasted the target and, for
+    /// the first offer, a contact waited for longer than the target.
+    pub(super) fn evaluate_all(
+        times: &Milestones,
+        longest_wait_ms: u64,
+        is_over: bool,
+    ) -> Vec<Self> {
+        let since_fault = |at: u64| at.saturating_sub(times.fault_ms);
+        let failure_ms = since_fault(times.failure_over_ms.unwrap_or(times.until_ms));
+        let goal = |time, profile, limit_ms: u64, at: Option<u64>, tested_for_ms: u64| {
+            let met = match at {
+                Some(at) if since_fault(at) <= limit_ms => Some(true),
+                None if !is_over => None,
+                _ => (tested_for_ms > limit_ms).then_some(false),
+            };
+            Self { time, profile, limit_ms, met, is_final: is_over }
         };
         let lost_ms = detection_goal_ms(times.leader.is_some());
-        let lost = Self {
-            time: "detected_ms",
-            profile: None,
-            limit_ms: lost_ms,
-            met: met(times.detected_ms, lost_ms),
-        };
+        let lost = goal("detected_ms", None, lost_ms, times.detected_ms, failure_ms);
         // Without a leader change, offers were never interrupted.
         let offers = OFFER_GOALS_MS.into_iter().filter(|_| times.leader.is_some());
-        let offers = offers.map(|(profile, limit_ms)| Self {
-            time: "first_offer_ms",
-            profile: Some(profile),
-            limit_ms,
-            met: met(times.first_offer_ms, limit_ms),
+        let demand_ms = failure_ms.min(longest_wait_ms);
+        let offers = offers.map(|(profile, limit_ms)| {
+            goal("first_offer_ms", Some(profile), limit_ms, times.first_offer_ms, demand_ms)
         });
         std::iter::once(lost).chain(offers).collect()
     }
@@ -76,8 +85,9 @@ pub(super) fn verdict(goals: &[Goal], milestone: &str) -> [String; 2] {
     let texts: Vec<_> = goals.iter().map(|goal| goal.text()).collect();
     let met: Vec<_> = goals.iter().filter(|goal| goal.met == Some(true)).collect();
     let verdict = match met.len() {
-        0 if goals.iter().any(|goal| goal.met.is_none()) => tr!("drill-goal-pending").to_owned(),
-        0 => tr!("drill-goal-missed").to_owned(),
+        0 if goals.iter().all(|goal| goal.met.is_some()) => tr!("drill-goal-missed").to_owned(),
+        0 if goals.iter().all(|goal| goal.is_final) => tr!("drill-goal-not-measured").to_owned(),
+        0 => tr!("drill-goal-pending").to_owned(),
         count if count == goals.len() => tr!("drill-goal-met").to_owned(),
         _ => {
             let profiles: Vec<_> = met.iter().filter_map(|goal| goal.profile).collect();
@@ -116,7 +126,7 @@ mod tests {
     #[test]
     fn verdict_names_profiles_whose_target_is_met() {
         let verdict_of = |times: &Milestones, is_over, time| {
-            let [goal, verdict] = verdict(&Goal::evaluate_all(times, is_over), time);
+            let [goal, verdict] = verdict(&Goal::evaluate_all(times, 30_000, is_over), time);
             format!("{goal}: {verdict}")
         };
         let soon = times(true, Some(4_480), Some(1_560));
@@ -136,5 +146,18 @@ mod tests {
         let calm = times(false, Some(4_100), Some(1_010));
         assert_eq!(verdict_of(&calm, true, "detected_ms"), "4s: met");
         assert_eq!(verdict_of(&calm, true, "first_offer_ms"), "–: –");
+    }
+
+    #[test]
+    fn target_that_was_not_tested_is_not_missed() {
+        // No contact arrived, or the first arrived late and was offered at once.
+        for first_offer_ms in [None, Some(40_000)] {
+            let goals = Goal::evaluate_all(&times(true, Some(4_480), first_offer_ms), 200, true);
+            assert_eq!(verdict(&goals, "first_offer_ms")[1], "not measured");
+            assert!(goals.iter().all(|goal| goal.met != Some(false)), "{goals:?}");
+        }
+        let aborted = Milestones { failure_over_ms: Some(3_000), ..times(false, None, None) };
+        let goals = Goal::evaluate_all(&aborted, 0, true);
+        assert_eq!(verdict(&goals, "detected_ms")[1], "not measured");
     }
 }

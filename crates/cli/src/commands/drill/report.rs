@@ -203,6 +203,9 @@ impl DrillSummary {
         let logs: Vec<Log> = drill.logs.iter().map(Log::of).collect();
         let lost = lost_operations(&drill.nodes, &logs);
         let failed_until = drill.aborted.as_ref().map_or(drill.until_ms, |aborted| aborted.at_ms);
+        // A wait that spans the end of the failure is counted after it.
+        let waits = drill.during.iter().chain(&drill.after).map(|counters| counters.wait_max_ms);
+        let longest_wait_ms = waits.max().unwrap_or(0);
         let times = Milestones {
             fault_ms: drill.started_ms,
             suspect_ms: drill.suspect_ms,
@@ -245,7 +248,7 @@ impl DrillSummary {
                 by,
                 why,
             }),
-            goals: Goal::evaluate_all(&times, phase == "over"),
+            goals: Goal::evaluate_all(&times, longest_wait_ms, phase == "over"),
             times,
             recovery: Recovery {
                 nothing_committed_ms: drill.stillness_ms,

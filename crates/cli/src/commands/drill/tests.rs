@@ -121,7 +121,7 @@ fn drill_is_planned_started_aborted_and_reported() {
             "- Objective: nobody is lost",
             "- Run by: olena (twice a year)",
             "by olena: enough seen",
-            "| site declared lost | – | – | 4s | MISSED |",
+            "| site declared lost | – | – | 4s |",
             "- Acknowledged operations lost: 0 (",
             "## Deviations",
         ] {
