@@ -2,7 +2,9 @@
 
 use std::borrow::Cow;
 use std::cmp::Ordering;
+use std::collections::BTreeSet;
 use std::fmt::{Display, Write};
+use std::sync::{Mutex, PoisonError};
 
 use crate::bundle::translate;
 use crate::key::text_key;
@@ -99,12 +101,12 @@ impl Message {
     pub fn text(self) -> &'static str {
         match self.localise() {
             Cow::Borrowed(text) => text,
-            Cow::Owned(_) => self.0.text,
+            Cow::Owned(text) => intern(text),
         }
     }
 
-    /// Returns the text of a message without variables, in the current language. Unlike
-    /// [`Self::text`], supports translations that span several lines.
+    /// Returns the text of a message without variables, in the current language. A translation of
+    /// several lines is assembled on each call.
     pub(crate) fn localise(self) -> Cow<'static, str> {
         translate(self.0.id, &[], "").unwrap_or(Cow::Borrowed(self.0.text))
     }
@@ -122,6 +124,18 @@ impl Message {
             _ => fill_template(self.0.text, arguments),
         }
     }
+}
+
+/// Returns a `'static` copy of a translation. Each distinct text is allocated once, so the catalogue
+/// bounds the memory used.
+fn intern(text: String) -> &'static str {
+    static TEXTS: Mutex<BTreeSet<&str>> = Mutex::new(BTreeSet::new());
+    let mut texts = TEXTS.lock().unwrap_or_else(PoisonError::into_inner);
+    texts.get(text.as_str()).copied().unwrap_or_else(|| {
+        let text: &'static str = text.leak();
+        texts.insert(text);
+        text
+    })
 }
 
 /// Compares byte strings like `Ord::cmp`, which is not `const`.
@@ -177,5 +191,20 @@ mod tests {
         assert_eq!(text_key("{count} agents wait: call them!"), "count-agents-wait-call-them");
         assert_eq!(text_key("2 of {all}"), "n2-of-all");
         assert_eq!(text_key("QUEUE"), "QUEUE");
+    }
+
+    #[test]
+    fn text_is_translated_even_if_it_has_several_lines() {
+        for language in [crate::Language::Ukrainian, crate::Language::Russian] {
+            let mut multiline = 0;
+            for entry in ENTRIES.iter().filter(|entry| has_exact_placeholders(entry.text, &[])) {
+                let translation = language.scope(|| translate(entry.id, &[], "")).expect(entry.id);
+                let [text, again] = [(); 2].map(|()| language.scope(|| Message(entry).text()));
+                assert_eq!(text, translation, "{}", entry.id);
+                assert!(std::ptr::eq(text, again), "{} is allocated on each call", entry.id);
+                multiline += usize::from(text.contains('\n'));
+            }
+            assert!(multiline > 0, "no translation has several lines");
+        }
     }
 }
