@@ -49,8 +49,9 @@ const ENGLISH_ONLY_FILES: [&str; 2] = ["crates/cli/src/import/centre.rs", "quoru
 const TRANSLATED_ON_RECEIPT_DIRS: [&str; 6] =
     ["acd/src", "client/src", "crates/hours/src", "crates/storage/src", "node/src", "proto/src"];
 /// Source files that define user-facing errors.
-const ERROR_FILES: [&str; 7] = [
-    "acd/src/rejection.rs",
+const ERROR_FILES: [&str; 8] = [
+    "acd/src/values/rejection/mod.rs",
+    "/rejections.rs",
     "client/src/connection/error.rs",
     "client/src/connection/identity.rs",
     "client/src/certificates/new_key.rs",
@@ -295,9 +296,8 @@ fn unmarked_sentences_are_found() {
 fn rejections_and_errors_are_translated_on_receipt() {
     for (path, tokens) in translated_on_receipt_sources(&workspace_root()) {
         let has_errors = ERROR_FILES.iter().any(|file| path.ends_with(file));
-        let is_centre = ["apply/", "config/", "text.rs"]
-            .iter()
-            .any(|part| path.contains(&format!("acd/src/{part}")));
+        let is_centre = path.contains("acd/src/")
+            && ["/apply", "src/config/", "values/text.rs"].iter().any(|part| path.contains(part));
         for three in tokens.windows(3) {
             let [Token::Word(word), Token::Sign('(' | ':' | '='), Token::Text(text)] = three else {
                 continue;
