@@ -50,15 +50,13 @@ async fn start_crm(answer: String) -> String {
     let url = format!("http://{}/look-up", listener.local_addr().expect("bound"));
     tokio::spawn(async move {
         while let Ok((stream, _)) = listener.accept().await {
-            let respond = service_fn(|request: Request<Incoming>| async {
-                // Closing a connection with unread data would reset it, and lose the response.
-                request.into_body().collect().await.map(|_| Response::new(answer.clone()))
+            let answer = answer.clone();
+            let respond = service_fn(move |request: Request<Incoming>| {
+                let response = Response::new(answer.clone());
+                async { request.into_body().collect().await.map(|_| response) }
             });
-            // The gateway may close the connection at any time.
-            let _ = http1::Builder::new()
-                .keep_alive(false)
-                .serve_connection(TokioIo::new(stream), respond)
-                .await;
+            // The gateway keeps idle connections open, so each needs its own task.
+            tokio::spawn(http1::Builder::new().serve_connection(TokioIo::new(stream), respond));
         }
     });
     url
