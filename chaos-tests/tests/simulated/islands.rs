@@ -48,6 +48,8 @@ const RARE_SEEDS: [u64; 2] = [1_852, 2_321];
 
 /// Seeds with mixed faults that fail if a defect returns.
 const REGRESSION_SEEDS: &[u64] = &[
+    18,  // An agent's session is at another site when their own site starts an island.
+    28,  // An island starts with the session of another site's agent.
     97,  // A merge is interrupted, and only another site's node still has a quorum.
     378, // A site whose only node is a witness reaches the quorum only through a relay.
 ];

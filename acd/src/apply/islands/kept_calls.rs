@@ -84,10 +84,23 @@ impl Centre {
     ///
     /// In the cluster, this holds if the agent's site may be in island mode. On an island, it holds
     /// if the island has none of the agent's calls, since another island at the site may have them.
+    ///
+    /// A partial partition moves sessions to other sites, so since feature level 5 the site of the
+    /// agent's phone, or else their home site, decides as well.
     pub(crate) fn is_counted_elsewhere(&self, slot: Slot<Agent>) -> bool {
         let agent = self.agents.get(slot);
         if agent.live_session().is_some() {
             return false;
+        }
+        if self.supports_level(level::RELAYS) {
+            let site = agent.effective_phone().map_or(agent.home_site(), |phone| &phone.site);
+            let is_elsewhere = match &self.island {
+                Some(own) => own.island.site != *site,
+                None => self.site(site).is_some_and(|site| site.may_have_served(self.clocks.now)),
+            };
+            if is_elsewhere {
+                return true;
+            }
         }
         if self.island.is_some() {
             let is_here = |call: &Slot<Contact>| {

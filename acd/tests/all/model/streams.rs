@@ -23,14 +23,20 @@ impl Model {
         self.check_owner(who, ingress.as_str())
     }
 
-    /// Returns whether `node` may host the agent sessions and ingress streams of the lost site
-    /// `site`. The node must be at another site, and be a witness or at a site that is out of
-    /// service.
+    /// Returns whether `node` may host the agent sessions and ingress streams of `site`, which is
+    /// lost or has only witnesses. The node must be at another site, and be a witness or at a site
+    /// that is out of service.
     pub fn is_relay(&self, node: NodeId, site: &SiteId) -> bool {
         let Some(node) = self.nodes.get(&node) else { return false };
         let is_idle =
             node.role == NodeRole::Witness || is_out_of_service(self.sites[&node.site].state);
-        is_idle && !node.leaving && node.site != *site && self.can_be_relayed(site)
+        let own = || self.nodes.values().filter(|own| own.site == *site);
+        let has_only_witnesses = self.feature_level >= 5
+            && own().next().is_some()
+            && own().all(|own| own.role == NodeRole::Witness)
+            && self.sites[site].drain.is_none();
+        let needs_relay = self.can_be_relayed(site) || has_only_witnesses;
+        is_idle && !node.leaving && node.site != *site && needs_relay
     }
 
     pub fn attach(&mut self, who: &PrincipalId, ingress: PrincipalId, node: NodeId) -> Outcome {
