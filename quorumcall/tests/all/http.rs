@@ -9,7 +9,7 @@ use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use acd::roles::Role;
-use gateway::http::{ROUTES, Route};
+use http_api::{Route, api_routes};
 use rustix::process::Pid;
 use serde_json::{Value, json};
 use test_support::ClusterPermit;
@@ -534,7 +534,7 @@ fn every_route_admits_only_its_intended_roles() {
         })
         .collect();
     let mut request_count = 0;
-    for Route { method, path, node_method, .. } in ROUTES {
+    for Route { method, path, node_method, .. } in &api_routes() {
         if node_method.is_none() {
             continue;
         }
