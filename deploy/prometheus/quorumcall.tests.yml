@@ -286,3 +286,20 @@ tests:
         eval_time: 50m
         exp_samples:
           - { labels: '{alertname="QuorumcallRecordsDamagedOrMissing",instance="lviv-1"}', value: 1 }
+
+  # The gateway's certificate expires in 3 days, the CRM's in 20 and the wallboard's in 100. The CRM's API key
+  # expires in 3 days.
+  - name: expiring credentials raise a ticket, and certificates page in their last week
+    interval: 1m
+    input_series:
+      - { series: 'quorumcall_credential_expiry_timestamp_seconds{job="quorumcall",kind="certificate",principal="web"}', values: "259200x70" }
+      - { series: 'quorumcall_credential_expiry_timestamp_seconds{job="quorumcall",kind="certificate",principal="crm"}', values: "1728000x70" }
+      - { series: 'quorumcall_credential_expiry_timestamp_seconds{job="quorumcall",kind="certificate",principal="lobby"}', values: "8640000x70" }
+      - { series: 'quorumcall_credential_expiry_timestamp_seconds{job="quorumcall",kind="api-key",principal="crm"}', values: "259200x70" }
+    promql_expr_test:
+      - expr: 'count by (alertname, principal) (ALERTS{alertname=~"QuorumcallCredential.*",alertstate="firing"})'
+        eval_time: 65m
+        exp_samples:
+          - { labels: '{alertname="QuorumcallCredentialExpiresIn7Days",principal="web"}', value: 1 }
+          - { labels: '{alertname="QuorumcallCredentialExpiresIn25Days",principal="web"}', value: 1 }
+          - { labels: '{alertname="QuorumcallCredentialExpiresIn25Days",principal="crm"}', value: 2 }

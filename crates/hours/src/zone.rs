@@ -230,8 +230,15 @@ mod tests {
         let apia = zone("Pacific/Apia");
         assert_eq!(apia.day_start(date(2011, 12, 30)), apia.day_start(date(2011, 12, 31)));
         // If midnight is repeated, the day starts at the first occurrence.
-        let havana = zone("America/Havana").day_start(date(2026, 11, 1));
-        assert_eq!(havana, Ok(at("2026-11-01T00:00:00-04:00")));
+        let havana = zone("America/Havana").day_start(date(2025, 11, 2));
+        assert_eq!(havana, Ok(at("2025-11-02T00:00:00-04:00")));
+    }
+
+    #[test]
+    fn bundled_time_zone_data_is_at_least_2026f() {
+        // Since 2026f, Cuba keeps UTC-4 after 1 November 2026.
+        let havana = zone("America/Havana").day_start(date(2026, 12, 1));
+        assert_eq!(havana, Ok(at("2026-12-01T00:00:00-04:00")));
     }
 
     #[test]

@@ -147,3 +147,22 @@ fn identity_is_issued_rotated_and_revoked(world: &World) {
     assert_eq!(listed, [(&"operator".into(), &false.into()), (&"vera".into(), &true.into())]);
     assert_eq!(rows[0]["certificates"].as_array().expect("a list").len(), 1);
 }
+
+#[test]
+fn stopped_voter_does_not_flood_the_log() {
+    /// Allows for each of the Raft library's warnings once. Unthrottled, it logs several a second.
+    const WARNINGS_MAX: usize = 15;
+    let _turn = ClusterPermit::acquire_idle();
+    let mut world = World::bootstrap_single("log-throttle");
+    world.grow_to_three();
+    let count_warnings = |world: &World| {
+        let logs = ["kyiv.err", "lviv.err"].map(|name| world.data_path(name));
+        let logs = logs.map(|path| std::fs::read_to_string(path).expect("a log")).concat();
+        logs.lines().filter(|line| line.contains("WARN") && line.contains("openraft")).count()
+    };
+    let before = count_warnings(&world);
+    world.kill("dnipro");
+    world.wait_for_status("the alarm", |status| status.to_string().contains("site-lost:dnipro"));
+    let warnings = count_warnings(&world) - before;
+    assert!(warnings <= WARNINGS_MAX, "{warnings} warnings");
+}

@@ -300,3 +300,35 @@ fn reads_of_customer_data_are_audited_without_search_terms() {
         "#,
     );
 }
+
+#[test]
+fn exported_csv_keeps_numeric_contact_ids_as_text() {
+    let _turn = ClusterPermit::acquire_idle();
+    let world = World::bootstrap_single("files-csv");
+    std::fs::write(world.data_path("centre.toml"), CENTRE).expect("a file");
+    run_script(
+        &world,
+        "q apply -f centre.toml --yes --reason setup; q identity issue web --out gateway.identity",
+    );
+    let gateway = Gateway::serve(&world, "kyiv", &reserve_address(), "");
+    let key = world.must_run(&["identity", "key", "add", "crm", "--name", "test"]);
+    let mail = json!({"queue": "billing", "channel": "email"}).to_string();
+    let contact = "/v1/contacts/1798296540.10";
+    assert_eq!(gateway.request(key.trim(), &format!("PUT {contact}"), "", &mail).status, 200);
+    assert_eq!(gateway.request(key.trim(), &format!("DELETE {contact}"), "", "").status, 204);
+
+    let csv = world.must_run(&["report", "contacts", "--linearizable", "--file", "-"]);
+    assert!(csv.contains(",'1798296540.10,"), "{csv}");
+}
+
+#[test]
+fn piped_tables_are_not_truncated() {
+    let _turn = ClusterPermit::acquire_idle();
+    let world = World::bootstrap_single("files-piped-table");
+    let name = "Billing ".repeat(24) + "desk";
+    let centre = format!("[[queue]]\nid = \"billing\"\nname = \"{name}\"\n");
+    std::fs::write(world.data_path("centre.toml"), centre).expect("a file");
+    run_script(&world, "q apply -f centre.toml --yes --reason setup");
+    let table = world.must_run(&["queue", "list"]);
+    assert!(table.contains(&name), "{table}");
+}

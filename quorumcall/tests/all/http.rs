@@ -268,9 +268,9 @@ fn gateway_rejects_unknown_site() {
         &config,
         &format!("identity = \"gateway.identity\"\nsite = \"kiev\"\n[http]\nlisten = \"{listen}\""),
     );
-    let mut gateway = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
-    let ended = gateway
-        .args(["gateway", "run", "--config"])
+    // A gateway that accepted the site would run forever.
+    let ended = Command::new("timeout")
+        .args(["120", env!("CARGO_BIN_EXE_quorumcall"), "gateway", "run", "--config"])
         .arg(config)
         .output()
         .expect("the process starts");

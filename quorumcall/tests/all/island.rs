@@ -147,6 +147,8 @@ fn partitioned_agents_keep_working_without_signing_in_again() {
     let typed = json!({ "name": "borys", "password": PASSWORD });
     let mut borys = WebUser::sign_in(&gateway, "POST /seat/sign-in", &typed);
     borys.wait_for_island(&json!("kyiv"));
+    let queues = parsed(&world.must_run(&["queue", "list", "-o", "json"]));
+    assert_eq!(queues["freshness"]["island"], true, "the CLI queries the island");
 
     for site in ["lviv", "dnipro"] {
         world.start(&["run"], site);

@@ -69,8 +69,8 @@ mod tests {
     #[test]
     fn json_escapes_controls_and_keeps_value() {
         let value = "a\u{1b}\u{7f}\u{9b}31m é";
-        let json = escape_json_controls(&serde_json::to_string(value).unwrap());
-        assert!(!json.contains(char::is_control), "{json:?}");
+        let json = crate::output::to_json(&value).unwrap();
+        assert!(!json.trim_end().contains(char::is_control), "{json:?}");
         assert_eq!(serde_json::from_str::<String>(&json).unwrap(), value);
     }
 }

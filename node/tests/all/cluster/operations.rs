@@ -155,3 +155,31 @@ async fn site_loss_alarm_lasts_until_site_returns() {
     wait_until("it is over", || !stands(&cluster)).await;
     assert_eq!(cluster.alarm(lost.as_str()).await, None);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn acknowledgement_survives_an_outage_that_hides_the_condition() {
+    let mut cluster = Cluster::bootstrap("").await;
+    cluster.grant("oksana", &[Role::Operator], None).await;
+    cluster.grant("vira", &[Role::Viewer], None).await;
+    let mut config = SiteConfig::new(site("dnipro"), label("Dnipro"));
+    config.return_mode = ReturnMode::ByHand;
+    cluster.reply(OPERATOR_NODE, ADMIN, SiteCommand::Put { config, expected: None }).await;
+    let (lost, returning) = ("site-lost:dnipro", "site-returning-by-hand:dnipro");
+    let restart_dnipro = async |cluster: &mut Cluster| {
+        cluster.stop(3).await;
+        wait_for("Dnipro is lost", async || cluster.alarm(lost).await).await;
+        cluster.start(3).await;
+        wait_for("Dnipro awaits an operator", async || match cluster.alarm(lost).await {
+            Some(_) => None,
+            None => cluster.alarm(returning).await,
+        })
+        .await
+    };
+
+    restart_dnipro(&mut cluster).await;
+    let alarm = AlarmId::new(returning).unwrap();
+    let acknowledge = OperationsCommand::AcknowledgeAlarm { alarm };
+    assert_eq!(cluster.submit_as("oksana", Some(0), acknowledge).await, Ok(Reply::Done));
+    let alarm = restart_dnipro(&mut cluster).await;
+    assert_eq!(alarm.acknowledged_by.as_deref(), Some("oksana"));
+}

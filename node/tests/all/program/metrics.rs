@@ -358,6 +358,26 @@ async fn metrics_reflect_cluster_and_node_state() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn leader_without_quorum_reports_neither_leadership_nor_quorum() {
+    let mut cluster = cluster_with_metrics(&SITES).await;
+    let gauges = |scrape: &Scrape| {
+        ["quorumcall_raft_leader", "quorumcall_raft_quorum"].map(|name| scrape.get(name))
+    };
+    let leads = |scrape: &Scrape| gauges(scrape) == [1.0, 1.0];
+    let scrapes = cluster.scrape_until("a node leads", |all| all.iter().any(leads)).await;
+    let leader = scrapes.iter().position(leads).unwrap() + 1;
+    for follower in (1..=SITES.len()).filter(|number| *number != leader) {
+        cluster.stop(follower as u64).await;
+    }
+    let scrape = wait_for("the quorum is lost", async || {
+        let scrape = cluster.scrape(leader).await;
+        (scrape.get("quorumcall_raft_quorum") == 0.0).then_some(scrape)
+    })
+    .await;
+    assert_eq!(gauges(&scrape), [0.0, 0.0]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn commands_are_counted_at_receiving_node_and_leader() {
     let cluster = bootstrap_centre().await;
     let answers = |scrape: &Scrape, from, outcome| {

@@ -18,6 +18,7 @@ use crate::fixture::{DEFAULT_CENTRE_CONFIG, PhoneFixture};
 use crate::sites::TEST_TIMEOUT;
 use crate::{connect_call, kyiv_config, log_in};
 
+const KYIV: u64 = 1;
 const LVIV: u64 = 2;
 const DNIPRO: u64 = 3;
 /// A client source address that no simulated partition affects.
@@ -103,6 +104,8 @@ fn site_is_served_when_only_its_link_to_the_leader_is_down() {
         wait_for_kyiv_state(&centre, |state| matches!(state, State::Returning(_))).await;
         let is_led_from_dnipro = |json: &Value| json["leader"] == DNIPRO;
         centre.operator().watch_until(&["cluster", "status"], is_led_from_dnipro);
+        // Without a deadline, a chance election on a busy machine would also satisfy the test.
+        assert!(cut.elapsed() < 2 * limit, "leadership moved after {:?}", cut.elapsed());
         make_answered_call(&caller, &anna).await;
     });
 }
@@ -141,6 +144,51 @@ fn site_is_served_when_its_connector_reaches_a_quorum_and_its_node_does_not() {
     });
 }
 
+/// Bootstraps two sites and a witness at Dnipro, with the leader in Lviv.
+fn bootstrap_with_witness(name: &str) -> PhoneFixture {
+    let centre = bootstrap_with_leader_in_lviv(name);
+    let witness = ["node", "witness", "3", "--yes", "--reason", "test"];
+    centre.operator().retry_until(&witness, |output| output.status.success());
+    centre
+}
+
+#[test]
+fn site_is_served_when_the_link_between_two_sites_with_a_witness_is_down() {
+    with_asterisk(async || {
+        let centre = bootstrap_with_witness("witness-link");
+        let kyiv = Asterisk::start(kyiv_config());
+        let _connector = centre.start_connector("kyiv", &kyiv);
+        let (anna, caller) = (kyiv.phone("anna"), kyiv.caller("ann"));
+        let limit = start_shift(&centre, &caller, &anna).await;
+
+        centre.partition_from(&[LVIV]);
+        let cut = Instant::now();
+        let waited = make_answered_call(&caller, &anna).await - cut;
+        assert!(waited < limit, "connected {waited:?} after the partition");
+    });
+}
+
+#[test]
+fn witness_relays_for_a_lost_site() {
+    with_asterisk(async || {
+        let mut centre = bootstrap_with_witness("witness-relay");
+        let kyiv = Asterisk::start(kyiv_config());
+        let _connector = centre.start_connector("kyiv", &kyiv);
+        let (anna, caller) = (kyiv.phone("anna"), kyiv.caller("ann"));
+        let limit = start_shift(&centre, &caller, &anna).await;
+
+        // Without Kyiv's node, a leadership transfer cannot restore service; only the relay can.
+        centre.partition_from(&[LVIV]);
+        centre.kill(KYIV);
+        let cut = Instant::now();
+        let is_lost = |state: &State| matches!(state, State::Lost(_));
+        wait_for_kyiv_state(&centre, is_lost).await;
+        let waited = make_answered_call(&caller, &anna).await - cut;
+        assert!(waited < limit, "connected {waited:?} after the partition");
+        wait_for_kyiv_state(&centre, is_lost).await;
+    });
+}
+
 #[test]
 fn returning_site_serves_its_callers_after_a_short_outage() {
     with_asterisk(async || {
@@ -157,5 +205,15 @@ fn returning_site_serves_its_callers_after_a_short_outage() {
         wait_for_kyiv_state(&centre, |state| matches!(state, State::Returning(_))).await;
         let waited = make_answered_call(&caller, &anna).await - healed;
         println!("connected {waited:.1?} after the network healed");
+
+        // Anna's session may have reopened at an active site. A new session opens at Kyiv.
+        centre.wait_for_no_contacts();
+        assert_eq!(anna.call("*47").until_ended().await.code, 0, "Anna logs out");
+        let vira = kyiv.phone("vira");
+        assert_eq!(vira.call("*45").until_ended().await.code, 0, "Vira logs in");
+        let ready_at_kyiv = ["agent", "list", "--site", "kyiv", "--presence", "ready"];
+        centre.operator().watch_until(&ready_at_kyiv, |json| json["total"] == 1);
+        connect_call(&caller, &vira, "vira").await;
+        wait_for_kyiv_state(&centre, |state| matches!(state, State::Returning(_))).await;
     });
 }
