@@ -1,11 +1,12 @@
 //! Compiles the English messages in `texts/en` into static tables. This lets `tr!` check ids and
-//! arguments at compile time, and English needs no parsing at run time.
+//! arguments at compile time, and English needs no parsing at run time. Also lists the translated
+//! files to embed, which have the same names as the English ones.
 
 #[path = "src/key.rs"]
 mod key;
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::{env, fs};
 
@@ -54,8 +55,25 @@ fn main() {
         index_by_text(&messages),
         sorted_templates(&messages),
     );
-    let path = Path::new(&env::var("OUT_DIR").expect("set by Cargo")).join("english.rs");
-    fs::write(path, tables).expect("OUT_DIR is writable");
+    write_generated("english.rs", &tables);
+    for language in ["uk", "ru"] {
+        write_generated(&format!("{language}.rs"), &embedded_files(language, &messages));
+    }
+}
+
+fn write_generated(name: &str, source: &str) {
+    let path = Path::new(&env::var("OUT_DIR").expect("set by Cargo")).join(name);
+    fs::write(path, source).expect("OUT_DIR is writable");
+}
+
+/// Returns an expression that embeds the `language` translation of each English file.
+fn embedded_files(language: &str, messages: &[Message]) -> String {
+    let files: BTreeSet<_> = messages.iter().map(|message| &message.file).collect();
+    let embed = |file| {
+        let path = format!("/texts/{language}/{file}.ftl");
+        format!("include_str!(concat!(env!(\"CARGO_MANIFEST_DIR\"), {path:?}))")
+    };
+    format!("&[{}]", files.into_iter().map(embed).collect::<Vec<_>>().join(",\n"))
 }
 
 /// Parses all English Fluent files and returns their messages by id.

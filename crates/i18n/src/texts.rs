@@ -2,28 +2,13 @@
 
 use crate::Language;
 
-/// Embeds the Fluent files of a language in the binary, except `pages.ftl`, which only the web app
-/// uses.
-macro_rules! messages {
-    ($language:literal) => {
-        messages! { $language:
-            "advice" "agents" "alarms" "audit" "backups" "bench" "centre-file" "cluster" "commands"
-            "common" "console" "contacts" "daemon" "demo" "drills" "help" "identities" "labels"
-            "queues" "received" "rejections" "replay" "reports" "sites" "system"
-        }
-    };
-    ($language:literal: $($file:literal)+) => {
-        &[$(include_str!(concat!("../texts/", $language, "/", $file, ".ftl"))),+]
-    };
-}
-
-/// Returns the contents of a language's Fluent files. The list is empty for English, which the
-/// build script compiles instead.
+/// Returns the contents of a language's Fluent files, except the web app's `pages.ftl`. The list is
+/// empty for English, which the build script compiles instead.
 pub fn messages(language: Language) -> &'static [&'static str] {
     match language {
         Language::English => &[],
-        Language::Ukrainian => messages!("uk"),
-        Language::Russian => messages!("ru"),
+        Language::Ukrainian => include!(concat!(env!("OUT_DIR"), "/uk.rs")),
+        Language::Russian => include!(concat!(env!("OUT_DIR"), "/ru.rs")),
     }
 }
 
