@@ -14,6 +14,7 @@ use proto::stored::v1::any_command::Command as Group;
 use tonic::transport::Channel;
 use tonic::{Code, Response, Status};
 
+use super::features;
 use crate::connection::clock::REQUEST_TOO_OLD;
 use crate::connection::error::ClientError;
 use crate::connection::outcome::{Committed, Outcome, outcome};
@@ -173,8 +174,8 @@ impl Client {
     /// Retries with the same request until the outcome is known; the cluster applies the command
     /// only once. If the deadline passes, the client looks up the outcome once by request id.
     ///
-    /// Accepts only the commands of the Administration service: sites, identities, drills,
-    /// operations, configuration, and supervisor actions on agents and contacts.
+    /// Accepts only administrative commands: those for sites, identities, operations, configuration
+    /// and features, and supervisor actions on agents and contacts.
     pub async fn administer_as(
         &self,
         request: stored::Request,
@@ -269,15 +270,17 @@ pub async fn administer_at(
     reason: Option<String>,
     command: Group,
 ) -> Result<Response<api::Answer>, Status> {
-    let (mut node, request) = (AdministrationClient::new(channel), Some(request));
+    let request = Some(request);
     macro_rules! by_group {
         ($($group:ident: $method:ident($ask:ident)),+) => {
             match command {
                 $(Group::$group(command) => {
                     let ask = api::$ask { request, reason, command: Some(command) };
-                    node.$method(on_behalf_of(owner, ask)).await
+                    AdministrationClient::new(channel).$method(on_behalf_of(owner, ask)).await
                 })+
-                Group::Cluster(_) | Group::Work(_) => Err(Status::invalid_argument(NOT_ADMIN_COMMAND)),
+                other => features::administer(channel, owner, request, reason, other)
+                    .await
+                    .unwrap_or_else(|| Err(Status::invalid_argument(NOT_ADMIN_COMMAND))),
             }
         };
     }
@@ -287,7 +290,6 @@ pub async fn administer_at(
         Agent: steer_agent(SteerAgentRequest),
         Contact: steer_contact(SteerContactRequest),
         Identity: steer_identity(SteerIdentityRequest),
-        Drill: steer_drill(SteerDrillRequest),
         Duty: steer_duty(SteerDutyRequest)
     )
 }
