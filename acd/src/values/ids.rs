@@ -11,7 +11,7 @@ use crate::limits;
 use crate::rejection::Rejection;
 
 /// Returns whether `text` is a valid slug: `[a-z0-9][a-z0-9._-]{0,62}`.
-fn is_slug(text: &str) -> bool {
+pub(crate) fn is_slug(text: &str) -> bool {
     let bytes = text.as_bytes();
     let Some((first, rest)) = bytes.split_first() else {
         return false;

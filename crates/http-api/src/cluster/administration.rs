@@ -51,7 +51,7 @@ impl Idempotency {
     /// Derives a cluster request id from the idempotency key and the client's credentials, `owner`.
     /// All retries of a request therefore get the same id. Returns `None` if there is no
     /// idempotency key.
-    fn id(&self, owner: &Bearer) -> Option<Bytes> {
+    pub fn id(&self, owner: &Bearer) -> Option<Bytes> {
         let derived = owner.derive(self.fingerprint.as_ref()?);
         // The derived value is always hexadecimal.
         HEXLOWER.decode(derived.as_bytes()).ok().map(Bytes::from)
