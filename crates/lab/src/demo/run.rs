@@ -222,7 +222,7 @@ impl DemoRun<'_> {
         if is_interactive() {
             let key = tr!("console-demo-hint");
             lines.push(format!("{key}."));
-            lines.push(tr!("demo-partition-hint").to_owned());
+            lines.push(tr!("demo-more-hints").to_owned());
         }
         lines.extend(self.telephony.instructions());
         lines.push(tr!("demo-logs-line", folder = self.dir.path().display()));
