@@ -48,6 +48,7 @@
 //! | `calls` | queries, administration, backups, dashboards, [`commands`], [`watch`], [`webhook`] |
 //! | `connection` | [`Client`], identities, mutual TLS, [`ssh_login`], retries and failover |
 //! | `secrets` | API keys, session secrets, invitations |
+//! | `sections` | the features' parts of an agent's session: [`Sections`] |
 //! | `json` | [`live`], [`counters`], [`record`], [`labels`] |
 
 #![warn(missing_docs)]
@@ -59,6 +60,7 @@ mod connection;
 pub mod islands;
 mod json;
 mod secrets;
+mod sections;
 mod streams;
 
 pub use calls::administration::administer_at;
@@ -83,6 +85,7 @@ pub use json::{counters, labels, live, record};
 pub use secrets::api_key::ApiKey;
 pub use secrets::bearer::{Bearer, SessionSecret};
 pub use secrets::invitation::Invitation;
+pub use sections::{Sections, SessionSection};
 pub use streams::desktop::{Desktop, DesktopUpdate};
 pub use streams::endpoint::Endpoint;
 pub use streams::ingress::{Ingress, IngressUpdate, event_age_ms};

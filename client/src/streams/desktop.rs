@@ -30,6 +30,7 @@ use crate::connection::error::{ClientError, format_status};
 use crate::connection::outcome::Committed;
 use crate::islands::{NodeAdvice, Placement};
 use crate::secrets::bearer::SessionSecret;
+use crate::sections::Sections;
 
 /// Maximum number of requests in flight, matching a node's limit per session.
 const IN_FLIGHT_MAX: usize = 64;
@@ -142,6 +143,7 @@ pub struct Desktop {
     is_ended: bool,
     outbox: Outbox<Request>,
     updates: VecDeque<DesktopUpdate>,
+    sections: watch::Sender<Sections>,
 }
 
 impl Desktop {
@@ -161,6 +163,7 @@ impl Desktop {
             is_ended: false,
             outbox: Outbox::new(request_timeout, IN_FLIGHT_MAX, PENDING_MAX),
             updates: VecDeque::new(),
+            sections: watch::Sender::default(),
         }
     }
 
@@ -174,6 +177,12 @@ impl Desktop {
     /// is partitioned from the leader.
     pub fn with_placement(self, placement: watch::Receiver<Placement>) -> Self {
         Self { placement: PlacementFeed::new(placement), ..self }
+    }
+
+    /// Subscribes to the session's sections, which are updated while [`next`](Self::next) is polled.
+    /// Between sessions, they keep their last values.
+    pub fn sections(&self) -> watch::Receiver<Sections> {
+        self.sections.subscribe()
     }
 
     /// Queues a request and returns the tag with which [`next`](Self::next) reports its outcome.
@@ -401,6 +410,7 @@ impl Desktop {
                     self.outbox.lost(before.id, "replaced by another session");
                 }
                 self.is_ended = false;
+                self.reset_sections(&all);
                 self.updates.push_back(DesktopUpdate::Opened { index, endpoint, all });
             }
             Err(why) => {
@@ -412,6 +422,12 @@ impl Desktop {
                 self.updates.push_back(DesktopUpdate::Broken { endpoint: address, why });
             }
         }
+    }
+
+    /// Replaces the sections with those of a full state.
+    fn reset_sections(&self, all: &Opened) {
+        let new: Sections = all.sections.iter().cloned().collect();
+        self.sections.send_if_modified(|sections| std::mem::replace(sections, new) != *sections);
     }
 
     /// Drops a broken session so that a new one is opened.
@@ -487,7 +503,13 @@ impl Desktop {
                 }
                 return;
             }
-            Some(Event::Opened(all)) => DesktopUpdate::Opened { index, endpoint, all },
+            Some(Event::Opened(all)) => {
+                self.reset_sections(&all);
+                DesktopUpdate::Opened { index, endpoint, all }
+            }
+            Some(Event::Section(section)) => {
+                return self.sections.send_modify(|sections| sections.insert(section));
+            }
             Some(Event::Changed(item)) => DesktopUpdate::Changed { index, item },
             Some(Event::Gone(gone)) => DesktopUpdate::Gone { index, gone },
             Some(Event::Standing(presence)) => {

@@ -21,7 +21,8 @@
 //!
 //! To add a resource, create a module in `api` with its handlers and a `routes` function that
 //! declares each [`Route`], and list that function in `api::routes`. The router, authentication and
-//! the OpenAPI document follow from the declarations.
+//! the OpenAPI document follow from the declarations. To pass a feature's session section on to
+//! the web app, list its JSON view in `api::SESSION_SECTIONS`.
 
 mod api;
 mod browser;

@@ -14,7 +14,8 @@ use super::stores::Storage;
 use super::submissions::CommandPath;
 use super::tasks::spawn_critical;
 use crate::api::{
-    Access, Api, ApiKeys, BackupsService, store_dashboard_snapshots, submit_read_audits,
+    Access, Api, ApiKeys, BackupsService, session_sections, store_dashboard_snapshots,
+    submit_read_audits,
 };
 use crate::environment::Listener;
 use crate::identity::{CaKeyPresence, ClusterId};
@@ -38,8 +39,14 @@ impl<RT: AsyncRuntime> Assembly<RT> {
         let router = router.clone();
         let submit = Arc::new(move |submitted| router.submit(submitted));
         let (node, principal) = (acd::ids::NodeId(self.node()), self.principal.clone());
-        let (streams, tasks) =
-            Streams::<RT>::new(node, principal, self.state.clone(), submit, self.shutdown.clone());
+        let (streams, tasks) = Streams::<RT>::new(
+            node,
+            principal,
+            self.state.clone(),
+            submit,
+            session_sections(),
+            self.shutdown.clone(),
+        );
         for (task, work) in tasks {
             spawn_critical::<RT>(task, &self.state, &self.shutdown, work);
         }

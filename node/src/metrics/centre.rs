@@ -9,6 +9,7 @@ use acd::metrics::QueueCounters;
 use acd::time::LogTime;
 
 use super::page::{MetricsWriter, seconds};
+use crate::api::{StateGauge, state_gauges};
 use crate::node::Node;
 use crate::runtime::TokioRuntime;
 
@@ -111,7 +112,16 @@ pub(super) fn write(page: &mut MetricsWriter<'_>, node: &Node<TokioRuntime>) -> 
     write_contacts(page, &census)?;
     write_queues(page, &census.queues, now)?;
     write_unserved(page, &board.at(now))?;
-    write_sites(page, &census)
+    write_sites(page, &census)?;
+    write_features(page, node)
+}
+
+fn write_features(page: &mut MetricsWriter<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
+    for StateGauge { name, help, read } in state_gauges() {
+        let value = read(node.state().view().centre());
+        page.write_gauge(name, help, i64::try_from(value).ok())?;
+    }
+    Ok(())
 }
 
 fn write_contacts(page: &mut MetricsWriter<'_>, census: &Census) -> fmt::Result {

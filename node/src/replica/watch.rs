@@ -221,6 +221,27 @@ impl Watch {
             changed.await;
         }
     }
+
+    /// Like [`next`](Self::next), but returns `None` as soon as entries without events have been
+    /// applied.
+    pub async fn next_or_progress(&mut self) -> Result<Option<Arc<EntryEvents>>, WatchEnd> {
+        loop {
+            let ring = self.ring.clone();
+            let mut changed = pin!(ring.applied.notified());
+            changed.as_mut().enable();
+            // Read this first, so that the lookup covers every entry up to it.
+            let applied = ring.last_applied();
+            if let Some(entry) = ring.first_after(self.position)? {
+                self.position = entry.index;
+                return Ok(Some(entry));
+            }
+            if applied > self.position {
+                self.position = applied;
+                return Ok(None);
+            }
+            changed.await;
+        }
+    }
 }
 
 #[cfg(test)]

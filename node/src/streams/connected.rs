@@ -21,13 +21,14 @@ use std::pin::pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use acd::Centre;
+use acd::agent::Agent;
 use acd::codec::event_to_stored;
 use acd::contact::Contact;
 use acd::event::{ContactEvent, Event};
 use acd::ids::{AgentId, ContactId, NodeId, PrincipalId, SessionEpoch};
 use openraft_rt::{AsyncRuntime, Select2};
 use proto::api::v1::desktop_event::Why;
-use proto::api::v1::{DesktopEvent, IngressEvent, ingress_event};
+use proto::api::v1::{DesktopEvent, IngressEvent, desktop_event, ingress_event};
 use proto::stored::v1 as stored;
 use storage::events::EntryEvents;
 use tonic::Status;
@@ -35,6 +36,7 @@ use tonic::Status;
 use super::desktop_view::{self, DesktopView};
 use super::outbox::{Outbox, OutboxFull};
 use super::reaper::PendingReports;
+use super::sections::{SentSections, SessionSection};
 use crate::replica::{ReplicaState, StateView, Watch, WatchEnd};
 use crate::shutdown::Shutdown;
 
@@ -53,13 +55,14 @@ pub(super) const INGRESS_OUTBOX_MAX: usize = 4_096;
 /// replaced, and more indicate a leak.
 pub(super) const STREAMS_PER_INGRESS_MAX: usize = 16;
 /// Number of agent sessions that are sent their full state per acquisition of the state lock, after
-/// a gap in the events. Each takes about 2 µs.
+/// a gap in the events or a new revision of a section. Each takes about 2 µs.
 const RESYNC_BATCH: usize = 256;
 
 pub(super) struct Connections {
     node: NodeId,
     state: ReplicaState,
     reports: Arc<PendingReports>,
+    sections: Vec<SessionSection>,
     table: Mutex<ConnectionTable>,
 }
 
@@ -85,7 +88,25 @@ struct ConnectionTable {
 struct OpenSession {
     epoch: SessionEpoch,
     view: DesktopView,
+    sections: SentSections,
     outbox: Arc<Outbox<DesktopEvent>>,
+}
+
+impl OpenSession {
+    /// Sends the agent's full state to `outbox`, in place of any queued messages.
+    fn open(
+        sections: &[SessionSection],
+        state: &StateView<'_>,
+        agent: &Agent,
+        epoch: SessionEpoch,
+        outbox: Arc<Outbox<DesktopEvent>>,
+    ) -> Self {
+        let (centre, index) = (state.centre(), index_of(state));
+        let (sections, initial) = SentSections::open(sections, centre, agent);
+        let (view, opened) = DesktopView::open(centre, index, agent, epoch, initial);
+        outbox.replace_queued(opened);
+        Self { epoch, view, sections, outbox }
+    }
 }
 
 #[derive(Default)]
@@ -114,9 +135,10 @@ impl Connections {
         node: NodeId,
         state: ReplicaState,
         reports: Arc<PendingReports>,
+        sections: Vec<SessionSection>,
     ) -> (Arc<Self>, Watch) {
         let ((), watch) = state.watch(|_| ());
-        (Arc::new(Self { node, state, reports, table: Mutex::default() }), watch)
+        (Arc::new(Self { node, state, reports, sections, table: Mutex::default() }), watch)
     }
 
     fn table(&self) -> MutexGuard<'_, ConnectionTable> {
@@ -130,23 +152,50 @@ impl Connections {
         mut watch: Watch,
         shutdown: Shutdown,
     ) {
+        let mut section_revisions = Vec::new();
         loop {
             let next = {
                 let shutdown = pin!(shutdown.wait());
-                let next = pin!(watch.next());
+                let next = pin!(watch.next_or_progress());
                 RT::select2(shutdown, next).await
             };
             match next {
                 Select2::First(()) => return,
-                Select2::Second(Ok(entry)) => self.deliver(&entry),
+                Select2::Second(Ok(Some(entry))) => self.deliver(&entry),
+                // A feature's timer can change a section without an event.
+                Select2::Second(Ok(None)) => {}
                 Select2::Second(Err(WatchEnd::Compacted | WatchEnd::Behind)) => {
-                    watch = self.resync_all()
+                    watch = self.resync_all();
+                    // The revisions of a replaced state are not comparable.
+                    section_revisions.clear();
                 }
                 // The node has stopped or halted, so no more events will arrive.
                 Select2::Second(Err(WatchEnd::Closed)) => {
                     self.close();
                     return shutdown.wait().await;
                 }
+            }
+            self.deliver_revised_sections(&mut section_revisions);
+        }
+    }
+
+    /// Sends all sessions their changed sections if any section's revision differs from
+    /// `delivered`, and updates `delivered`.
+    fn deliver_revised_sections(&self, delivered: &mut Vec<u64>) {
+        {
+            let view = self.state.view();
+            let revisions = self.sections.iter().map(|section| (section.revision)(view.centre()));
+            if revisions.clone().eq(delivered.iter().copied()) {
+                return;
+            }
+            *delivered = revisions.collect();
+        }
+        let mut routes = self.table();
+        let agents: Vec<_> = routes.sessions.keys().cloned().collect();
+        for agents in agents.chunks(RESYNC_BATCH) {
+            let view = self.state.view();
+            for agent in agents {
+                routes.sync_sections(self, &view, agent);
             }
         }
     }
@@ -163,7 +212,10 @@ impl Connections {
         // Agents whose desktops need an update, with the reason if they went offline.
         let mut touched: BTreeMap<AgentId, Option<Why>> = BTreeMap::new();
         let mut forced_out: BTreeMap<&AgentId, &PrincipalId> = BTreeMap::new();
+        let mut stale_sections = BTreeSet::new();
         for event in &entry.events {
+            let affected = self.sections.iter().map(|section| (section.affected_agent)(event));
+            stale_sections.extend(affected.flatten());
             match event {
                 Event::Contact { contact, what } => {
                     let live = centre.contact(contact);
@@ -205,6 +257,9 @@ impl Connections {
             routes.sync_session(self, &view, &agent, why_offline, by);
             routes.check_in_doubt_login(self, centre, &agent);
         }
+        for agent in &stale_sections {
+            routes.sync_sections(self, &view, agent);
+        }
     }
 
     /// Resynchronises all connections after a gap in the events: agent sessions get their full
@@ -233,7 +288,7 @@ impl Connections {
         for agents in agents.chunks(RESYNC_BATCH) {
             let view = self.state.view();
             for agent in agents {
-                routes.resync_session(&view, agent);
+                routes.resync_session(self, &view, agent);
                 routes.check_in_doubt_login(self, view.centre(), agent);
             }
         }
@@ -376,10 +431,7 @@ impl ConnectionTable {
                 let sent =
                     open.view.send_changes(centre, index, found, |message| outbox.push(message));
                 if let Err(OutboxFull) = sent {
-                    tracing::info!(%agent, "session dropped: the desktop is not reading its messages");
-                    outbox.fail(overflow_status(DESKTOP_OUTBOX_MAX));
-                    connections.reports.on_session_lost(agent.clone(), open.epoch);
-                    self.sessions.remove(agent);
+                    self.drop_slow_session(connections, agent);
                 }
             }
             Err(why) => {
@@ -392,15 +444,38 @@ impl ConnectionTable {
         }
     }
 
+    /// Sends a session the sections that have changed.
+    fn sync_sections(&mut self, connections: &Connections, view: &StateView<'_>, agent: &AgentId) {
+        let Some(open) = self.sessions.get_mut(agent) else { return };
+        let (centre, index) = (view.centre(), index_of(view));
+        // A session that has ended is closed when its event is delivered.
+        let Ok(found) = desktop_view::connected_agent(centre, agent, open.epoch) else { return };
+        let changes = open.sections.take_changes(&connections.sections, centre, found);
+        let sent = changes.into_iter().try_for_each(|section| {
+            open.outbox.push(desktop_view::message(index, desktop_event::Event::Section(section)))
+        });
+        if let Err(OutboxFull) = sent {
+            self.drop_slow_session(connections, agent);
+        }
+    }
+
+    /// Disconnects a session whose outbox is full.
+    fn drop_slow_session(&mut self, connections: &Connections, agent: &AgentId) {
+        if let Some(open) = self.sessions.remove(agent) {
+            tracing::info!(%agent, "session dropped: the desktop is not reading its messages");
+            open.outbox.fail(overflow_status(DESKTOP_OUTBOX_MAX));
+            connections.reports.on_session_lost(agent.clone(), open.epoch);
+        }
+    }
+
     /// Sends a session its full state, or ends it.
-    fn resync_session(&mut self, view: &StateView<'_>, agent: &AgentId) {
+    fn resync_session(&mut self, connections: &Connections, view: &StateView<'_>, agent: &AgentId) {
         let Some(open) = self.sessions.get_mut(agent) else { return };
         let (centre, index) = (view.centre(), index_of(view));
         match desktop_view::connected_agent(centre, agent, open.epoch) {
             Ok(found) => {
-                let (shown, opened) = DesktopView::open(centre, index, found, open.epoch);
-                open.view = shown;
-                open.outbox.replace_queued(opened);
+                let outbox = open.outbox.clone();
+                *open = OpenSession::open(&connections.sections, view, found, open.epoch, outbox);
             }
             Err(why) => self.end_session(agent, index, why.unwrap_or(Why::Lost), None),
         }

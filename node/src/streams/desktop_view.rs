@@ -101,6 +101,7 @@ impl DesktopView {
         index: u64,
         agent: &Agent,
         epoch: SessionEpoch,
+        sections: Vec<wire::Section>,
     ) -> (Self, DesktopEvent) {
         let desk = Self::of(centre, agent);
         let work = centre.tables().work_of(agent);
@@ -113,6 +114,7 @@ impl DesktopView {
                 .filter_map(|contact| item_to_wire(centre, contact))
                 .chain(transferred)
                 .collect(),
+            sections,
         };
         (desk, message(index, Event::Opened(opened)))
     }

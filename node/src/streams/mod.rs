@@ -18,6 +18,8 @@
 //! A session opened by a login on the [`commands`](crate::submit) stream has no stream of its own
 //! and lasts as long as the node runs. The client that opened it must end it.
 //!
+//! Features add to a session's state by declaring a [`SessionSection`].
+//!
 //! Each stream has a bounded outbox. A client that lets it fill up is disconnected.
 
 mod admission;
@@ -27,6 +29,7 @@ mod desktop_view;
 mod ingress;
 mod outbox;
 mod reaper;
+mod sections;
 mod stream_loop;
 
 use std::pin::pin;
@@ -48,6 +51,7 @@ use self::connected::Connections;
 use self::desktop::DesktopService;
 use self::ingress::IngressService;
 use self::reaper::{PendingReports, Reaper};
+pub use self::sections::SessionSection;
 use crate::read_index::ReadIndex;
 use crate::replica::ReplicaState;
 use crate::rpc::Caller;
@@ -109,10 +113,11 @@ impl<RT: AsyncRuntime> Streams<RT> {
         principal: PrincipalId,
         state: ReplicaState,
         submit: Arc<dyn Fn(Submitted) + Send + Sync>,
+        sections: Vec<SessionSection>,
         shutdown: Shutdown,
     ) -> (Self, [VitalTask; 2]) {
         let reports = Arc::new(PendingReports::default());
-        let (connections, watch) = Connections::new(node, state.clone(), reports.clone());
+        let (connections, watch) = Connections::new(node, state.clone(), reports.clone(), sections);
         let reaper = Reaper {
             reports,
             connections: connections.clone(),

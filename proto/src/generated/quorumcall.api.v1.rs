@@ -7809,8 +7809,8 @@ pub struct DesktopEvent {
     /// index that the event reflects.
     #[prost(uint64, tag = "1")]
     pub index: u64,
-    /// Required.
-    #[prost(oneof = "desktop_event::Event", tags = "2, 3, 4, 5, 6, 7")]
+    /// Ignore a message without a known event: it comes from a later release.
+    #[prost(oneof = "desktop_event::Event", tags = "2, 3, 4, 5, 6, 7, 8")]
     pub event: ::core::option::Option<desktop_event::Event>,
 }
 /// Nested message and enum types in `DesktopEvent`.
@@ -7827,6 +7827,20 @@ pub mod desktop_event {
         /// Offers and contacts, in order of arrival.
         #[prost(message, repeated, tag = "3")]
         pub items: ::prost::alloc::vec::Vec<Item>,
+        /// The sections that are not empty.
+        #[prost(message, repeated, tag = "4")]
+        pub sections: ::prost::alloc::vec::Vec<Section>,
+    }
+    /// A part of the agent's state that belongs to a feature. The feature's .proto file defines the
+    /// name and the message type. Ignore unknown names.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Section {
+        /// The section's name.
+        #[prost(string, tag = "1")]
+        pub name: ::prost::alloc::string::String,
+        /// The encoded message. Empty if the feature has nothing for this agent.
+        #[prost(bytes = "bytes", tag = "2")]
+        pub value: ::prost::bytes::Bytes,
     }
     /// The outcome of a request.
     #[derive(Clone, PartialEq, ::prost::Message)]
@@ -8061,7 +8075,7 @@ pub mod desktop_event {
             }
         }
     }
-    /// Required.
+    /// Ignore a message without a known event: it comes from a later release.
     #[derive(Clone, PartialEq, ::prost::Oneof)]
     pub enum Event {
         /// Sent first, and again if the node had to resynchronise. Replaces all earlier state.
@@ -8082,6 +8096,9 @@ pub mod desktop_event {
         /// The session has ended, and so does the stream.
         #[prost(message, tag = "7")]
         Ended(Ended),
+        /// A section has changed. Replaces the earlier value.
+        #[prost(message, tag = "8")]
+        Section(Section),
     }
 }
 /// Generated client implementations.

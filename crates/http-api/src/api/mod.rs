@@ -10,8 +10,17 @@ mod time_series;
 mod waiting;
 mod webhooks;
 
+use client::Sections;
+use serde_json::Value;
+
 pub(crate) use self::webhooks::run_webhooks;
 use crate::routing::Route;
+
+/// Renders a feature's section of an agent's session as the name and value of a JSON field.
+type SectionView = fn(&Sections) -> (&'static str, Value);
+
+/// The fields that features add to the `state` event of an agent's web session.
+pub(crate) const SESSION_SECTIONS: &[SectionView] = &[];
 
 /// Returns the routes of all resources, including their variants for wallboards.
 pub(crate) fn routes() -> impl Iterator<Item = Route> {

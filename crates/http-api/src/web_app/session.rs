@@ -24,7 +24,7 @@ use std::time::Duration;
 
 use acd::ssh_key::PublicKey;
 use client::islands::Side;
-use client::{ClientError, Committed, Desktop, DesktopUpdate, SessionSecret};
+use client::{ClientError, Committed, Desktop, DesktopUpdate, Sections, SessionSecret};
 use futures::future::BoxFuture;
 use futures::{FutureExt, stream};
 use hyper::Response;
@@ -38,6 +38,7 @@ use upstream::discovery::Outages;
 
 use super::calls::session_epoch_of;
 use super::state::WorkspaceState;
+use crate::api::SESSION_SECTIONS;
 use crate::cluster::nodes::{Nodes, SessionLane};
 use crate::protocol::limits::RequestClass;
 use crate::protocol::permits::Permit;
@@ -221,6 +222,8 @@ struct WorkspaceSession {
     agent: String,
     secret: SessionSecret,
     desktop: Desktop,
+    /// The features' parts of the agent's state, from `desktop`.
+    sections: watch::Receiver<Sections>,
     /// The agent's presence and contacts, or `None` while no session is open.
     state: Option<WorkspaceState>,
     /// The site of the node that holds the session.
@@ -261,8 +264,10 @@ impl WorkspaceSession {
     fn new(nodes: Arc<Nodes>, agent: &str, secret: SessionSecret) -> Result<Self, ClientError> {
         let (side, lane) = (nodes.subscribe_side(), nodes.acquire_session_lane()?);
         let now = Instant::now();
+        let desktop = desktop(agent, &secret, &lane);
         Ok(Self {
-            desktop: desktop(agent, &secret, &lane),
+            sections: desktop.sections(),
+            desktop,
             outages: nodes.subscribe_outages(),
             side,
             nodes,
@@ -298,6 +303,7 @@ impl WorkspaceSession {
                 news = self.desktop.next(), if !self.is_broken => if !self.on_desktop_event(news) { return },
                 is_free = await_session_check(&mut self.takeover_check) => if !self.on_takeover_checked(is_free) { return },
                 Ok(()) = self.outages.changed() => if self.state.is_some() { self.publish_state() },
+                Ok(()) = self.sections.changed() => if self.state.is_some() { self.publish_state() },
                 Ok(()) = self.side.changed() => self.switch_side(),
                 () = sleep_until(late.unwrap_or_else(Instant::now)), if late.is_some() => {}
                 () = self.published.closed(), if ends.is_none() => {
@@ -364,6 +370,7 @@ impl WorkspaceSession {
             && !lane.has_same_nodes(&self.lane)
         {
             self.desktop = desktop(&self.agent, &self.secret, &lane);
+            self.sections = self.desktop.sections();
             self.lane = lane;
         }
     }
@@ -403,8 +410,8 @@ impl WorkspaceSession {
         self.pending_actions.values().filter_map(|pending| pending.deadline).min()
     }
 
-    /// Publishes the agent's presence and contacts, along with any site outages, to the workspace's
-    /// event stream.
+    /// Publishes the agent's presence, contacts and sections, along with any site outages, to the
+    /// workspace's event stream.
     fn publish_state(&self) {
         self.notify_workspaces(match &self.state {
             Some(state) => {
@@ -412,6 +419,10 @@ impl WorkspaceSession {
                 state["through"] = json!(self.node_site);
                 state["island"] = json!(self.nodes.is_island().then(|| self.nodes.site()));
                 state["outages"] = json!(*self.outages.borrow());
+                for view in SESSION_SECTIONS {
+                    let (name, value) = view(&self.sections.borrow());
+                    state[name] = value;
+                }
                 SessionStatus::State(event("state", &state))
             }
             None => SessionStatus::Opening,

@@ -191,9 +191,13 @@ mod tests {
             Item { consults: vec![Consult::default()], ..item("c-1", 1, Stage::Connected) };
         let pending = Some(stored::NotReadyReason { reason: Some(Reason::Said("lunch".into())) });
         let status = Some(Standing { pending, ..Standing::default() });
-        let state =
-            WorkspaceState::new(Opened { epoch: 5, standing: status, items: vec![consulting] })
-                .json();
+        let state = WorkspaceState::new(Opened {
+            epoch: 5,
+            standing: status,
+            items: vec![consulting],
+            ..Opened::default()
+        })
+        .json();
         let consult =
             json!({ "contact": "", "agent": null, "state": null, "in_conference": false });
         let contact = json!({

@@ -1,24 +1,46 @@
-//! The gRPC services of features, one directory each.
+//! The features' gRPC services, session sections and metrics, one directory each.
 //!
-//! To add a service, declare its module here and name it in `features!`. The module provides:
+//! To add a feature, declare its module here and name it in `features!`. The module provides:
 //!
 //! - `METHODS: &[Method]`, the access policy of each method;
-//! - `fn add_to(Routes, &ServiceContext<RT>) -> Routes`, which adds its server.
+//! - `fn add_to(Routes, &ServiceContext<RT>) -> Routes`, which adds its server;
+//! - `SECTIONS: &[SessionSection]`, what it adds to agents' sessions;
+//! - `GAUGES: &[StateGauge]`, the metrics that it reads from the replicated state.
 //!
 //! Reflection, health checks and per-method metrics follow from the `.proto` file.
 
 mod sign_in;
 
+use acd::Centre;
 use openraft_rt::AsyncRuntime;
 
 use super::auth::permissions::Method;
 use super::context::ServiceContext;
 use crate::rpc::Routes;
+use crate::streams::SessionSection;
+
+/// A Prometheus gauge whose value is read from the replicated state at each scrape.
+pub struct StateGauge {
+    pub name: &'static str,
+    pub help: &'static str,
+    /// Returns the value. Blocks the state machine, so it must be fast.
+    pub read: fn(&Centre) -> usize,
+}
 
 macro_rules! features {
     ($($feature:ident),+ $(,)?) => {
         /// The access table of each feature.
         pub(super) const METHODS: &[&[Method]] = &[$($feature::METHODS),+];
+
+        /// Returns the session sections of all features.
+        pub(crate) fn session_sections() -> Vec<SessionSection> {
+            [$($feature::SECTIONS),+].concat()
+        }
+
+        /// Returns the gauges of all features.
+        pub fn state_gauges() -> impl Iterator<Item = &'static StateGauge> {
+            [$($feature::GAUGES),+].into_iter().flatten()
+        }
 
         /// Adds the services of all features to `routes`.
         pub(super) fn add_to<RT: AsyncRuntime>(routes: Routes, context: &ServiceContext<RT>) -> Routes {

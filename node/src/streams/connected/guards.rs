@@ -10,7 +10,7 @@ use proto::api::v1::{DesktopEvent, IngressEvent};
 use super::{
     Connections, OpenSession, STREAMS_PER_INGRESS_MAX, StreamRejection, StreamSlot, index_of,
 };
-use crate::streams::desktop_view::{self, DesktopView};
+use crate::streams::desktop_view;
 use crate::streams::outbox::Outbox;
 
 // -- Sessions -----------------------------------------------------------------------------------
@@ -79,9 +79,12 @@ impl LoginGuard {
             let (centre, index) = (view.centre(), index_of(&view));
             desktop_view::connected_agent(centre, &self.agent, epoch)
                 .map_err(|why| why.unwrap_or(Why::Lost))
-                .map(|agent| (DesktopView::open(centre, index, agent, epoch), index))
+                .map(|agent| {
+                    let sections = &connected.sections;
+                    (OpenSession::open(sections, &view, agent, epoch, outbox), index)
+                })
         };
-        let ((shown, opened), index) = match placed {
+        let (session, index) = match placed {
             Ok(placed) => placed,
             Err(why) => {
                 self.session = None;
@@ -91,8 +94,7 @@ impl LoginGuard {
         };
         self.session = None;
         routes.end_session(&self.agent, index, Why::TakenOver, None);
-        outbox.replace_queued(opened);
-        routes.sessions.insert(self.agent.clone(), OpenSession { epoch, view: shown, outbox });
+        routes.sessions.insert(self.agent.clone(), session);
         routes.slots_used += 1;
         drop(routes);
         Ok(SessionGuard {

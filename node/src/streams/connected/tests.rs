@@ -57,7 +57,8 @@ impl Fixture {
     fn new() -> Self {
         let state = ReplicaState::standalone(1_000);
         let reports = Arc::new(PendingReports::default());
-        let (connections, watch) = Connections::new(LOCAL_NODE, state.clone(), reports.clone());
+        let (connections, watch) =
+            Connections::new(LOCAL_NODE, state.clone(), reports.clone(), Vec::new());
         let scene = Self { state, connections, reports, watch, now: Cell::new(MORNING_MS) };
         let site = |id: &str| SiteId::new(id).unwrap();
         scene.apply_ok(

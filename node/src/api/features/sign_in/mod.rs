@@ -34,6 +34,7 @@ use tonic::{Code, Request, Response, Status, Streaming};
 use self::provider::RelyingParty;
 use self::rate_limit::{SignInAttempt, SignInLimiter};
 use self::recording::{SignInRecorder, user_profile};
+use super::StateGauge;
 use crate::api::auth::permissions::AccessRule::{AnyOf, Authenticated};
 use crate::api::auth::permissions::Method;
 use crate::api::auth::permissions::ScopePolicy::Irrelevant;
@@ -44,6 +45,7 @@ use crate::identity::sha256;
 use crate::node::Node;
 use crate::rpc::{Caller, CallerCredential, Routes, not_started};
 use crate::sessions::Sessions;
+use crate::streams::SessionSection;
 use crate::submit::answer_to_wire;
 
 /// Maximum number of concurrent password hashes. Each takes 19 MiB and about 20 ms of CPU time.
@@ -61,6 +63,8 @@ pub(super) const METHODS: &[Method] = &[
     Method::new("/quorumcall.api.v1.SignIn/GetPerson", Authenticated, Irrelevant),
     Method::new("/quorumcall.api.v1.SignIn/SignOut", Authenticated, Irrelevant),
 ];
+pub(super) const SECTIONS: &[SessionSection] = &[];
+pub(super) const GAUGES: &[StateGauge] = &[];
 
 pub(super) fn add_to<RT: AsyncRuntime>(routes: Routes, context: &ServiceContext<RT>) -> Routes {
     let service = SignInService::new(context.node.clone(), context.sessions.clone());

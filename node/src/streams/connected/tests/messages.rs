@@ -34,6 +34,7 @@ pub(super) fn drain_desktop(outbox: &Outbox<DesktopEvent>) -> Vec<String> {
                 }
             }
             E::Ended(ended) => format!("{:?}", ended.why()),
+            E::Section(section) => format!("section {}", section.name),
             E::Answered(answered) => panic!("{answered:?}"),
         });
     }
