@@ -531,7 +531,11 @@ fn certificate_metadata(command: &IdentityCommand) -> CommandMetadata<'_> {
                 .with_subject(principal)
         }
         I::Revoke { principal, .. } => by_admin("identity revoke").with_subject(principal),
-        _ => dispatch::misrouted(),
+        I::PutSshKey { .. }
+        | I::DeleteSshKey { .. }
+        | I::Invite { .. }
+        | I::DeletePassword { .. }
+        | I::Vouch { .. } => dispatch::misrouted(),
     }
 }
 
@@ -556,7 +560,15 @@ fn data_access_metadata(command: &OperationsCommand) -> CommandMetadata<'_> {
             };
             (name, level::ACCESS_AUDIT, contact)
         }
-        _ => dispatch::misrouted(),
+        OperationsCommand::Elevate { .. }
+        | OperationsCommand::StepDown { .. }
+        | OperationsCommand::RaiseAlarm { .. }
+        | OperationsCommand::ClearAlarm { .. }
+        | OperationsCommand::AcknowledgeAlarm { .. }
+        | OperationsCommand::ShelveAlarm { .. }
+        | OperationsCommand::SignIn { .. }
+        | OperationsCommand::SignOut { .. }
+        | OperationsCommand::SetPassword { .. } => dispatch::misrouted(),
     };
     own_account_metadata(name, since)
         .nodes_only("nodes tell who reads what")

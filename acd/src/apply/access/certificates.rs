@@ -35,7 +35,11 @@ impl Centre {
                 check_not_node(&principal)?;
                 self.revoke(&principal, serial, expected)
             }
-            _ => dispatch::misrouted(),
+            IdentityCommand::PutSshKey { .. }
+            | IdentityCommand::DeleteSshKey { .. }
+            | IdentityCommand::Invite { .. }
+            | IdentityCommand::DeletePassword { .. }
+            | IdentityCommand::Vouch { .. } => dispatch::misrouted(),
         }
     }
 
