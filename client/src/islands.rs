@@ -22,20 +22,11 @@ use tonic::transport::Channel;
 use tonic::{Response, Status};
 
 pub use decision::{Decision, ObservedCluster, ObservedNode, Side, decide};
-
-/// Former name of [`ObservedNode`].
-#[deprecated(since = "0.1.5", note = "renamed to `ObservedNode`")]
-pub type SeenNode = ObservedNode;
-
-/// Former name of [`ObservedCluster`].
-#[deprecated(since = "0.1.5", note = "renamed to `ObservedCluster`")]
-pub type Seen = ObservedCluster;
 pub use observations::PollHistory;
-
-/// Former name of [`PollHistory`].
-#[deprecated(since = "0.1.5", note = "renamed to `PollHistory`")]
-pub type Looks = PollHistory;
 pub use placement::{NodeAdvice, Placement, PlacementTracker};
+
+#[allow(deprecated)]
+pub use crate::compat::{Looks, Seen, SeenNode};
 
 use crate::connection::error::{
     ClientError, can_retry_elsewhere, failed, format_status, may_have_started,
