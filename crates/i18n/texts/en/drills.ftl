@@ -68,6 +68,7 @@ drill-follow-failed-remedy = check its progress with `quorumcall drill show { $d
 drill-follow-interrupted = stopped following drill { $drill }; it continues and will end automatically
 drill-follow-interrupted-remedy = check its progress with `quorumcall drill show { $drill }`, or end it with `quorumcall drill abort { $drill }`
 drill-goal-met = met
+drill-goal-missed-for = MISSED for { $profiles }
 drill-goal-met-for = met for { $profiles }
 drill-goal-not-measured = not measured
 drill-goal-missed = MISSED

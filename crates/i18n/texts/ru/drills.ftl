@@ -59,6 +59,7 @@ drill-follow-failed-remedy = `quorumcall drill show { $drill }` покажет, 
 drill-follow-interrupted = учения { $drill } продолжаются и закончатся сами; программа лишь перестала за ними следить
 drill-follow-interrupted-remedy = `quorumcall drill show { $drill }` покажет, как они идут, `quorumcall drill abort { $drill }` их прекратит
 drill-goal-met = достигнута
+drill-goal-missed-for = НЕ ДОСТИГНУТА для { $profiles }
 drill-goal-met-for = достигнута для { $profiles }
 drill-goal-not-measured = не измерено
 drill-goal-missed = НЕ ДОСТИГНУТА

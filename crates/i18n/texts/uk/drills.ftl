@@ -59,6 +59,7 @@ drill-follow-failed-remedy = `quorumcall drill show { $drill }` покаже, я
 drill-follow-interrupted = навчання { $drill } тривають і закінчаться самі; програма лише перестала за ними стежити
 drill-follow-interrupted-remedy = `quorumcall drill show { $drill }` покаже, як вони йдуть, `quorumcall drill abort { $drill }` їх припинить
 drill-goal-met = досягнуто
+drill-goal-missed-for = НЕ ДОСЯГНУТО для { $profiles }
 drill-goal-met-for = досягнуто для { $profiles }
 drill-goal-not-measured = не виміряно
 drill-goal-missed = НЕ ДОСЯГНУТО

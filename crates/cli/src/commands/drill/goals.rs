@@ -83,16 +83,18 @@ pub(super) fn verdict(goals: &[Goal], milestone: &str) -> [String; 2] {
         return ["–", "–"].map(str::to_owned);
     }
     let texts: Vec<_> = goals.iter().map(|goal| goal.text()).collect();
-    let met: Vec<_> = goals.iter().filter(|goal| goal.met == Some(true)).collect();
-    let verdict = match met.len() {
-        0 if goals.iter().all(|goal| goal.met.is_some()) => tr!("drill-goal-missed").to_owned(),
-        0 if goals.iter().all(|goal| goal.is_final) => tr!("drill-goal-not-measured").to_owned(),
-        0 => tr!("drill-goal-pending").to_owned(),
-        count if count == goals.len() => tr!("drill-goal-met").to_owned(),
-        _ => {
-            let profiles: Vec<_> = met.iter().filter_map(|goal| goal.profile).collect();
-            tr!("drill-goal-met-for", profiles = profiles.join(", "))
-        }
+    let count = |met| goals.iter().filter(|goal| goal.met == Some(met)).count();
+    let profiles = |met| {
+        let matching = goals.iter().filter(|goal| goal.met == Some(met));
+        matching.filter_map(|goal| goal.profile).collect::<Vec<_>>().join(", ")
+    };
+    let verdict = match (count(true), count(false)) {
+        (met, _) if met == goals.len() => tr!("drill-goal-met").to_owned(),
+        (_, missed) if missed == goals.len() => tr!("drill-goal-missed").to_owned(),
+        (1.., _) => tr!("drill-goal-met-for", profiles = profiles(true)),
+        _ if !goals.iter().all(|goal| goal.is_final) => tr!("drill-goal-pending").to_owned(),
+        (0, 1..) => tr!("drill-goal-missed-for", profiles = profiles(false)),
+        (0, 0) => tr!("drill-goal-not-measured").to_owned(),
     };
     [texts.join(", "), verdict]
 }
@@ -156,6 +158,9 @@ mod tests {
             assert_eq!(verdict(&goals, "first_offer_ms")[1], "not measured");
             assert!(goals.iter().all(|goal| goal.met != Some(false)), "{goals:?}");
         }
+        // A wait of 3 s tests the targets of two profiles.
+        let goals = Goal::evaluate_all(&times(true, Some(4_480), None), 3_000, true);
+        assert_eq!(verdict(&goals, "first_offer_ms")[1], "MISSED for city, metro");
         let aborted = Milestones { failure_over_ms: Some(3_000), ..times(false, None, None) };
         let goals = Goal::evaluate_all(&aborted, 0, true);
         assert_eq!(verdict(&goals, "detected_ms")[1], "not measured");
