@@ -4,7 +4,7 @@
 //!             ┌─ core: contacts, agents, queues, sites, matching, timers, islands
 //!  Centre ────┤        │ commands and hooks        ▲ queries, such as `Centre::failing_drill`
 //!             │        ▼                           │
-//!             └─ features: drills, elevations, alarms, SSH keys, sign-in, webhooks
+//!             └─ features: drills, elevations, alarms, SSH keys, sign-in, webhooks, …
 //! ```
 //!
 //! A feature is one directory and one row in the `features!` list in this file. The directory
@@ -36,6 +36,7 @@
 //! 3. Declare the module and add its row in this file.
 
 pub mod alarms;
+pub mod announcements;
 pub mod drills;
 pub mod elevations;
 pub mod sign_in;
@@ -103,6 +104,12 @@ registry::features! {
     webhooks::Webhooks {
         shares: Config(ConfigCommand::{PutWebhook, DeleteWebhook, ReportWebhook}),
         items: [Webhook = 27],
+    }
+    announcements::Announcements {
+        commands:
+            /// A command that posts or withdraws an announcement. Sent by supervisors.
+            Announcement(AnnouncementCommand),
+        items: [Announcement = 31],
     }
 }
 

@@ -140,6 +140,8 @@ pub const WALLBOARDS: u32 = 4;
 /// The feature level from which searches, opened records and exports of customer data are recorded
 /// in the audit log.
 pub const ACCESS_AUDIT: u32 = 5;
+/// The feature level that introduced supervisor announcements.
+pub const ANNOUNCEMENTS: u32 = 5;
 /// The feature level from which an offer that fails because the agent's phone is in another call
 /// starts no cool-down, so that the agent can get the same contact when that call ends.
 pub const BUSY_PHONE_REOFFER: u32 = 5;

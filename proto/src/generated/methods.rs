@@ -16,6 +16,8 @@
     "quorumcall.api.v1.Administration/SteerIdentity",
     "quorumcall.api.v1.Administration/SteerSite",
     "quorumcall.api.v1.Administration/TransferLeader",
+    "quorumcall.api.v1.Announcements/List",
+    "quorumcall.api.v1.Announcements/Submit",
     "quorumcall.api.v1.Backups/Save",
     "quorumcall.api.v1.Boards/Follow",
     "quorumcall.api.v1.Commands/Submit",

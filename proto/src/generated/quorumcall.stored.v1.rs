@@ -3019,6 +3019,92 @@ pub struct LogCheck {
     #[prost(bool, optional, tag = "3")]
     pub same: ::core::option::Option<bool>,
 }
+/// A command that posts or withdraws an announcement. Sent by supervisors.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AnnouncementCommand {
+    /// Required.
+    #[prost(oneof = "announcement_command::Command", tags = "1, 2")]
+    pub command: ::core::option::Option<announcement_command::Command>,
+}
+/// Nested message and enum types in `AnnouncementCommand`.
+pub mod announcement_command {
+    /// Posts an announcement. At most 256 can be current, and 8 for one audience.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Post {
+        /// The client-chosen id: a slug of 1-63 bytes that no current announcement has.
+        #[prost(string, tag = "1")]
+        pub id: ::prost::alloc::string::String,
+        /// Required.
+        #[prost(message, optional, tag = "2")]
+        pub audience: ::core::option::Option<super::Audience>,
+        /// Plain text of 1-280 characters, without control characters. Required, but absent in audit entries.
+        #[prost(string, optional, tag = "3")]
+        pub text: ::core::option::Option<::prost::alloc::string::String>,
+        /// The time until the announcement expires, from 1 s to 7 days.
+        #[prost(uint64, tag = "4")]
+        pub duration_ms: u64,
+    }
+    /// Withdraws an announcement before it expires.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Withdraw {
+        /// The announcement.
+        #[prost(string, tag = "1")]
+        pub id: ::prost::alloc::string::String,
+    }
+    /// Required.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Command {
+        #[prost(message, tag = "1")]
+        Post(Post),
+        #[prost(message, tag = "2")]
+        Withdraw(Withdraw),
+    }
+}
+/// The agents who receive an announcement.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Audience {
+    /// Required.
+    #[prost(oneof = "audience::Audience", tags = "1, 2, 3")]
+    pub audience: ::core::option::Option<audience::Audience>,
+}
+/// Nested message and enum types in `Audience`.
+pub mod audience {
+    /// Required.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Audience {
+        /// The members of this team.
+        #[prost(string, tag = "1")]
+        Team(::prost::alloc::string::String),
+        /// The agents who currently serve this queue.
+        #[prost(string, tag = "2")]
+        Queue(::prost::alloc::string::String),
+        /// The agents whose current home site is this site, wherever they are logged in.
+        #[prost(string, tag = "3")]
+        Site(::prost::alloc::string::String),
+    }
+}
+/// A current announcement.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Announcement {
+    /// A slug of 1-63 bytes.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// Required.
+    #[prost(message, optional, tag = "2")]
+    pub audience: ::core::option::Option<Audience>,
+    /// Plain text. Escape it before displaying it as markup.
+    #[prost(string, tag = "3")]
+    pub text: ::prost::alloc::string::String,
+    /// The principal that posted it.
+    #[prost(string, tag = "4")]
+    pub posted_by: ::prost::alloc::string::String,
+    /// When it was posted, in ms of log time.
+    #[prost(uint64, tag = "5")]
+    pub posted_ms: u64,
+    /// When it expires, in ms of log time.
+    #[prost(uint64, tag = "6")]
+    pub expires_ms: u64,
+}
 /// A credential command. Issuing or revoking a certificate for a node name is rejected with `node-identity`.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct IdentityCommand {
@@ -6226,7 +6312,7 @@ pub struct Submission {
     #[prost(message, repeated, tag = "16")]
     pub numbers: ::prost::alloc::vec::Vec<CompletedNumber>,
     /// The command. Required.
-    #[prost(oneof = "submission::Command", tags = "4, 5, 6, 7, 8, 9, 11, 12, 13")]
+    #[prost(oneof = "submission::Command", tags = "4, 5, 6, 7, 8, 9, 11, 12, 13, 17")]
     pub command: ::core::option::Option<submission::Command>,
 }
 /// Nested message and enum types in `Submission`.
@@ -6252,13 +6338,15 @@ pub mod submission {
         Drill(super::DrillCommand),
         #[prost(message, tag = "13")]
         Duty(super::DutyCommand),
+        #[prost(message, tag = "17")]
+        Announcement(super::AnnouncementCommand),
     }
 }
 /// A command of any group.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct AnyCommand {
     /// Required.
-    #[prost(oneof = "any_command::Command", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9")]
+    #[prost(oneof = "any_command::Command", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10")]
     pub command: ::core::option::Option<any_command::Command>,
 }
 /// Nested message and enum types in `AnyCommand`.
@@ -6284,6 +6372,8 @@ pub mod any_command {
         Drill(super::DrillCommand),
         #[prost(message, tag = "9")]
         Duty(super::DutyCommand),
+        #[prost(message, tag = "10")]
+        Announcement(super::AnnouncementCommand),
     }
 }
 /// One item of a snapshot, at most 128 KiB.
@@ -6292,7 +6382,7 @@ pub struct SnapshotItem {
     /// Required.
     #[prost(
         oneof = "snapshot_item::Item",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 14"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 14"
     )]
     pub item: ::core::option::Option<snapshot_item::Item>,
 }
@@ -6388,6 +6478,9 @@ pub mod snapshot_item {
         /// By customer and contact, at most 10,000.
         #[prost(message, tag = "30")]
         OpenLine(super::OpenLine),
+        /// By id, at most 256.
+        #[prost(message, tag = "31")]
+        Announcement(super::Announcement),
         /// Last, once.
         #[prost(message, tag = "14")]
         Trailer(super::SnapshotTrailer),

@@ -44,6 +44,9 @@ use acd::command::{
     SiteCommand as S, WorkCommand as W,
 };
 use acd::command::{Command, Command as C, Submission};
+use acd::features::announcements::{
+    AnnouncementCommand as N, AnnouncementId, AnnouncementText, Audience,
+};
 
 const TOKEN: OfferToken = OfferToken(1);
 const EPOCH: SessionEpoch = SessionEpoch(1);
@@ -85,8 +88,17 @@ fn at(ms: u64) -> LogTime {
 fn calendar() -> Calendar {
     Calendar { id: office(), name: label("office"), open: Vec::new(), covers_until: at(1) }
 }
+fn announcement() -> AnnouncementId {
+    AnnouncementId::new("outage").unwrap()
+}
 
 table! {
+    // Announcements.
+    C::Announcement(N::Post { .. }) => N::Post {
+        id: announcement(), audience: Audience::Site(lviv()),
+        text: AnnouncementText::new("Hello").ok(), duration: Millis::hours(1),
+    } => [Supervisor];
+    C::Announcement(N::Withdraw { .. }) => N::Withdraw { id: announcement() } => [Supervisor];
     // Commands that the leader issues itself.
     C::Cluster(L::Tick) => L::Tick => [Node];
     C::Cluster(L::RaiseVersion { .. }) => L::RaiseVersion { to: 9 } => [Admin];

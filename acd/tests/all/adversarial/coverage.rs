@@ -68,6 +68,7 @@ impl Coverage {
                 Command::Identity(c) => variant_name(c),
                 Command::Drill(c) => format!("Drill{}", variant_name(c)),
                 Command::Duty(c) => variant_name(c),
+                other => variant_name(other),
             };
             match outcome {
                 Ok(reply) => {

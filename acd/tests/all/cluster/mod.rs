@@ -1,7 +1,7 @@
 //! Tests of sites, membership, islands, recovery and upgrades.
 
 mod drains;
-mod islands;
+pub mod islands;
 pub mod joining;
 mod old_levels;
 mod recovery;

@@ -1,5 +1,6 @@
 //! Tests of the features in `acd::features`.
 
+mod announcements;
 mod assertions;
 mod drills;
 mod elevations_and_alarms;

@@ -333,6 +333,7 @@ impl Model {
             Command::Identity(command) => self.identity_command(command),
             Command::Drill(command) => self.drill_command(principal, reason, command),
             Command::Duty(command) => self.operations_command(principal, reason, command),
+            other => panic!("{other:?} belongs to a feature that the model does not cover"),
         }
     }
 

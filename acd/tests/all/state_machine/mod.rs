@@ -5,5 +5,5 @@ mod determinism;
 mod edge_cases;
 mod idempotency;
 mod rejections;
-mod snapshots;
+pub mod snapshots;
 mod time;

@@ -80,6 +80,8 @@ rejection-unknown = { $kind ->
     [queue] очередь { $id } не найдена
     [agent] оператор { $id } не найден
     [site] площадка { $id } не найдена
+    [team] команда { $id } не найдена
+    [announcement] объявление { $id } не найдено
     [skill] навык { $id } не найден
     [calendar] календарь { $id } не найден
     [principal] учётная запись { $id } не найдена

@@ -34,7 +34,7 @@ fn centre() -> Scene {
     s
 }
 
-fn enable_island_mode(s: &mut Scene) {
+pub fn enable_island_mode(s: &mut Scene) {
     for site_name in ["kyiv", "lviv", "dnipro"] {
         let config = SiteConfig::new(site(site_name), label(site_name));
         let options = SiteOptions { island: Some(seconds(10)), ..SiteOptions::default() };

@@ -48,7 +48,7 @@ fn bytes_of(centre: &Centre) -> Vec<u8> {
 
 /// Round-trips `centre` through a snapshot, asserts that the state is unchanged, and returns the
 /// restored copy.
-fn restored(centre: &Centre) -> Centre {
+pub fn restored(centre: &Centre) -> Centre {
     let bytes = bytes_of(centre);
     let replica = Centre::restore(&bytes).unwrap();
     assert_eq!(replica.state_hash(), centre.state_hash());
