@@ -5,6 +5,7 @@
 //! gRPC method. It also implements [`Question`](crate::Question) for the feature's queries, and
 //! [`SessionSection`](crate::SessionSection) for what the feature adds to agents' sessions.
 
+mod announcements;
 mod drills;
 
 use proto::api::v1::Answer;
@@ -36,4 +37,4 @@ macro_rules! features {
     };
 }
 
-features!(drills(Drill));
+features!(announcements(Announcement), drills(Drill));

@@ -9,6 +9,7 @@
 //!
 //! Reflection, health checks and per-method metrics follow from the `.proto` file.
 
+mod announcements;
 mod sign_in;
 
 use acd::Centre;
@@ -50,4 +51,4 @@ macro_rules! features {
     };
 }
 
-features!(sign_in);
+features!(announcements, sign_in);

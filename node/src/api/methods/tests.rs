@@ -135,6 +135,7 @@ fn read_only_methods_belong_to_read_only_services() {
     let expected = [
         "grpc.health.v1.Health",
         "grpc.reflection.v1.ServerReflection",
+        "quorumcall.api.v1.Announcements",
         "quorumcall.api.v1.Boards",
         "quorumcall.api.v1.History",
         "quorumcall.api.v1.Identities",
@@ -163,7 +164,7 @@ fn denial_lists_required_and_held_roles() {
 }
 
 #[test]
-fn api_keys_only_read_enqueue_watch_and_configure() {
+fn api_keys_only_read_enqueue_watch_announce_and_configure() {
     let taken = api_descriptor()
         .methods()
         .iter()
@@ -175,7 +176,7 @@ fn api_keys_only_read_enqueue_watch_and_configure() {
         taken.into_iter().filter_map(|method| method.split('/').nth(1)).collect();
     services.sort_unstable();
     services.dedup();
-    let expected = ["Contacts", "History", "Reads", "Watches"];
+    let expected = ["Announcements", "Contacts", "History", "Reads", "Watches"];
     let expected = expected.map(|name| format!("quorumcall.api.v1.{name}"));
     assert_eq!(services, expected);
 }
