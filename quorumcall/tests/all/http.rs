@@ -50,6 +50,9 @@ const EXPECTED_ROLES: &str = "
     GET    /v1/reports/contacts            viewer supervisor operator admin gateway
     GET    /v1/curves                      viewer supervisor operator admin gateway wallboard
     GET    /v1/events                      viewer supervisor operator admin gateway
+    GET    /v1/announcements               viewer supervisor operator admin gateway
+    POST   /v1/announcements               supervisor
+    DELETE /v1/announcements/{announcement} supervisor
     GET    /v1/webhooks                    operator admin gateway
     GET    /v1/webhooks/{webhook}          operator admin gateway
     PUT    /v1/webhooks/{webhook}          admin
@@ -547,6 +550,9 @@ fn every_route_admits_only_its_intended_roles() {
             let body = match *method {
                 // No gateway delivers to this URL.
                 "PUT" if path.contains("webhook") => r#"{"url":"http://127.0.0.1:9/hook"}"#,
+                "POST" if path.contains("announcement") => {
+                    r#"{"audience":{"site":"kyiv"},"text":"Hello"}"#
+                }
                 "PUT" | "POST" => r#"{"queue":"support","channel":"email"}"#,
                 _ => "",
             };

@@ -38,10 +38,10 @@ queues = { support = 1 }
 id = "web"
 roles = ["gateway"]
 "#;
-const PASSWORD: &str = "four words nobody combines";
+pub const PASSWORD: &str = "four words nobody combines";
 
 /// A signed-in user and their browser state.
-struct WebUser<'a> {
+pub struct WebUser<'a> {
     gateway: &'a Gateway,
     cookie: String,
     /// Number of the agent's latest session, or 0 if the web app has not opened one yet.
@@ -49,7 +49,7 @@ struct WebUser<'a> {
 }
 
 impl<'a> WebUser<'a> {
-    fn sign_in(gateway: &'a Gateway, route: &str, typed: &Value) -> Self {
+    pub fn sign_in(gateway: &'a Gateway, route: &str, typed: &Value) -> Self {
         let answer = send_request(gateway, route, "", &typed.to_string());
         assert_eq!(answer.status, 200, "{route}");
         let cookies = answer.headers["set-cookie"].split(['\n', ';']);
@@ -65,7 +65,7 @@ impl<'a> WebUser<'a> {
         Self::sign_in(gateway, "POST /seat/welcome", &typed)
     }
 
-    fn request(&self, request: &str, body: &str) -> HttpResponse {
+    pub fn request(&self, request: &str, body: &str) -> HttpResponse {
         send_request(self.gateway, request, &format!("Cookie: {}\r\n", self.cookie), body)
     }
 
@@ -100,7 +100,7 @@ fn send_request(gateway: &Gateway, request: &str, headers: &str, body: &str) -> 
 
 /// Reads the name and data of the next server-sent event, or returns `None` at the end of the
 /// stream.
-fn next_event(response: &mut HttpResponse) -> Option<(String, Value)> {
+pub fn next_event(response: &mut HttpResponse) -> Option<(String, Value)> {
     let mut name = String::new();
     loop {
         let mut line = String::new();

@@ -6,6 +6,7 @@
 //! Tests start in name order. The longest are in modules that sort early, so that they do not delay
 //! the end of the run.
 
+mod announcements;
 mod bench;
 mod bootstrap;
 mod cli;

@@ -57,7 +57,8 @@ const DIR_PLACEHOLDER: &str = "FOLDER/";
 /// The roles that may read statistics.
 const STATS_ROLES: &[Role] = &[Viewer, Supervisor, Operator, Admin, Gateway, Wallboard];
 const READ_ROLES: &[Role] = &[Viewer, Supervisor, Operator, Admin, Gateway];
-const READS: [(&str, &[Role]); 8] = [
+const READS: [(&str, &[Role]); 9] = [
+    ("announcement list", READ_ROLES),
     ("queue list", STATS_ROLES),
     ("agent list", STATS_ROLES),
     ("contact list", READ_ROLES),
@@ -70,7 +71,9 @@ const READS: [(&str, &[Role]); 8] = [
 
 /// CLI command lines, each with whether a team lead (a supervisor restricted to part of the contact
 /// centre) may run it.
-const TEAM_LEAD_COMMANDS: [(&str, bool); 4] = [
+const TEAM_LEAD_COMMANDS: [(&str, bool); 6] = [
+    ("announcement post Hello --queue post", true),
+    ("announcement post Hello --queue billing", false),
     ("queue list", true),
     ("queue close post --for 1h --yes --reason test", true),
     ("queue close billing --for 1h --yes --reason test", false),

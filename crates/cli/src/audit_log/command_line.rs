@@ -7,6 +7,7 @@ use acd::command::{
 };
 use acd::config::{Assignment, Object};
 use acd::drill::{DrillPlan, Scenario, StopRule};
+use acd::features::announcements::AnnouncementCommand;
 use acd::site::NodeRole;
 use acd::ssh_key::PublicKey;
 use acd::time::{LogTime, Millis};
@@ -183,6 +184,9 @@ fn describe_target(command: &Command) -> String {
             let serial = format!("{serial:032x}");
             tr!("audit-target-certificate", principal, serial)
         }
+        Command::Announcement(AnnouncementCommand::Post { id, audience, .. }) => {
+            format!("{id}: {} {}", localise_static(audience.kind()), audience.id())
+        }
         Command::Drill(DrillCommand::Abort { drill, .. }) => drill.to_string(),
         Command::Duty(D::Elevate { duration: ms }) => {
             tr!("duration-for", duration = duration(ms.0))
@@ -247,6 +251,7 @@ fn build_line(command: &Command) -> Option<CommandLine> {
         | Command::Site(S::CancelDrain { .. } | S::Return { .. })
         | Command::Config(C::ReopenQueue { .. } | C::EndMove { .. } | C::DeleteWebhook { .. })
         | Command::Identity(I::DeletePassword { .. } | I::Revoke { serial: None, .. })
+        | Command::Announcement(AnnouncementCommand::Withdraw { .. })
         | Command::Duty(D::AcknowledgeAlarm { .. })
         | Command::Duty(D::ShelveAlarm { duration: Millis::ZERO, .. }) => plain,
         Command::Cluster(L::TransferLeader { to, .. }) => match to {

@@ -6,6 +6,7 @@
 
 mod agent;
 mod alarm;
+mod announcement;
 mod apply;
 mod audit;
 mod cluster;
@@ -26,6 +27,7 @@ mod webhook;
 use clap::{Parser, Subcommand};
 
 use self::alarm::AlarmVerb;
+use self::announcement::AnnouncementVerb;
 use self::apply::args::{ApplyArgs, DiffArgs};
 use self::audit::AuditVerb;
 use self::cluster::ClusterVerb;
@@ -105,6 +107,9 @@ nouns! {
     /// Access call recordings.
     #[command(subcommand)]
     Recording(RecordingVerb),
+    /// Post, list and withdraw announcements for agents.
+    #[command(subcommand)]
+    Announcement(AnnouncementVerb),
     /// List, acknowledge and shelve alarms.
     #[command(subcommand)]
     Alarm(AlarmVerb),

@@ -1,5 +1,6 @@
 //! The resources of the public API. Each module declares its routes next to their handlers.
 
+mod announcements;
 pub(crate) mod centre;
 mod contacts;
 mod errors;
@@ -20,11 +21,12 @@ use crate::routing::Route;
 type SectionView = fn(&Sections) -> (&'static str, Value);
 
 /// The fields that features add to the `state` event of an agent's web session.
-pub(crate) const SESSION_SECTIONS: &[SectionView] = &[];
+pub(crate) const SESSION_SECTIONS: &[SectionView] = &[announcements::session_section];
 
 /// Returns the routes of all resources, including their variants for wallboards.
 pub(crate) fn routes() -> impl Iterator<Item = Route> {
     [
+        announcements::routes(),
         centre::routes(),
         contacts::routes(),
         errors::routes(),

@@ -395,9 +395,10 @@ impl MockNode {
         }
         match method.as_str() {
             "SignIn/GetPerson" => reply(&person(&role)),
-            "SignIn/SignOut" | "Administration/SteerAgent" | "Administration/SteerIdentity" => {
-                reply(&ok_reply())
-            }
+            "SignIn/SignOut"
+            | "Announcements/Submit"
+            | "Administration/SteerAgent"
+            | "Administration/SteerIdentity" => reply(&ok_reply()),
             "Administration/SteerContact" => {
                 let received: api::SteerContactRequest = messages.next().await.expect("a request");
                 let command = received.command.and_then(|command| command.command);

@@ -76,6 +76,9 @@ const EXPECTED_ACCESS: &str = "
     GET    /v1/reports/contacts           viewer supervisor operator admin
     GET    /v1/curves                     viewer supervisor operator admin
     GET    /v1/events                     viewer supervisor operator admin
+    GET    /v1/announcements              viewer supervisor operator admin
+    POST   /v1/announcements              supervisor
+    DELETE /v1/announcements/{announcement} supervisor
     GET    /v1/webhooks                   operator admin
     GET    /v1/webhooks/{webhook}         operator admin
     PUT    /v1/webhooks/{webhook}         admin
@@ -116,6 +119,7 @@ async fn every_route_allows_exactly_its_intended_roles() {
             "/seat/forecast" => json!({ "remove": { "contact": "c1" } }),
             "/v1/agents/{agent}/move" => json!({ "queues": {}, "revision": 1, "reason": "test" }),
             "/v1/agents/{agent}/move-back" => json!({ "revision": 1 }),
+            "/v1/announcements" => json!({ "audience": { "site": "kyiv" }, "text": "Hello" }),
             "/v1/contacts/{contact}/listen" => {
                 json!({ "phone": "7001", "site": "kyiv", "reason": "test" })
             }
