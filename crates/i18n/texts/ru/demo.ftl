@@ -54,7 +54,9 @@ demo-logs-line = Журналы: { $folder }/node-*.log
 demo-merge-timeout = слияние не завершилось вовремя
 demo-moment-invalid = укажите площадку и время, например lviv@10s
 demo-moment-no-site = укажите площадку перед @, например lviv@10s
-demo-more-hints = Нажмите C, чтобы вместо этого изолировать её: она перейдёт в автономный режим.
+demo-more-hints =
+    Нажмите C, чтобы вместо этого изолировать её: она перейдёт в автономный режим.
+    Введите :announcement post --site kyiv "Привет", чтобы написать операторам площадки.
 demo-node-exited = завершился сам
 demo-node-not-listening = не открывает порт
 demo-node-restarting = перезапуск узла { $node } в { $site }

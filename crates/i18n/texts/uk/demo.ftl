@@ -54,7 +54,9 @@ demo-logs-line = Журнали: { $folder }/node-*.log
 demo-merge-timeout = злиття не завершилося вчасно
 demo-moment-invalid = вкажіть майданчик і час, наприклад lviv@10s
 demo-moment-no-site = вкажіть майданчик перед @, наприклад lviv@10s
-demo-more-hints = Натисніть C, щоб натомість ізолювати його: він перейде в автономний режим.
+demo-more-hints =
+    Натисніть C, щоб натомість ізолювати його: він перейде в автономний режим.
+    Введіть :announcement post --site kyiv "Привіт", щоб написати операторам майданчика.
 demo-node-exited = завершився сам
 demo-node-not-listening = не відкриває порт
 demo-node-restarting = перезапуск вузла { $node } у { $site }
