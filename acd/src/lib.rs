@@ -88,7 +88,7 @@
 //!   [`customer_id`] identifies a record's customer.
 //! - **State**: [`contact`], [`agent`], [`queue`], [`site`] and the other entities, in
 //!   copy-on-write pages ([`table`]). `apply` has the command handlers, one file per topic;
-//!   `matching` pairs contacts with agents; `timers` tracks deadlines.
+//!   `state::matching` pairs contacts with agents; `timers` tracks deadlines.
 //! - **[Features](features)** keep their own state beside the routing core: webhooks, alarms,
 //!   sign-in, SSH keys, elevations and drills.
 //! - **Island mode**: [`island`] lets a partitioned site serve its own callers and merge
@@ -96,6 +96,32 @@
 //! - **Reads**, computed on request: [`board`], [`census`], [`explain`], [`impact`] and
 //!   [`Centre::position`]. [`preview`] predicts the effect of commands.
 //! - **Stored forms**: [`codec`] for the log and [`snapshot`] for the state.
+//!
+//! # Layers
+//!
+//! The directories form layers, listed from the bottom. Each imports only from the layers before it:
+//!
+//! | layer | contents |
+//! |---|---|
+//! | `values` | ids, text, time, limits, rejections and other values that commands and events carry |
+//! | `collections` | tables, timers, bit sets and digests |
+//! | `config` | configuration objects, scopes and timetables |
+//! | `command` | commands and their metadata |
+//! | `output` | events, replies, records and statistics |
+//! | `state` | `Centre`, its entities and the matcher |
+//! | `codec` | conversions to and from protobuf |
+//! | `apply`, `snapshot` | command handlers; snapshots and island merge batches |
+//! | `features` | state and commands beside the routing core |
+//! | `views` | read-only queries and the invariant check |
+//! | `compat` | shims for released names |
+//!
+//! The exception is `features`. Features use the core, while the list in `features/mod.rs` generates
+//! parts of the core (variants of `Command` and `Rejection`, and a field of `Centre`) and the core
+//! calls the features' hooks. Lower layers therefore import `features` and `features::dispatch`. They
+//! name a particular feature only to provide its public paths in [`command`] and [`codec`].
+//!
+//! A public module that spans layers, such as [`island`], is assembled in this file. Deprecated
+//! aliases are listed in `compat` as a macro, which each public module expands for its own items.
 #![no_std]
 #![deny(clippy::float_arithmetic)]
 #![warn(missing_docs)]
@@ -104,15 +130,15 @@ extern crate alloc;
 
 #[macro_use]
 mod mutation;
+#[macro_use]
+mod compat;
 
 mod apply;
 pub mod codec;
 mod collections;
 pub mod command;
-mod compat;
 pub mod config;
 pub mod features;
-mod matching;
 mod output;
 pub mod snapshot;
 mod state;
@@ -121,6 +147,7 @@ mod views;
 
 pub use collections::table;
 pub use compat::{duty, memory, naming, sorting, trail, voucher, way};
+pub use config::{scope, timetable};
 pub use features::alarms::alarm;
 pub use features::drills::drill;
 pub use features::elevations::elevation;
@@ -130,13 +157,10 @@ pub use features::webhooks::webhook;
 #[cfg(any(debug_assertions, feature = "mutations"))]
 #[doc(hidden)]
 pub use mutation::Mutation;
-pub use output::{audit_log, event, event_history, metrics, record, reply, report};
+pub use output::{audit_log, event, event_history, metrics, reply, report};
 pub use state::centre::{Centre, FIRST_EPOCH, StateToHash, Tables};
-pub use state::{
-    agent, catalogue, contact, dedup, erasure, identity, island, members, queue, scope, site,
-    timetable,
-};
-pub use values::{channel, customer_id, ids, level, limits, rejection, rules, text, time};
+pub use state::{agent, catalogue, contact, dedup, erasure, identity, members, queue, site};
+pub use values::{channel, customer_id, ids, level, rejection, rules, text, time};
 pub use views::estimate::{ExpectedWait, Position};
 pub use views::{board, census, explain, impact, preview};
 
@@ -149,4 +173,48 @@ pub mod roles {
     pub use crate::command::permissions::{is_administration, needed, needed_at};
     pub use crate::state::principal::Principal;
     pub use crate::values::roles::*;
+}
+
+/// Island mode: a site that is partitioned from the quorum serves its own callers, then merges the
+/// result into the cluster.
+///
+/// ```text
+/// cluster state ── Isolated ──▶ island: own callers, agents and log ── EndIsland
+///                                  │ closed contacts, while running        │ the rest
+/// cluster: keeps queue positions ◀─┴─ Adopt 0, 1, 2, … ────────────────────┘
+/// ```
+///
+/// - An island has the voice calls that its site's connectors carry, and those that start there.
+///   Anything else would be served on both sides.
+/// - It assigns sequence numbers from its own range, so its offers and sessions stay distinct after
+///   the merge.
+/// - The merge consists of parts that are applied in order and are idempotent.
+/// - Closed contacts become records, counted where and when they ended. Live contacts continue with
+///   their queue position and agent.
+pub mod island {
+    pub use crate::snapshot::merge_builder::MergeBuilder;
+    pub use crate::state::island::*;
+
+    released_names!(island);
+}
+
+/// The limits of the state machine, with their sizing rationale. Each [feature](crate::features)
+/// defines its own limits in its directory.
+///
+/// Limits apply to new arrivals. A contact that returns to a queue is never rejected.
+pub mod limits {
+    pub use crate::features::alarms::limits::*;
+    pub use crate::features::drills::limits::*;
+    pub use crate::features::elevations::limits::*;
+    pub use crate::features::sign_in::limits::*;
+    pub use crate::features::ssh_keys::limits::*;
+    pub use crate::features::webhooks::limits::*;
+    pub use crate::values::limits::*;
+}
+
+/// Records that outlive the state: closed contacts, agent states, audit entries, amendments to
+/// contact records and interval statistics.
+pub mod record {
+    pub use crate::output::record::*;
+    pub use crate::state::records::of_entry;
 }

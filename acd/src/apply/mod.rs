@@ -61,6 +61,7 @@ use crate::reply::Reply;
 use crate::roles::{Principal, Role, Roles};
 use crate::site::Site;
 use crate::state::centre::{Centre, EntryProgress};
+use crate::state::late_event::LateEvent;
 use crate::state::request_quota::{RequestAccount, RequestCharge, is_fenced};
 use crate::table::Slot;
 use crate::text::Label;
@@ -226,7 +227,7 @@ impl Centre {
             let Submission { principal, session, age, command, .. } = submission;
             self.entry.late = self.late_event(&command, age);
             let outcome = self.dispatch_command(&principal, session, None, command);
-            self.entry.late = contacts::late_events::LateEvent::default();
+            self.entry.late = LateEvent::default();
             return outcome;
         }
         self.apply_admin_command(submission)

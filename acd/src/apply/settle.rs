@@ -8,10 +8,10 @@ use crate::collections::timers::DeadlineOwner;
 use crate::contact::{Contact, ContactNames};
 use crate::event::{Event, SiteState};
 use crate::level;
-use crate::matching::MatchView;
-use crate::matching::fit::SupplyKey;
-use crate::matching::{Availability, view};
 use crate::state::centre::Centre;
+use crate::state::matching::MatchView;
+use crate::state::matching::fit::SupplyKey;
+use crate::state::matching::{Availability, view};
 use crate::table::Slot;
 
 impl Centre {

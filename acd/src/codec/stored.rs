@@ -26,17 +26,7 @@ use crate::site::NodeRole;
 use crate::text::{Address, Attributes, Label, Notes};
 use crate::time::{AttendedTime, LogTime, Millis};
 use crate::timetable::Rules;
-
-/// A value that converts to and from `M`, its stored form, which is a protobuf message or field
-/// type.
-pub(crate) trait Stored<M>: Sized {
-    /// Converts the value to its protobuf representation.
-    fn to_stored(&self) -> M;
-
-    /// Validates a protobuf value and converts it to `Self`. `field_name` names the protobuf field
-    /// in error messages.
-    fn from_stored(stored: M, field_name: &'static str) -> Result<Self, Rejection>;
-}
+pub(crate) use crate::values::stored::Stored;
 
 pub(crate) fn malformed(what: String) -> Rejection {
     Rejection::Malformed { what }

@@ -22,7 +22,6 @@ use crate::elevation::Elevation;
 use crate::erasure::Erasure;
 use crate::event::{NotReadyReason, SiteState};
 use crate::event_history::HistoryEntry;
-use crate::explain::AssignedAgent;
 use crate::identity::Certificate;
 use crate::ids::SiteId;
 use crate::island::{Island, IslandMerge};
@@ -34,6 +33,7 @@ use crate::roles::Roles;
 use crate::scope::Scope;
 use crate::site::{Drain, NodeRole};
 use crate::ssh_key::SshKey;
+use crate::state::contact::assigned_agent::AssignedAgent;
 use crate::timetable::Timetable;
 use crate::webhook::Webhook;
 

@@ -7,9 +7,9 @@ use bytes::Bytes;
 
 use crate::config::Interval;
 use crate::ids::{CalendarId, ContactId, NodeId, PrincipalId, Revision, Seq, SiteId};
-use crate::island::Island;
 use crate::text::{Address, Label};
 use crate::time::{LogTime, Millis};
+use crate::values::island::Island;
 
 /// A replica's state hash at a checkpoint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -6,6 +6,9 @@
 use alloc::vec::Vec;
 
 use super::Put;
+use crate::config::webhook::WebhookConfig;
+use crate::config::webhook::WebhookProgress;
+use crate::config::webhook::WebhookSecret;
 use crate::config::{
     AgentConfig, Assignment, Calendar, CallbackRules, CodeConfig, CodeList, Phone, Provider,
     QueueConfig, RecordingRules, Retention, ScreenPopRules, Settings,
@@ -19,7 +22,6 @@ use crate::scope::Scope;
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
 use crate::timetable::Rules;
-use crate::webhook::{WebhookConfig, WebhookProgress, WebhookSecret};
 
 /// A command that changes configuration.
 #[derive(Clone, Debug, PartialEq)]

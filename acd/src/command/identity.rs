@@ -5,9 +5,9 @@ use alloc::vec::Vec;
 use crate::ids::{PrincipalId, Revision};
 use crate::roles::Roles;
 use crate::scope::RoleLimit;
-use crate::ssh_key::PublicKey;
 use crate::text::Label;
 use crate::time::LogTime;
+use crate::values::public_key::PublicKey;
 
 /// A command that manages the credentials of a user or machine.
 ///

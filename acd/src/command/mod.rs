@@ -36,7 +36,7 @@ use crate::ids::{PrincipalId, RequestId, Seq, SessionEpoch};
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
 
-pub use crate::compat::aliases::command::*;
+released_names!(command);
 
 /// Declares [`Command`] from its groups, with a conversion from each group.
 macro_rules! commands {

@@ -3,10 +3,10 @@
 use alloc::vec::Vec;
 
 use crate::ids::{AlarmId, ContactId, Seq};
-use crate::password::PasswordHash;
-use crate::ssh_key::PublicKey;
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
+use crate::values::password_hash::PasswordHash;
+use crate::values::public_key::PublicKey;
 
 /// A command that grants temporary write access, manages alarms or sign-ins, or audits a read of
 /// customer data.

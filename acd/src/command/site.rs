@@ -2,9 +2,9 @@
 
 use crate::config::SiteConfig;
 use crate::ids::{NodeId, Revision, Seq, SiteId};
-use crate::site::NodeRole;
 use crate::text::Address;
 use crate::time::Millis;
+use crate::values::node_role::NodeRole;
 
 /// A command that changes a site or a node.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,178 +1,163 @@
-//! The released names of renamed types and constants. Each module here is re-exported by the public
-//! module of the same name.
+//! The released names of renamed types and constants.
 
-pub mod agent {
-    /// Former name of [`StatePeriod`](crate::agent::StatePeriod).
-    #[deprecated(since = "0.1.5", note = "renamed to `StatePeriod`")]
-    pub type Stretch = crate::agent::StatePeriod;
-    /// Former name of [`TransferWrapUp`](crate::agent::TransferWrapUp).
-    #[deprecated(since = "0.1.5", note = "renamed to `TransferWrapUp`")]
-    pub type PassedOn = crate::agent::TransferWrapUp;
-}
-
-pub mod assertion {
-    /// Former name of [`IdpAssertion`](crate::assertion::IdpAssertion).
-    #[deprecated(since = "0.1.5", note = "renamed to `IdpAssertion`")]
-    pub type Voucher = crate::assertion::IdpAssertion;
-}
-
-pub mod audit_log {
-    #[deprecated(since = "0.1.5", note = "renamed to `AuditViolation`")]
-    pub use crate::audit_log::AuditViolation as Broken;
-    /// Former name of [`AuditVerifier`](crate::audit_log::AuditVerifier).
-    #[deprecated(since = "0.1.5", note = "renamed to `AuditVerifier`")]
-    pub type Followed = crate::audit_log::AuditVerifier;
-}
-
-pub mod board {
-    /// Former name of [`BusyAgentCounts`](crate::board::BusyAgentCounts).
-    #[deprecated(since = "0.1.5", note = "renamed to `BusyAgentCounts`")]
-    pub type BusyTally = crate::board::BusyAgentCounts;
-    /// Former name of [`AgentStateCounts`](crate::board::AgentStateCounts).
-    #[deprecated(since = "0.1.5", note = "renamed to `AgentStateCounts`")]
-    pub type AgentTally = crate::board::AgentStateCounts;
-    #[deprecated(since = "0.1.5", note = "renamed to `AgentActivity`")]
-    pub use crate::board::AgentActivity as Doing;
-    /// Former name of [`ActivityBaseline`](crate::board::ActivityBaseline).
-    #[deprecated(since = "0.1.5", note = "renamed to `ActivityBaseline`")]
-    pub type Pace = crate::board::ActivityBaseline;
-    #[deprecated(since = "0.1.5", note = "renamed to `PastVisibility`")]
-    pub use crate::board::PastVisibility as PastSeen;
-    #[deprecated(since = "0.1.5", note = "renamed to `RecentQueueStats`")]
-    pub use crate::board::RecentQueueStats as QueueLately;
-}
-
-pub mod census {
-    /// Former name of [`CensusSnapshot`](crate::census::CensusSnapshot).
-    #[deprecated(since = "0.1.5", note = "renamed to `CensusSnapshot`")]
-    pub type Roll = crate::census::CensusSnapshot;
-}
-
-pub mod command {
-    #[deprecated(since = "0.1.5", note = "renamed to `CommandMetadata`")]
-    pub use crate::command::CommandMetadata as Terms;
-    #[deprecated(since = "0.1.5", note = "renamed to `MonitorMode`")]
-    pub use crate::command::MonitorMode as Overhearing;
-    #[deprecated(since = "0.1.5", note = "renamed to `OperationsCommand`")]
-    pub use crate::command::OperationsCommand as DutyCommand;
-    #[deprecated(since = "0.1.5", note = "renamed to `ScopeHandling`")]
-    pub use crate::command::ScopeHandling as Limit;
-}
-
-pub mod config {
-    /// Former name of [`ScreenPopRules`](crate::config::ScreenPopRules).
-    #[deprecated(since = "0.1.5", note = "renamed to `ScreenPopRules`")]
-    pub type CardRules = crate::config::ScreenPopRules;
-    #[deprecated(since = "0.1.5", note = "renamed to `CodeList`")]
-    pub use crate::config::CodeList as ChoiceList;
-    /// Former name of [`CodeEntry`](crate::config::CodeEntry).
-    #[deprecated(since = "0.1.5", note = "renamed to `CodeEntry`")]
-    pub type ChoiceEntry = crate::config::CodeEntry;
-    /// Former name of [`CodeConfig`](crate::config::CodeConfig).
-    #[deprecated(since = "0.1.5", note = "renamed to `CodeConfig`")]
-    pub type Choice = crate::config::CodeConfig;
-}
-
-pub mod contact {
-    /// Former name of [`ContactSegment`](crate::contact::ContactSegment).
-    #[deprecated(since = "0.1.5", note = "renamed to `ContactSegment`")]
-    pub type Earlier = crate::contact::ContactSegment;
-    /// Former name of `QueuePosition`.
-    #[deprecated(since = "0.1.5", note = "renamed to `QueuePosition`")]
-    pub use crate::contact::QueuePosition as Place;
-}
-
-pub mod drill {
-    /// Former name of [`DrillMeasurements`](crate::drill::DrillMeasurements).
-    #[deprecated(since = "0.1.5", note = "renamed to `DrillMeasurements`")]
-    pub type Facts = crate::drill::DrillMeasurements;
-}
-
-pub mod elevation {
-    #[deprecated(since = "0.1.5", note = "renamed to `ELEVATION_LEVEL`")]
-    pub use crate::elevation::ELEVATION_LEVEL as RULES_OF_DUTY;
-}
-
-pub mod event_history {
-    /// Former name of [`ChunkSummary`](crate::event_history::ChunkSummary).
-    #[deprecated(since = "0.1.5", note = "renamed to `ChunkSummary`")]
-    pub type Passages = crate::event_history::ChunkSummary;
-    /// Former name of [`HistoryChunk`](crate::event_history::HistoryChunk).
-    #[deprecated(since = "0.1.5", note = "renamed to `HistoryChunk`")]
-    pub type Passage = crate::event_history::HistoryChunk;
-    /// Former name of [`HistoryEntry`](crate::event_history::HistoryEntry).
-    #[deprecated(since = "0.1.5", note = "renamed to `HistoryEntry`")]
-    pub type Moment = crate::event_history::HistoryEntry;
-    #[deprecated(since = "0.1.5", note = "renamed to `HistoryEvent`")]
-    pub use crate::event_history::HistoryEvent as Happened;
-    #[deprecated(since = "0.1.5", note = "renamed to `SimpleEvent`")]
-    pub use crate::event_history::SimpleEvent as Plain;
-    /// Former name of [`ContactHistory`](crate::event_history::ContactHistory).
-    #[deprecated(since = "0.1.5", note = "renamed to `ContactHistory`")]
-    pub type Way = crate::event_history::ContactHistory;
-}
-
-pub mod explain {
-    /// Former name of [`AssignedAgent`](crate::explain::AssignedAgent).
-    #[deprecated(since = "0.1.5", note = "renamed to `AssignedAgent`")]
-    pub type With = crate::explain::AssignedAgent;
-}
-
-pub mod identity {
-    /// Former name of [`CertificateSubject`](crate::identity::CertificateSubject).
-    #[deprecated(since = "0.1.5", note = "renamed to `CertificateSubject`")]
-    pub type Holder = crate::identity::CertificateSubject;
-}
-
-pub mod island {
-    /// Former name of [`IslandMerge`](crate::island::IslandMerge).
-    #[deprecated(since = "0.1.5", note = "renamed to `IslandMerge`")]
-    pub type GivenBack = crate::island::IslandMerge;
-    #[deprecated(since = "0.1.5", note = "renamed to `MergeBuilder`")]
-    pub use crate::island::MergeBuilder as HandBack;
-}
-
-pub mod members {
-    #[deprecated(since = "0.1.5", note = "renamed to `VoterCandidate`")]
-    pub use crate::members::VoterCandidate as Seat;
-}
-
-pub mod preview {
-    /// Former name of [`ContactPrediction`](crate::preview::ContactPrediction).
-    #[deprecated(since = "0.1.5", note = "renamed to `ContactPrediction`")]
-    pub type Fate = crate::preview::ContactPrediction;
-    #[deprecated(since = "0.1.5", note = "renamed to `PredictedState`")]
-    pub use crate::preview::PredictedState as FateState;
-    /// Former name of [`AgentPrediction`](crate::preview::AgentPrediction).
-    #[deprecated(since = "0.1.5", note = "renamed to `AgentPrediction`")]
-    pub type AgentFate = crate::preview::AgentPrediction;
-}
-
-pub mod record {
-    #[deprecated(since = "0.1.5", note = "renamed to `RejectReason`")]
-    pub use crate::record::RejectReason as TurnedAway;
-}
-
-pub mod report {
-    /// Former name of [`ReportFigure`](crate::report::ReportFigure).
-    #[deprecated(since = "0.1.5", note = "renamed to `ReportFigure`")]
-    pub type Number = crate::report::ReportFigure;
-    /// Former name of [`QueueVisit`](crate::report::QueueVisit).
-    #[deprecated(since = "0.1.5", note = "renamed to `QueueVisit`")]
-    pub type Visit = crate::report::QueueVisit;
-    /// Former name of [`StatsKey`](crate::report::StatsKey).
-    #[deprecated(since = "0.1.5", note = "renamed to `StatsKey`")]
-    pub type TallyKey = crate::report::StatsKey;
-    /// Former name of [`IntervalStats`](crate::report::IntervalStats).
-    #[deprecated(since = "0.1.5", note = "renamed to `IntervalStats`")]
-    pub type Tally = crate::report::IntervalStats;
-    /// Former name of [`ReportSpec`](crate::report::ReportSpec).
-    #[deprecated(since = "0.1.5", note = "renamed to `ReportSpec`")]
-    pub type Scale = crate::report::ReportSpec;
-}
-
-pub mod rules {
-    /// Former name of [`SupportedLevel`](crate::rules::SupportedLevel).
-    #[deprecated(since = "0.1.5", note = "renamed to `SupportedLevel`")]
-    pub type Knows = crate::rules::SupportedLevel;
+/// Declares the deprecated aliases of one public module. The module invokes this macro itself, so
+/// each alias refers to an item of the same module and this file imports nothing.
+macro_rules! released_names {
+    (agent) => {
+        /// Former name of [`StatePeriod`].
+        #[deprecated(since = "0.1.5", note = "renamed to `StatePeriod`")]
+        pub type Stretch = StatePeriod;
+        /// Former name of [`TransferWrapUp`].
+        #[deprecated(since = "0.1.5", note = "renamed to `TransferWrapUp`")]
+        pub type PassedOn = TransferWrapUp;
+    };
+    (assertion) => {
+        /// Former name of [`IdpAssertion`].
+        #[deprecated(since = "0.1.5", note = "renamed to `IdpAssertion`")]
+        pub type Voucher = IdpAssertion;
+    };
+    (audit_log) => {
+        #[deprecated(since = "0.1.5", note = "renamed to `AuditViolation`")]
+        pub use self::AuditViolation as Broken;
+        /// Former name of [`AuditVerifier`].
+        #[deprecated(since = "0.1.5", note = "renamed to `AuditVerifier`")]
+        pub type Followed = AuditVerifier;
+    };
+    (board) => {
+        /// Former name of [`BusyAgentCounts`].
+        #[deprecated(since = "0.1.5", note = "renamed to `BusyAgentCounts`")]
+        pub type BusyTally = BusyAgentCounts;
+        /// Former name of [`AgentStateCounts`].
+        #[deprecated(since = "0.1.5", note = "renamed to `AgentStateCounts`")]
+        pub type AgentTally = AgentStateCounts;
+        #[deprecated(since = "0.1.5", note = "renamed to `AgentActivity`")]
+        pub use self::AgentActivity as Doing;
+        /// Former name of [`ActivityBaseline`].
+        #[deprecated(since = "0.1.5", note = "renamed to `ActivityBaseline`")]
+        pub type Pace = ActivityBaseline;
+        #[deprecated(since = "0.1.5", note = "renamed to `PastVisibility`")]
+        pub use self::PastVisibility as PastSeen;
+        #[deprecated(since = "0.1.5", note = "renamed to `RecentQueueStats`")]
+        pub use self::RecentQueueStats as QueueLately;
+    };
+    (census) => {
+        /// Former name of [`CensusSnapshot`].
+        #[deprecated(since = "0.1.5", note = "renamed to `CensusSnapshot`")]
+        pub type Roll = CensusSnapshot;
+    };
+    (command) => {
+        #[deprecated(since = "0.1.5", note = "renamed to `CommandMetadata`")]
+        pub use self::CommandMetadata as Terms;
+        #[deprecated(since = "0.1.5", note = "renamed to `MonitorMode`")]
+        pub use self::MonitorMode as Overhearing;
+        #[deprecated(since = "0.1.5", note = "renamed to `OperationsCommand`")]
+        pub use self::OperationsCommand as DutyCommand;
+        #[deprecated(since = "0.1.5", note = "renamed to `ScopeHandling`")]
+        pub use self::ScopeHandling as Limit;
+    };
+    (config) => {
+        /// Former name of [`ScreenPopRules`].
+        #[deprecated(since = "0.1.5", note = "renamed to `ScreenPopRules`")]
+        pub type CardRules = ScreenPopRules;
+        #[deprecated(since = "0.1.5", note = "renamed to `CodeList`")]
+        pub use self::CodeList as ChoiceList;
+        /// Former name of [`CodeEntry`].
+        #[deprecated(since = "0.1.5", note = "renamed to `CodeEntry`")]
+        pub type ChoiceEntry = CodeEntry;
+        /// Former name of [`CodeConfig`].
+        #[deprecated(since = "0.1.5", note = "renamed to `CodeConfig`")]
+        pub type Choice = CodeConfig;
+    };
+    (contact) => {
+        /// Former name of [`ContactSegment`].
+        #[deprecated(since = "0.1.5", note = "renamed to `ContactSegment`")]
+        pub type Earlier = ContactSegment;
+        /// Former name of `QueuePosition`.
+        #[deprecated(since = "0.1.5", note = "renamed to `QueuePosition`")]
+        pub use self::QueuePosition as Place;
+    };
+    (drill) => {
+        /// Former name of [`DrillMeasurements`].
+        #[deprecated(since = "0.1.5", note = "renamed to `DrillMeasurements`")]
+        pub type Facts = DrillMeasurements;
+    };
+    (elevation) => {
+        #[deprecated(since = "0.1.5", note = "renamed to `ELEVATION_LEVEL`")]
+        pub use self::ELEVATION_LEVEL as RULES_OF_DUTY;
+    };
+    (event_history) => {
+        /// Former name of [`ChunkSummary`].
+        #[deprecated(since = "0.1.5", note = "renamed to `ChunkSummary`")]
+        pub type Passages = ChunkSummary;
+        /// Former name of [`HistoryChunk`].
+        #[deprecated(since = "0.1.5", note = "renamed to `HistoryChunk`")]
+        pub type Passage = HistoryChunk;
+        /// Former name of [`HistoryEntry`].
+        #[deprecated(since = "0.1.5", note = "renamed to `HistoryEntry`")]
+        pub type Moment = HistoryEntry;
+        #[deprecated(since = "0.1.5", note = "renamed to `HistoryEvent`")]
+        pub use self::HistoryEvent as Happened;
+        #[deprecated(since = "0.1.5", note = "renamed to `SimpleEvent`")]
+        pub use self::SimpleEvent as Plain;
+        /// Former name of [`ContactHistory`].
+        #[deprecated(since = "0.1.5", note = "renamed to `ContactHistory`")]
+        pub type Way = ContactHistory;
+    };
+    (explain) => {
+        /// Former name of [`AssignedAgent`].
+        #[deprecated(since = "0.1.5", note = "renamed to `AssignedAgent`")]
+        pub type With = AssignedAgent;
+    };
+    (identity) => {
+        /// Former name of [`CertificateSubject`].
+        #[deprecated(since = "0.1.5", note = "renamed to `CertificateSubject`")]
+        pub type Holder = CertificateSubject;
+    };
+    (island) => {
+        /// Former name of [`IslandMerge`].
+        #[deprecated(since = "0.1.5", note = "renamed to `IslandMerge`")]
+        pub type GivenBack = IslandMerge;
+        #[deprecated(since = "0.1.5", note = "renamed to `MergeBuilder`")]
+        pub use self::MergeBuilder as HandBack;
+    };
+    (members) => {
+        #[deprecated(since = "0.1.5", note = "renamed to `VoterCandidate`")]
+        pub use self::VoterCandidate as Seat;
+    };
+    (preview) => {
+        /// Former name of [`ContactPrediction`].
+        #[deprecated(since = "0.1.5", note = "renamed to `ContactPrediction`")]
+        pub type Fate = ContactPrediction;
+        #[deprecated(since = "0.1.5", note = "renamed to `PredictedState`")]
+        pub use self::PredictedState as FateState;
+        /// Former name of [`AgentPrediction`].
+        #[deprecated(since = "0.1.5", note = "renamed to `AgentPrediction`")]
+        pub type AgentFate = AgentPrediction;
+    };
+    (record) => {
+        #[deprecated(since = "0.1.5", note = "renamed to `RejectReason`")]
+        pub use self::RejectReason as TurnedAway;
+    };
+    (report) => {
+        /// Former name of [`ReportFigure`].
+        #[deprecated(since = "0.1.5", note = "renamed to `ReportFigure`")]
+        pub type Number = ReportFigure;
+        /// Former name of [`QueueVisit`].
+        #[deprecated(since = "0.1.5", note = "renamed to `QueueVisit`")]
+        pub type Visit = QueueVisit;
+        /// Former name of [`StatsKey`].
+        #[deprecated(since = "0.1.5", note = "renamed to `StatsKey`")]
+        pub type TallyKey = StatsKey;
+        /// Former name of [`IntervalStats`].
+        #[deprecated(since = "0.1.5", note = "renamed to `IntervalStats`")]
+        pub type Tally = IntervalStats;
+        /// Former name of [`ReportSpec`].
+        #[deprecated(since = "0.1.5", note = "renamed to `ReportSpec`")]
+        pub type Scale = ReportSpec;
+    };
+    (rules) => {
+        /// Former name of [`SupportedLevel`].
+        #[deprecated(since = "0.1.5", note = "renamed to `SupportedLevel`")]
+        pub type Knows = SupportedLevel;
+    };
 }

@@ -1,7 +1,8 @@
 //! Shims that keep released public names working. They are re-exported at their released paths, and
 //! nothing else in the workspace uses them.
 
-pub(crate) mod aliases;
+#[macro_use]
+mod aliases;
 mod methods;
 #[doc(hidden)]
 pub mod sorting;

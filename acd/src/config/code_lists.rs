@@ -9,11 +9,11 @@ use super::agent::limit;
 use super::options::ChoiceOptions;
 use super::whole::WholeChoice;
 use crate::collections::digest::Digest;
-use crate::event::ObjectKind;
 use crate::ids::{ChoiceId, QueueId, Revision, text_type};
 use crate::limits;
 use crate::rejection::Rejection;
 use crate::text::Label;
+use crate::values::object_kind::ObjectKind;
 
 /// Identifies one of the two lists of codes that agents select from: not-ready reasons or
 /// dispositions.

@@ -11,9 +11,12 @@ mod phone;
 mod provider;
 pub(crate) mod queue;
 mod retention;
+pub mod scope;
 mod screen_pop;
 mod settings;
 mod site;
+pub mod timetable;
+pub(crate) mod webhook;
 mod whole;
 
 pub use agent::{AgentConfig, Assignment, Capacity, Grade, SkillLevel, normalise_teams};
@@ -44,4 +47,4 @@ pub use whole::{
     WholeSite, WholeSkill,
 };
 
-pub use crate::compat::aliases::config::*;
+released_names!(config);

@@ -8,8 +8,8 @@ use alloc::vec::Vec;
 use core::net::Ipv4Addr;
 
 use super::in_range;
+use crate::collections::lists::deduplicated;
 use crate::customer_id::{Dialling, canonical, is_withheld, plain};
-use crate::record::deduplicated;
 use crate::rejection::Rejection;
 
 /// The maximum number of digits in a telephone country code.

@@ -14,10 +14,10 @@ use proto::stored::v1;
 
 use super::numbers::NumberPlan;
 use super::screen_pop::PastFor;
-use crate::codec::stored::Stored;
 use crate::level;
 use crate::rejection::Rejection;
 use crate::time::Millis;
+use crate::values::stored::Stored;
 
 /// Declares the struct of optional settings for a configuration object. Each field is listed with
 /// its type, the feature level that introduced it and its name in the protobuf message.

@@ -13,16 +13,12 @@
 use alloc::vec::Vec;
 use core::cmp::Ordering;
 
-use crate::codec::encode_submission;
 use crate::collections::digest::Digest;
-use crate::command::Submission;
 use crate::ids::PrincipalId;
 use crate::level;
-use crate::limits::SHORTENED_TRAILS_MAX;
-use crate::record::AuditRecord;
 use crate::time::{LogTime, Millis};
 
-pub use crate::compat::aliases::audit_log::*;
+released_names!(audit_log);
 
 /// The first feature level at which audit entries form a hash chain and record how and from where
 /// their principal authenticated.
@@ -34,38 +30,12 @@ pub struct AuditTrail {
     /// The last link of the audit log's hash chain, or `None` if there has been no audit entry
     /// since the cluster reached feature level 4.
     pub last: Option<AuditLink>,
-    /// The last [`SHORTENED_TRAILS_MAX`] reductions of the audit log's retention period, oldest
-    /// first.
+    /// The last [`SHORTENED_TRAILS_MAX`](crate::limits::SHORTENED_TRAILS_MAX) reductions of the
+    /// audit log's retention period, oldest first.
     pub shortened: Vec<ShortenedTrail>,
 }
 
 impl AuditTrail {
-    /// Appends an audit entry to the hash chain. `retention_before` and `retention_after` are the
-    /// retention periods before and after the entry; `None` means unlimited.
-    pub(crate) fn append(
-        &mut self,
-        entry: &mut AuditRecord,
-        retention_before: Option<Millis>,
-        retention_after: Option<Millis>,
-    ) {
-        entry.link = Some(AuditLink::after(self.last, entry));
-        self.last = entry.link;
-        if let Some(retention) = retention_after
-            && retention_before.is_none_or(|retention_before| retention < retention_before)
-        {
-            if self.shortened.len() >= SHORTENED_TRAILS_MAX {
-                self.shortened.remove(0);
-            }
-            let principal = entry.principal.clone();
-            self.shortened.push(ShortenedTrail {
-                at: entry.at,
-                principal,
-                kept: retention,
-                before: retention_before,
-            });
-        }
-    }
-
     /// Returns the audit log's contribution to the [state hash](crate::Centre::state_hash). This is
     /// 0 while its hash chain is empty, so that the state hashes of older clusters are unchanged.
     pub fn hash(&self) -> u128 {
@@ -108,35 +78,6 @@ pub struct AuditLink {
     pub hash: u128,
 }
 
-impl AuditLink {
-    /// Computes the hash-chain link for `entry`. `previous` is the preceding link, or `None` for
-    /// the first entry.
-    pub fn after(previous: Option<Self>, entry: &AuditRecord) -> Self {
-        let number = previous.map_or(1, |previous| previous.number + 1);
-        let previous = previous.map_or(0, |previous| previous.hash);
-        Self { number, hash: proto::keyed_hash(previous, &Self::covered_bytes(number, entry)) }
-    }
-
-    /// Returns the bytes covered by the hash of entry `number`: the number and the time (8 bytes
-    /// each, big-endian), the rejection code, a zero byte, and the encoded submission.
-    pub fn covered_bytes(number: u64, entry: &AuditRecord) -> Vec<u8> {
-        let submission = Submission {
-            request: entry.request,
-            reason: entry.reason.clone(),
-            way: entry.way.clone(),
-            ..Submission::new(entry.principal.clone(), entry.command.clone())
-        };
-        let refused = entry.refused.as_ref().map_or("", |why| why.code());
-        let mut bytes = Vec::from(number.to_be_bytes());
-        bytes.extend(entry.at.0.to_be_bytes());
-        bytes.extend_from_slice(refused.as_bytes());
-        // Terminator: no code contains a zero byte.
-        bytes.push(0);
-        bytes.extend(encode_submission(&submission));
-        bytes
-    }
-}
-
 /// An integrity violation in the audit log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AuditViolation {
@@ -152,33 +93,13 @@ pub enum AuditViolation {
 /// Verifies the audit log's hash chain entry by entry, oldest first.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct AuditVerifier {
-    last: Option<AuditLink>,
+    pub(crate) last: Option<AuditLink>,
 }
 
 impl AuditVerifier {
     /// Creates a verifier that resumes after the audit entry whose hash-chain link is `last`.
     pub fn after(last: Option<AuditLink>) -> Self {
         Self { last }
-    }
-
-    /// Verifies the next audit entry against its predecessor in the hash chain, and returns the
-    /// violation found. Returns `None` if the entry is valid or predates the chain.
-    #[doc(alias = "verify_next")]
-    pub fn take(&mut self, entry: &AuditRecord) -> Option<AuditViolation> {
-        let link = entry.link?;
-        let before = self.last.replace(link);
-        match before {
-            Some(before) if link.number > before.number + 1 => {
-                Some(AuditViolation::Missing(before.number + 1, link.number - 1))
-            }
-            Some(before) if link.number <= before.number => {
-                Some(AuditViolation::Again(link.number))
-            }
-            // The first entry read cannot be verified unless it starts the chain.
-            None if link.number > 1 => None,
-            before => (AuditLink::after(before, entry) != link)
-                .then_some(AuditViolation::Changed(link.number)),
-        }
     }
 
     /// Verifies that the audit entries read so far reach `last`, the hash-chain link held in the

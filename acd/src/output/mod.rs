@@ -5,6 +5,6 @@ pub mod audit_log;
 pub mod event;
 pub mod event_history;
 pub mod metrics;
-pub mod record;
+pub(crate) mod record;
 pub mod reply;
 pub mod report;

@@ -8,21 +8,22 @@ use alloc::vec::Vec;
 
 use crate::audit_log::AuditLink;
 use crate::channel::Channel;
+use crate::collections::digest::Digest;
+use crate::collections::lists::deduplicated;
 use crate::command::{Command, Request};
 use crate::config::{PhoneNumber, Priority, ServiceTarget};
-use crate::contact::Origin;
 use crate::customer_id::{canonical, is_withheld, plain};
-use crate::event::{AgentEvent, ContactEvent, Event, NotReadyReason};
+use crate::event::NotReadyReason;
 use crate::event_history::{ChunkSummary, HistoryChunk, HistoryEntry, HistoryEvent, HistorySlice};
 use crate::ids::{AgentId, ContactId, OfferToken, PrincipalId, QueueId, Seq, SiteId};
 use crate::rejection::Rejection;
 use crate::report::IntervalStats;
-use crate::state::centre::Centre;
 use crate::text::{Attributes, Label, Notes};
 use crate::time::{LogTime, Millis};
+use crate::values::origin::Origin;
 use crate::{level, limits};
 
-pub use crate::compat::aliases::record::*;
+released_names!(record);
 
 /// Reason why a contact was rejected on arrival.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -370,16 +371,6 @@ pub fn customer(channel: Channel, attributes: &Attributes) -> Option<String> {
     Some(canonical(name).into_owned())
 }
 
-pub(crate) fn deduplicated<T: PartialEq>(items: impl Iterator<Item = T>) -> Vec<T> {
-    let mut once = Vec::new();
-    for item in items {
-        if !once.contains(&item) {
-            once.push(item);
-        }
-    }
-    once
-}
-
 /// An audit entry for one administrative command, whether applied or rejected.
 #[derive(Clone, Debug, PartialEq)]
 pub struct AuditRecord {
@@ -529,87 +520,25 @@ impl Record {
     }
 }
 
-/// Returns the records produced by the events of a log entry, in order. `centre` is the state after
-/// the entry.
-pub fn of_entry(centre: &Centre, events: &[Event]) -> Vec<Record> {
-    let mut records = Vec::new();
-    for (at, event) in events.iter().enumerate() {
-        // Updates made before the contact closed are already in its record.
-        let is_late = |contact: &ContactId| !was_live(contact, &events[at..], centre);
-        let (contact, what) = match event {
-            Event::Contact { what: ContactEvent::Closed(record), .. } => {
-                // A handled contact is known to be over from its agent, even without its ingress.
-                let is_handled = record.outcome == Outcome::Handled;
-                if is_handled || centre.has_calls_of(&record.ingress) {
-                    // Cloned because callers may own both the event and the record.
-                    records.push(Record::Contact(record.clone()));
-                }
-                continue;
-            }
-            Event::Audit(record) => {
-                records.push(Record::Audit(record.clone()));
-                continue;
-            }
-            Event::Agent { what: AgentEvent::StateEnded(record), .. } => {
-                records.push(Record::Agent(record.clone()));
-                continue;
-            }
-            Event::Agent { agent, what: AgentEvent::WrapUpEnded { contact } }
-                if centre.supports_level(level::LATE_INPUT) && is_late(contact) =>
-            {
-                let (contact, what) = (contact.clone(), Amended::WrappedUp(agent.clone()));
-                records.push(Record::Amendment(Box::new(Amendment { contact, what })));
-                continue;
-            }
-            Event::Contact { contact, what } if centre.supports_level(level::CONTACT_HISTORY) => {
-                (contact, what)
-            }
-            _ => continue,
-        };
-        let is_late = || is_late(contact);
-        let what = match what {
-            ContactEvent::CsatReceived { score } => Amended::Csat(*score),
-            ContactEvent::DispositionSet { disposition, resolved } if is_late() => {
-                let (disposition, resolved) = (disposition.clone(), Some(*resolved));
-                Amended::Disposition { disposition, resolved }
-            }
-            ContactEvent::SubjectSet { disposition } if is_late() => {
-                Amended::Disposition { disposition: disposition.clone(), resolved: None }
-            }
-            ContactEvent::ResolvedSet { resolved } if is_late() => Amended::Resolved(*resolved),
-            ContactEvent::PassedOut { number, .. } => Amended::PassedOut(number.clone()),
-            ContactEvent::RecordingSet { reference } if is_late() => {
-                Amended::Recording(reference.clone())
-            }
-            ContactEvent::NotesSet { notes } if is_late() => Amended::Notes(notes.clone()),
-            _ => continue,
-        };
-        records.push(Record::Amendment(Box::new(Amendment { contact: contact.clone(), what })));
-    }
-    let chunks = centre.history_chunks.iter().cloned();
-    records.extend(chunks.map(|chunk| Record::Amendment(Box::new(chunk))));
-    let tallies = centre.completed_stats.iter().flat_map(|stats| stats.split(centre.now()));
-    let tallies = tallies.filter(|stats| !stats.is_empty());
-    records.extend(tallies.map(|stats| Record::Tally(Box::new(stats))));
-    records
+pub(crate) fn digest_not_ready(out: &mut Digest, reason: &NotReadyReason) {
+    match reason {
+        NotReadyReason::LoggedIn => out.u8(0),
+        NotReadyReason::Rona => out.u8(1),
+        NotReadyReason::Said(label) => out.u8(2).str(label.as_str()),
+        NotReadyReason::Supervisor(label) => out.u8(3).str(label.as_str()),
+        NotReadyReason::PhoneOff => out.u8(4),
+        NotReadyReason::OtherCall => out.u8(5),
+    };
 }
 
-/// Returns whether contact `id` was live just before the first of `events`. `events` are the
-/// remaining events of a log entry, and `centre` is the state after that entry, in which a new
-/// contact may have reused the id.
-fn was_live(id: &ContactId, events: &[Event], centre: &Centre) -> bool {
-    let live = centre.contact(id);
-    // Fast path: most contacts arrived before the entry, which may have thousands of events.
-    if live.is_some_and(|contact| contact.arrived < centre.entry.previous) {
-        return true;
+pub(crate) fn digest_state(out: &mut Digest, state: &AgentState) {
+    match state {
+        AgentState::Ready => {
+            out.u8(0);
+        }
+        AgentState::NotReady(reason) => digest_not_ready(out.u8(1), reason),
+        AgentState::Unreachable => {
+            out.u8(2);
+        }
     }
-    let next = events.iter().find_map(|event| match event {
-        Event::Contact { contact, what } if contact == id => match what {
-            ContactEvent::Closed(_) => Some(true),
-            ContactEvent::Enqueued { .. } => Some(false),
-            _ => None,
-        },
-        _ => None,
-    });
-    next.unwrap_or(live.is_some())
 }

@@ -2,10 +2,10 @@
 
 use alloc::vec::Vec;
 
-use crate::elevation::Elevation;
 use crate::ids::{ContactId, DrillId, NodeId, OfferToken, Revision, Seq, SessionEpoch};
 use crate::record::RejectReason;
 use crate::time::{AttendedTime, LogTime};
+use crate::values::elevation::Elevation;
 
 /// The stage that a contact assigned to an agent has reached, from offer to wrap-up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

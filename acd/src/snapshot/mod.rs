@@ -31,6 +31,7 @@ mod dedup;
 mod holders;
 mod island;
 mod members;
+pub(crate) mod merge_builder;
 mod metrics;
 mod objects;
 mod operations;

@@ -12,9 +12,9 @@ use alloc::vec::Vec;
 use super::bad;
 use crate::contact::{Contact, Engagement, Stage};
 use crate::ids::OfferToken;
-use crate::matching::{MatchView, view};
 use crate::rejection::Rejection;
 use crate::state::centre::Centre;
+use crate::state::matching::{MatchView, view};
 use crate::table::Slot;
 
 impl Centre {

@@ -15,7 +15,7 @@ use crate::ids::{
 };
 use crate::metrics::{AgentCounters, Block, OutgoingCounters};
 use crate::queue::Queue;
-use crate::record::AgentState;
+use crate::record::{AgentState, digest_not_ready, digest_state};
 use crate::site::Site;
 use crate::state::roster::Profiles;
 pub use crate::state::roster::RosterEntry;
@@ -23,7 +23,7 @@ use crate::table::{Entity, Fork, KeyHashes, Slot};
 use crate::text::Label;
 use crate::time::{AttendedTime, LogTime, Millis};
 
-pub use crate::compat::aliases::agent::*;
+released_names!(agent);
 
 /// Whether an agent can be offered contacts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -436,29 +436,6 @@ impl Agent {
     /// Returns the time at which the agent's temporary move to other queues ends, if there is one.
     pub(crate) fn next_review(&self) -> Option<LogTime> {
         self.moved.as_ref().map(|m| m.until)
-    }
-}
-
-pub(crate) fn digest_not_ready(out: &mut Digest, reason: &NotReadyReason) {
-    match reason {
-        NotReadyReason::LoggedIn => out.u8(0),
-        NotReadyReason::Rona => out.u8(1),
-        NotReadyReason::Said(label) => out.u8(2).str(label.as_str()),
-        NotReadyReason::Supervisor(label) => out.u8(3).str(label.as_str()),
-        NotReadyReason::PhoneOff => out.u8(4),
-        NotReadyReason::OtherCall => out.u8(5),
-    };
-}
-
-pub(crate) fn digest_state(out: &mut Digest, state: &AgentState) {
-    match state {
-        AgentState::Ready => {
-            out.u8(0);
-        }
-        AgentState::NotReady(reason) => digest_not_ready(out.u8(1), reason),
-        AgentState::Unreachable => {
-            out.u8(2);
-        }
     }
 }
 

@@ -11,7 +11,6 @@ use crate::channel::Channel;
 use crate::collections::chunks::Chunks;
 use crate::collections::digest::Digest;
 use crate::command::Request;
-use crate::elevation::Elevation;
 use crate::ids::{AgentId, ContactId, OfferToken, PrincipalId, RequestId, Seq};
 use crate::limits;
 use crate::record::{Outcome, RejectReason};
@@ -19,6 +18,7 @@ use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::state::request_quota::{RequestAccount, RequestCharge, RequestQuotas};
 use crate::time::LogTime;
+use crate::values::elevation::Elevation;
 
 /// The summary of a recently closed contact, kept so that retried commands for it can be
 /// deduplicated.

@@ -20,7 +20,7 @@ use crate::ids::{PrincipalId, Revision};
 use crate::table::Entity;
 use crate::time::LogTime;
 
-pub use crate::compat::aliases::identity::*;
+released_names!(identity);
 
 /// A user or machine certificate that is registered in the cluster's state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

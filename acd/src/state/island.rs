@@ -1,57 +1,12 @@
-//! Island mode: a site that is partitioned from the quorum serves its own callers, then merges the
-//! result into the cluster.
-//!
-//! ```text
-//! cluster state ── Isolated ──▶ island: own callers, agents and log ── EndIsland
-//!                                  │ closed contacts, while running        │ the rest
-//! cluster: keeps queue positions ◀─┴─ Adopt 0, 1, 2, … ────────────────────┘
-//! ```
-//!
-//! - An island has the voice calls that its site's connectors carry, and those that start there.
-//!   Anything else would be served on both sides.
-//! - It assigns sequence numbers from its own range, so its offers and sessions stay distinct after
-//!   the merge.
-//! - The merge consists of parts that are applied in order and are idempotent.
-//! - Closed contacts become records, counted where and when they ended. Live contacts continue with
-//!   their queue position and agent.
+//! The state of [island mode](crate::island): the status of an island, and the progress of merges.
 
 use alloc::vec::Vec;
 
-use bytes::Bytes;
-use prost::Message;
-use proto::stored::v1;
-use v1::island_item::Item;
-
-use crate::codec::encode_record;
 use crate::collections::digest::Digest;
-use crate::command::ClusterCommand;
-use crate::ids::{NodeId, PrincipalId, Seq, SiteId};
-use crate::limits::ISLAND_PART_BYTES;
-use crate::record::Record;
+use crate::ids::{NodeId, PrincipalId, Seq};
 use crate::state::centre::Centre;
 use crate::time::LogTime;
-
-pub use crate::compat::aliases::island::*;
-
-/// A period in which a site served its own callers while partitioned from the quorum.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Island {
-    /// A random non-zero number that identifies this period of island mode.
-    pub epoch: u64,
-    /// The partitioned site that runs in island mode.
-    pub site: SiteId,
-    /// Time at which the site entered island mode.
-    pub began: LogTime,
-    /// The index of the last cluster log entry that the site had received before it entered island
-    /// mode.
-    pub index: u64,
-    /// The last sequence number that the cluster had assigned in the log entries that the island
-    /// received before the partition.
-    pub after: Seq,
-    /// The ingresses that have joined the island. Only their calls are merged, since other calls
-    /// may be on another island of the site.
-    pub front_ends: Vec<PrincipalId>,
-}
+pub use crate::values::island::Island;
 
 /// The status of an island, as recorded in that island's own state.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -90,11 +45,6 @@ pub struct IslandMerge {
 }
 
 impl Island {
-    /// Returns whether an ingress has joined this island.
-    pub fn has(&self, ingress: &str) -> bool {
-        self.front_ends.iter().any(|listed| listed.as_str() == ingress)
-    }
-
     /// Returns whether this island's view of calls is stale, so that `ingress` would lose calls by
     /// connecting to it.
     ///
@@ -181,77 +131,6 @@ const SEQ_RANGE_COUNT: u64 = 64;
 pub(crate) fn island_seq_base(last_seq: Seq, node: NodeId) -> Seq {
     let round = SEQ_RANGE_SIZE * SEQ_RANGE_COUNT;
     Seq((last_seq.0 / round + 1) * round + node.0 % SEQ_RANGE_COUNT * SEQ_RANGE_SIZE)
-}
-
-/// Splits an island's records and state into the batches (parts) in which they are merged into the
-/// cluster. The same records and state always produce the same batches.
-pub struct MergeBuilder<'a> {
-    centre: &'a Centre,
-    own: &'a OwnIsland,
-    part: u32,
-    items: Vec<Bytes>,
-    bytes: usize,
-}
-
-impl<'a> MergeBuilder<'a> {
-    /// Creates a builder of merge batches for `centre`. Returns `None` unless `centre` is the state
-    /// of a site in island mode.
-    pub fn new(centre: &'a Centre) -> Option<Self> {
-        let own = centre.island()?;
-        Some(Self { centre, own, part: 0, items: Vec::new(), bytes: 0 })
-    }
-
-    /// Creates a builder that resumes at the merge batch with index `part`. The caller must know
-    /// the record with which that batch starts.
-    pub fn from_part(centre: &'a Centre, part: u32) -> Option<Self> {
-        Some(Self { part, ..Self::new(centre)? })
-    }
-
-    /// Adds one of the island's records to the current merge batch. Returns the command that merges
-    /// the batch into the cluster once it is full. Records must be added in log order from the
-    /// start.
-    pub fn add(&mut self, record: &Record) -> Option<ClusterCommand> {
-        match record {
-            // The state keeps the agents' time until the end, and the cluster recounts the
-            // contacts.
-            Record::Tally(_) => None,
-            record => self.push(Item::Record(encode_record(record).into())),
-        }
-    }
-
-    /// Returns the remaining merge commands, which include the live state. Empty until the island
-    /// has ended.
-    #[doc(alias = "finish")]
-    pub fn rest(mut self) -> Vec<ClusterCommand> {
-        let mut parts = Vec::new();
-        if let Some(over) = self.own.over {
-            for item in self.centre.items_to_merge(&self.own.island, over) {
-                parts.extend(self.push(item));
-            }
-            parts.push(self.take_part(true));
-        }
-        parts
-    }
-
-    fn push(&mut self, item: Item) -> Option<ClusterCommand> {
-        let item = v1::IslandItem { item: Some(item) }.encode_to_vec();
-        let is_full = self.bytes + item.len() > ISLAND_PART_BYTES && !self.items.is_empty();
-        let part = is_full.then(|| self.take_part(false));
-        self.bytes += item.len();
-        self.items.push(item.into());
-        part
-    }
-
-    fn take_part(&mut self, last: bool) -> ClusterCommand {
-        let (part, items) = (self.part, core::mem::take(&mut self.items));
-        (self.part, self.bytes) = (part + 1, 0);
-        // The cluster must not advance into the island's range while the island is still assigning
-        // numbers.
-        let drawn =
-            if self.own.over.is_some() { self.centre.last_seq } else { self.own.island.after };
-        let island = self.own.island.clone();
-        ClusterCommand::Adopt { island, drawn, part, last, items }
-    }
 }
 
 impl Centre {

@@ -16,7 +16,7 @@ use crate::rejection::Rejection;
 use crate::site::NodeRole;
 use crate::time::LogTime;
 
-pub use crate::compat::aliases::members::*;
+released_names!(members);
 
 /// A single-use token with which a new node joins the cluster. Only its issuer and the joining node
 /// know the secret; the state holds only a hash.

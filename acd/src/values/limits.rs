@@ -3,12 +3,6 @@
 //!
 //! Limits apply to new arrivals. A contact that returns to a queue is never rejected.
 
-pub use crate::features::alarms::limits::*;
-pub use crate::features::drills::limits::*;
-pub use crate::features::elevations::limits::*;
-pub use crate::features::sign_in::limits::*;
-pub use crate::features::ssh_keys::limits::*;
-pub use crate::features::webhooks::limits::*;
 use crate::level;
 use crate::time::Millis;
 
@@ -416,3 +410,22 @@ pub const STAMP_MAX: u64 = 32_472_144_000_000;
 pub const HEAD_START_STRICT: Millis = Millis::days(3_650);
 /// Length of a statistics interval.
 pub const INTERVAL: Millis = Millis::minutes(15);
+
+// -- Credentials and webhooks in commands -------------------------------------------------
+
+/// Maximum size in bytes of an SSH key. An 8,192-bit RSA key takes 1,400.
+pub const SSH_KEY_BYTES_MAX: usize = 2_048;
+
+/// The maximum length in bytes of a password hash. A hash with the usual Argon2id parameters takes
+/// 97 bytes.
+pub const PASSWORD_HASH_BYTES_MAX: usize = 200;
+
+/// The maximum number of event types in a webhook's filter. This is more than the number of types
+/// that exist.
+pub const WEBHOOK_EVENTS_MAX: usize = 64;
+
+/// Maximum number of queues in a webhook's filter.
+pub const WEBHOOK_QUEUES_MAX: usize = 64;
+
+/// The maximum number of private IP addresses that one webhook may be configured to connect to.
+pub const WEBHOOK_ADDRESSES_MAX: usize = 16;

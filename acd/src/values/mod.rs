@@ -3,11 +3,19 @@
 
 pub mod channel;
 pub mod customer_id;
+pub(crate) mod elevation;
 pub mod ids;
+pub(crate) mod island;
 pub mod level;
-pub mod limits;
+pub(crate) mod limits;
+pub(crate) mod node_role;
+pub(crate) mod object_kind;
+pub(crate) mod origin;
+pub(crate) mod password_hash;
+pub(crate) mod public_key;
 pub mod rejection;
 pub(crate) mod roles;
 pub mod rules;
+pub(crate) mod stored;
 pub mod text;
 pub mod time;

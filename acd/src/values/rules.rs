@@ -23,7 +23,7 @@ use alloc::vec::Vec;
 
 use crate::ids::NodeId;
 
-pub use crate::compat::aliases::rules::*;
+released_names!(rules);
 
 /// The highest feature level that one cluster node's binary supports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -23,7 +23,7 @@ use crate::state::centre::Centre;
 use crate::table::Fork;
 use crate::time::LogTime;
 
-pub use crate::compat::aliases::census::*;
+released_names!(census);
 
 /// An immutable snapshot of the tables needed to compute a `Census`. It can be sent to and counted
 /// on another thread.

@@ -8,18 +8,18 @@ use crate::agent::{Agent, Presence};
 use crate::board::Board;
 use crate::channel::Medium;
 use crate::contact::{Contact, PastOffer, QueuePosition, Stage};
-use crate::event::OfferReason;
-use crate::ids::{AgentId, ContactId, OfferToken, QueueId, SiteId, SkillId};
-use crate::matching::Matcher;
-use crate::matching::fit::{Demand, DemandKey, Ineligibility, SupplyKey};
+use crate::ids::{AgentId, ContactId, QueueId, SiteId, SkillId};
 use crate::queue::Queue;
 use crate::scope::Scope;
 use crate::site::Site;
 use crate::state::centre::Centre;
+pub use crate::state::contact::assigned_agent::AssignedAgent;
+use crate::state::matching::Matcher;
+use crate::state::matching::fit::{Demand, DemandKey, Ineligibility, SupplyKey};
 use crate::table::Slot;
 use crate::time::{LogTime, Millis};
 
-pub use crate::compat::aliases::explain::*;
+released_names!(explain);
 
 /// The reason why a waiting contact cannot be offered to an agent. Variants are in evaluation
 /// order, and the first that applies is reported.
@@ -83,21 +83,6 @@ impl Rule {
             Self::None => "none",
         }
     }
-}
-
-/// The agent who is offered or is handling a contact, and why routing selected that agent.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct AssignedAgent {
-    /// Id of the agent.
-    pub agent: AgentId,
-    /// The site the agent works at.
-    pub site: SiteId,
-    /// The fencing token of the offer that assigned the contact to the agent.
-    pub token: OfferToken,
-    /// The time at which the contact was offered to the agent.
-    pub offered: LogTime,
-    /// The routing criteria that selected the agent.
-    pub reason: OfferReason,
 }
 
 /// A routing explanation: why a contact is still waiting, or why it went to its agent.

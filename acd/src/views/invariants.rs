@@ -11,9 +11,9 @@ use crate::channel::Medium;
 use crate::contact::Stage;
 use crate::features::dispatch;
 use crate::level;
-use crate::matching::Availability;
 use crate::roles::{Principal, Role, Roles};
 use crate::state::centre::Centre;
+use crate::state::matching::Availability;
 
 impl Centre {
     /// Checks all invariants, and describes the first violation.

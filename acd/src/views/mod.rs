@@ -5,5 +5,6 @@ pub mod census;
 pub(crate) mod estimate;
 pub mod explain;
 pub mod impact;
+mod invariants;
 pub mod preview;
 pub(crate) mod probe;

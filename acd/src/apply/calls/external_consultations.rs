@@ -6,20 +6,18 @@
 
 use crate::apply::Outcome;
 use crate::apply::contacts::enqueue::NewContact;
+use crate::apply::contacts::numbers::DIALLED_ATTRIBUTE;
 use crate::channel::{Channel, Medium};
 use crate::config::{PhoneNumber, Requirements};
 use crate::contact::{Contact, Engagement};
 use crate::event::{ContactEvent, OfferEnd};
 use crate::ids::ContactId;
-use crate::matching::{AgentSelection, MatchView, named, view};
 use crate::record::Outcome as Ending;
 use crate::rejection::Rejection;
 use crate::state::centre::Centre;
+use crate::state::matching::{AgentSelection, MatchView, named, view};
 use crate::table::Slot;
 use crate::text::Attributes;
-
-/// The name of the contact attribute that holds the phone number dialled by an agent.
-pub(crate) const DIALLED_ATTRIBUTE: &str = "to";
 
 impl Centre {
     /// Starts a consultation between the contact's agent and an external phone number. The calling

@@ -8,23 +8,23 @@ use alloc::boxed::Box;
 
 use crate::agent::Agent;
 use crate::apply::Outcome;
+use crate::apply::contacts::numbers::DIALLED_ATTRIBUTE;
 use crate::channel::{Channel, Medium};
 use crate::collections::digest::Digest;
 use crate::command::BridgeFailure;
 use crate::config::{PhoneNumber, Priority, Requirements};
 use crate::contact::{Contact, Engagement};
 use crate::ids::{AgentId, ContactId, PrincipalId, QueueId, SessionEpoch, SiteId};
-use crate::matching::{AgentSelection, MatchView, named, view};
 use crate::metrics::OutgoingCounters;
 use crate::queue::Queue;
 use crate::record::Outcome as Ending;
 use crate::rejection::Rejection;
 use crate::roles::Role;
 use crate::state::centre::Centre;
+use crate::state::matching::{AgentSelection, MatchView, named, view};
 use crate::table::Slot;
 use crate::text::Attributes;
 
-use crate::apply::calls::external_consultations::DIALLED_ATTRIBUTE;
 use crate::apply::contacts::enqueue::NewContact;
 
 /// An agent's request to call a customer.

@@ -5,6 +5,7 @@ use alloc::sync::Arc;
 use crate::agent::{Agent, TransferWrapUp};
 use crate::apply::Outcome;
 use crate::apply::contacts::admission::Admission;
+use crate::apply::contacts::closing::disposition_event;
 use crate::channel::{Channel, Medium};
 use crate::collections::timers::DeadlineOwner;
 use crate::command::{TransferTarget, WorkCommand};
@@ -13,13 +14,13 @@ use crate::contact::{Contact, ContactSegment, Engagement, Stage};
 use crate::event::{AgentEvent, ContactEvent, Event, OfferEnd};
 use crate::event_history::HistoryEvent;
 use crate::ids::{AgentId, ContactId, OfferToken, PrincipalId, SessionEpoch};
-use crate::matching::{AgentSelection, MatchView, named, view};
 use crate::queue::Queue;
 use crate::record::Outcome as Ending;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::report::Attribution;
 use crate::state::centre::Centre;
+use crate::state::matching::{AgentSelection, MatchView, named, view};
 use crate::table::Slot;
 use crate::text::{Label, Notes};
 use crate::time::Millis;
@@ -533,20 +534,6 @@ impl Centre {
     /// statistics count.
     pub(crate) fn is_customer(&self, slot: Slot<Contact>) -> bool {
         self.contacts.get(slot).is_customer(self.feature_level)
-    }
-}
-
-/// Returns the event for a disposition or resolution, or `None` if neither is given.
-pub(crate) fn disposition_event(
-    disposition: Option<Label>,
-    resolved: Option<bool>,
-) -> Option<ContactEvent> {
-    match (disposition, resolved) {
-        (Some(disposition), Some(resolved)) => {
-            Some(ContactEvent::DispositionSet { disposition, resolved })
-        }
-        (Some(disposition), None) => Some(ContactEvent::SubjectSet { disposition }),
-        (None, resolved) => resolved.map(|resolved| ContactEvent::ResolvedSet { resolved }),
     }
 }
 

@@ -10,9 +10,9 @@
 use alloc::vec::Vec;
 
 use crate::contact::Stage;
-use crate::matching::{MatchView, view};
 use crate::site::Site;
 use crate::state::centre::Centre;
+use crate::state::matching::{MatchView, view};
 use crate::table::Slot;
 
 impl Centre {

@@ -4,7 +4,6 @@ use alloc::boxed::Box;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use crate::apply::calls::transfers::disposition_event;
 use crate::apply::contacts::history::service_target;
 use crate::apply::unknown_object;
 use crate::contact::{Contact, ContactSegment, Details, Engagement, Stage};
@@ -333,4 +332,18 @@ fn disposition_amendments(
     };
     let others = earlier_segments.into_iter().filter(is_other);
     others.filter_map(|input| disposition_event(input.disposition, input.resolved)).collect()
+}
+
+/// Returns the event for a disposition or resolution, or `None` if neither is given.
+pub(crate) fn disposition_event(
+    disposition: Option<Label>,
+    resolved: Option<bool>,
+) -> Option<ContactEvent> {
+    match (disposition, resolved) {
+        (Some(disposition), Some(resolved)) => {
+            Some(ContactEvent::DispositionSet { disposition, resolved })
+        }
+        (Some(disposition), None) => Some(ContactEvent::SubjectSet { disposition }),
+        (None, resolved) => resolved.map(|resolved| ContactEvent::ResolvedSet { resolved }),
+    }
 }

@@ -8,18 +8,10 @@ use crate::command::{Command, ContactCommand, WorkCommand};
 use crate::contact::Contact;
 use crate::event_history::{HistoryEvent, SimpleEvent};
 use crate::state::centre::Centre;
+use crate::state::late_event::LateEvent;
 use crate::table::Slot;
 use crate::time::{LogTime, Millis};
 use crate::{level, limits};
-
-/// How late the ingress reported the event in the command being applied. The default means on time.
-#[derive(Clone, Copy, Default)]
-pub(crate) struct LateEvent {
-    age: Millis,
-    /// The contact whose event the ingress reported late, and the earlier time to record for that
-    /// event. `None` if nothing is backdated.
-    backdated: Option<(Slot<Contact>, LogTime)>,
-}
 
 impl Centre {
     /// Returns the state needed to backdate the event that `command` reports, which happened `age`

@@ -2,14 +2,14 @@
 
 pub(crate) mod admission;
 mod callbacks;
-mod closing;
+pub(crate) mod closing;
 mod double_calls;
 pub(crate) mod enqueue;
 mod erasure;
 pub(crate) mod history;
 mod ingress;
 pub(crate) mod late_events;
-mod numbers;
+pub(crate) mod numbers;
 pub(crate) mod offers;
 pub(crate) mod scheduled_callbacks;
 pub(crate) mod waiting;

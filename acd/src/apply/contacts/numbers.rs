@@ -6,7 +6,6 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::apply::calls::external_consultations::DIALLED_ATTRIBUTE;
 use crate::channel::{Channel, Medium};
 use crate::command::{AgentCommand, Command, ContactCommand, Submission, WorkCommand};
 use crate::config::{NumberPlan, NumberSource, PhoneNumber};
@@ -17,6 +16,9 @@ use crate::site::Site;
 use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::text::Attributes;
+
+/// The name of the contact attribute that holds the phone number dialled by an agent.
+pub(crate) const DIALLED_ATTRIBUTE: &str = "to";
 
 /// Returns the name of the attribute that holds the customer's phone number for contacts on
 /// `channel`.

@@ -6,8 +6,8 @@
 use alloc::string::String;
 
 use crate::apply::Outcome;
-use crate::apply::calls::external_consultations::DIALLED_ATTRIBUTE;
 use crate::apply::contacts::enqueue::NewContact;
+use crate::apply::contacts::numbers::DIALLED_ATTRIBUTE;
 use crate::channel::{Channel, Medium};
 use crate::collections::digest::Digest;
 use crate::config::PhoneNumber;

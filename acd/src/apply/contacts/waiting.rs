@@ -2,19 +2,19 @@
 
 use alloc::boxed::Box;
 
-use crate::apply::calls::external_consultations::DIALLED_ATTRIBUTE;
 use crate::apply::contacts::admission::Admission;
+use crate::apply::contacts::numbers::DIALLED_ATTRIBUTE;
 use crate::channel::{Channel, Media, Medium};
 use crate::config::{Overflow, SitePolicy};
 use crate::contact::{Callback, Contact, Origin, Preferred, Stage};
 use crate::event::{ContactEvent, OverflowCause};
 use crate::ids::{AgentId, PrincipalId};
-use crate::matching::fit::DemandKey;
-use crate::matching::{MatchView, view};
 use crate::metrics::QueueCounters;
 use crate::queue::Queue;
 use crate::record::{Outcome, RejectReason};
 use crate::state::centre::Centre;
+use crate::state::matching::fit::DemandKey;
+use crate::state::matching::{MatchView, view};
 use crate::table::Slot;
 use crate::time::{AttendedTime, LogTime, Millis};
 use crate::{level, limits};

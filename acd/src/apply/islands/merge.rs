@@ -20,7 +20,7 @@ use v1::island_item::Item;
 
 use crate::agent::{Agent, Presence};
 use crate::apply::Outcome;
-use crate::apply::calls::transfers::disposition_event;
+use crate::apply::contacts::closing::disposition_event;
 use crate::apply::islands::cross_site::add_remote_input;
 use crate::codec::decode_record;
 use crate::codec::stored::{Stored, malformed};

@@ -9,12 +9,10 @@ use core::fmt::Display;
 
 use crate::collections::digest::Digest;
 use crate::ids::{AlarmId, PrincipalId};
+pub use crate::metrics::JUDGED_MIN;
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
 
-/// Minimum number of contacts that must have finished waiting for a service level to be meaningful.
-#[doc(alias = "SAMPLE_SIZE_MIN")]
-pub const JUDGED_MIN: u32 = 20;
 /// Minimum free disk space, in percent. A disk with less may fill up overnight.
 pub const DISK_FREE_PERCENT_MIN: u64 = 10;
 /// Minimum remaining validity of a node certificate. Nodes renew 30 days before expiry, so less

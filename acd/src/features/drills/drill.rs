@@ -25,7 +25,7 @@ use crate::rejection::Rejection;
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
 
-pub use crate::compat::aliases::drill::*;
+released_names!(drill);
 
 /// The failure that a drill rehearses.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -26,7 +26,7 @@ use crate::scope::{RoleLimit, Scope};
 use crate::table::Entity;
 use crate::time::LogTime;
 
-pub use crate::compat::aliases::assertion::*;
+released_names!(assertion);
 
 /// An IdP assertion: a time-limited confirmation by the OpenID provider that a person's account is
 /// valid, with the roles that it grants.

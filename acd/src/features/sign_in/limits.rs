@@ -26,9 +26,6 @@ pub const VOUCHERS_MAX: usize = HOLDERS_MAX;
 /// The maximum number of stored passwords, one per principal. They take 50 MB at 350 B per
 /// password.
 pub const PASSWORDS_MAX: usize = HOLDERS_MAX;
-/// The maximum length in bytes of a password hash. A hash with the usual Argon2id parameters takes
-/// 97 bytes.
-pub const PASSWORD_HASH_BYTES_MAX: usize = 200;
 /// The maximum number of outstanding invitations to choose a password, enough to onboard a large
 /// centre in one day. They take 12 MB at 250 B per invitation.
 pub const INVITATIONS_MAX: usize = 50_000;

@@ -3,47 +3,12 @@
 //! An administrator invites a user, who then chooses a password at sign-in. The state holds only
 //! hashes, so its contents grant no access.
 
-use core::fmt;
-
-use ecow::EcoString;
-
 use crate::collections::digest::Digest;
 use crate::ids::PrincipalId;
-use crate::limits;
-use crate::rejection::Rejection;
 use crate::ssh_key::PublicKey;
 use crate::table::Entity;
 use crate::time::LogTime;
-
-/// The Argon2id hash of a password as a PHC string (`$argon2id$v=19$m=…`).
-///
-/// Nodes compute it and verify passwords against it. `Debug` does not print it.
-#[derive(Clone, PartialEq, Eq)]
-pub struct PasswordHash(EcoString);
-
-impl PasswordHash {
-    /// Parses a hash. Returns [`Rejection::Malformed`] unless it is an Argon2id PHC string.
-    pub fn new(text: &str) -> Result<Self, Rejection> {
-        let is_hash = text.starts_with("$argon2id$")
-            && text.len() <= limits::PASSWORD_HASH_BYTES_MAX
-            && text.bytes().all(|b| b.is_ascii_graphic());
-        match is_hash {
-            true => Ok(Self(EcoString::from(text))),
-            false => Err(Rejection::Malformed { what: "the hash is of another kind".into() }),
-        }
-    }
-
-    /// Returns the PHC string.
-    pub fn as_str(&self) -> &str {
-        &self.0
-    }
-}
-
-impl fmt::Debug for PasswordHash {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("$argon2id$…")
-    }
-}
+pub use crate::values::password_hash::PasswordHash;
 
 /// A user's password.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -111,7 +76,7 @@ mod tests {
         let hash = PasswordHash::new(text).unwrap();
         assert_eq!(hash.as_str(), text);
         assert!(!format!("{hash:?}").contains("AAAA"));
-        let long = format!("{text}{}", "B".repeat(limits::PASSWORD_HASH_BYTES_MAX));
+        let long = format!("{text}{}", "B".repeat(crate::limits::PASSWORD_HASH_BYTES_MAX));
         for invalid in ["", "secret", "$argon2i$v=19$m=8$A$B", "$argon2id$ $A$B", long.as_str()] {
             let refused = PasswordHash::new(invalid).unwrap_err();
             assert_eq!(refused.code(), "malformed");

@@ -5,5 +5,3 @@ use crate::limits::PRINCIPALS_MAX;
 /// The maximum total number of SSH and API keys, equal to the maximum number of principals. They
 /// take 3 MB at 300 B per key.
 pub const SSH_KEYS_MAX: usize = PRINCIPALS_MAX;
-/// Maximum size in bytes of an SSH key. An 8,192-bit RSA key takes 1,400.
-pub const SSH_KEY_BYTES_MAX: usize = 2_048;

@@ -5,13 +5,6 @@ use crate::time::Millis;
 /// The maximum number of webhooks, with room for test endpoints. Each webhook takes up to 10 KB of
 /// state, and 4 MiB of in-flight events in a gateway.
 pub const WEBHOOKS_MAX: usize = 16;
-/// The maximum number of event types in a webhook's filter. This is more than the number of types
-/// that exist.
-pub const WEBHOOK_EVENTS_MAX: usize = 64;
-/// Maximum number of queues in a webhook's filter.
-pub const WEBHOOK_QUEUES_MAX: usize = 64;
-/// The maximum number of private IP addresses that one webhook may be configured to connect to.
-pub const WEBHOOK_ADDRESSES_MAX: usize = 16;
 /// The duration of the lease that entitles one gateway to deliver a webhook's events. It outlasts a
 /// leader election, yet is short enough that the webhook's receiver hardly notices the loss of the
 /// gateway's site.

@@ -12,9 +12,10 @@ use crate::ids::{
     SessionEpoch, SiteId,
 };
 use crate::record::{AgentRecord, AuditRecord};
-use crate::site::NodeRole;
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
+use crate::values::node_role::NodeRole;
+pub use crate::values::object_kind::ObjectKind;
 
 /// The reason why an agent is not ready.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -142,32 +143,6 @@ impl SiteState {
             Self::Drained => "drained",
         }
     }
-}
-
-/// The kind of a configured object.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[repr(u8)]
-pub enum ObjectKind {
-    /// A queue.
-    Queue = 0,
-    /// An agent's roster entry.
-    Agent = 1,
-    /// A site.
-    Site = 2,
-    /// A skill.
-    Skill = 3,
-    /// A calendar of opening hours.
-    Calendar = 4,
-    /// A principal's roles.
-    Principal = 5,
-    /// The settings of the centre.
-    Settings = 6,
-    /// A break reason code.
-    Break = 7,
-    /// A disposition code.
-    Disposition = 8,
-    /// A webhook.
-    Webhook = 9,
 }
 
 /// An alarm event.

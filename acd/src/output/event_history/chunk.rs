@@ -9,12 +9,13 @@ use alloc::vec::Vec;
 use super::{HistoryEntry, HistoryEvent, SimpleEvent};
 use crate::channel::Channel;
 use crate::collections::digest::Digest;
+use crate::collections::lists::deduplicated;
 use crate::config::ServiceTarget;
-use crate::contact::Origin;
 use crate::ids::{AgentId, QueueId, SiteId};
 use crate::limits;
-use crate::record::{deduplicated, queues_on, sites_on};
+use crate::record::{queues_on, sites_on};
 use crate::time::{LogTime, Millis};
+use crate::values::origin::Origin;
 
 /// Consecutive events of a long contact history, recorded separately while the contact is live.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -21,7 +21,7 @@ use crate::ids::{AgentId, ContactId, QueueId, SiteId};
 use crate::limits;
 use crate::time::Millis;
 
-pub use crate::compat::aliases::event_history::*;
+released_names!(event_history);
 
 /// A timestamped event in a contact's history.
 #[derive(Clone, Debug, PartialEq, Eq)]

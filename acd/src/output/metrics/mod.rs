@@ -5,12 +5,15 @@
 //! Blocks roll over lazily on the next write. A reader passes a point in time and gets zeros for an
 //! interval in which nothing was counted.
 
-use crate::alarm::JUDGED_MIN;
 use crate::collections::digest::Digest;
 use crate::config::{ServiceTarget, Settings};
 use crate::limits;
 use crate::record::Outcome;
 use crate::time::{LogTime, Millis};
+
+/// Minimum number of contacts that must have finished waiting for a service level to be meaningful.
+#[doc(alias = "SAMPLE_SIZE_MIN")]
+pub const JUDGED_MIN: u32 = 20;
 
 /// Upper bounds of the wait time histogram's buckets, in seconds. A final bucket is unbounded.
 pub const WAIT_BUCKETS_S: [u64; 11] = [5, 10, 15, 20, 30, 45, 60, 120, 300, 600, 1_800];

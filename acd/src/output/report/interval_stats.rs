@@ -15,7 +15,6 @@ use super::counts::{Attribution, StatsAccumulator};
 use super::keyed_counters::{Counted, Hashed};
 use super::late::is_late;
 use super::{AgentTime, Subject, Sums};
-use crate::agent::digest_state;
 use crate::channel::Channel;
 use crate::collections::chunks::Chunks;
 use crate::collections::digest::Digest;
@@ -24,6 +23,7 @@ use crate::event_history::HistoryChunk;
 use crate::ids::{AgentId, QueueId};
 use crate::limits;
 use crate::metrics::{Counters, OutgoingCounters, QueueCounters, interval_start};
+use crate::record::digest_state;
 use crate::record::{AgentRecord, ContactRecord};
 use crate::time::{LogTime, Millis};
 

@@ -42,7 +42,7 @@ use crate::metrics::{OutgoingCounters, QueueCounters, Ratio};
 use crate::record::{AgentRecord, AgentState, ContactRecord, Record};
 use crate::time::{LogTime, Millis};
 
-pub use crate::compat::aliases::report::*;
+released_names!(report);
 
 /// The dimension by which a report is grouped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -27,7 +27,6 @@ use crate::ids::{
     Revision, Seq, SiteId,
 };
 use crate::island::{IslandMerge, OwnIsland};
-use crate::matching::{MatchView, Matcher, view};
 use crate::members::{IssuedToken, JoinToken, Recovery};
 use crate::queue::Queue;
 use crate::record::Amendment;
@@ -35,7 +34,9 @@ use crate::report::IntervalStats;
 use crate::roles::Principal;
 use crate::site::{Node, Site};
 use crate::state::call_leases::CallLeases;
+use crate::state::late_event::LateEvent;
 use crate::state::lines::{LiveCalls, PhoneIndex};
+use crate::state::matching::{MatchView, Matcher, view};
 use crate::state::roster::Profiles;
 use crate::table::{Slot, Table};
 use crate::text::Label;
@@ -188,7 +189,7 @@ pub(crate) struct EntryProgress {
     pub(crate) state_setter: Option<(AgentId, PrincipalId)>,
     /// How late an ingress reported the event in the current command, such as a hang-up. Used to
     /// backdate the event to when it happened.
-    pub(crate) late: crate::apply::contacts::late_events::LateEvent,
+    pub(crate) late: LateEvent,
     /// The phone numbers that the receiving node expanded to E.164 for the current command.
     pub(crate) numbers: Vec<crate::command::CompletedNumber>,
 }

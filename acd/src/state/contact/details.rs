@@ -2,12 +2,12 @@
 
 use alloc::vec::Vec;
 
-use crate::channel::Channel;
 use crate::collections::digest::Digest;
-use crate::ids::{ContactId, OfferToken, SiteId};
+use crate::ids::{ContactId, OfferToken};
 use crate::limits;
 use crate::text::{Attributes, Label, Notes};
 use crate::time::{AttendedTime, Millis};
+pub use crate::values::origin::Origin;
 
 /// Rarely used fields of a contact, stored separately to keep most contacts small.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -200,13 +200,4 @@ pub struct Callback {
     /// agent accepts the callback. Reset to zero once the ingress reports that the attempt
     /// connected or failed.
     pub called_until: AttendedTime,
-}
-
-/// The original channel and site of a contact that became a callback.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Origin {
-    /// The contact's channel before it became a callback.
-    pub channel: Channel,
-    /// The site that carried the contact's media before the contact became a callback.
-    pub site: SiteId,
 }

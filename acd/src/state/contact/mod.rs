@@ -11,6 +11,7 @@
 //!
 //! Each stage is normally ended by one of the parties, and otherwise by a deadline.
 
+pub(crate) mod assigned_agent;
 mod details;
 
 use alloc::{borrow::Cow, boxed::Box, string::String, vec::Vec};
@@ -35,7 +36,7 @@ use crate::table::{Entity, KeyHashes, Slot};
 use crate::text::{Attributes, Notes};
 use crate::time::{AttendedTime, LogTime, Millis};
 
-pub use crate::compat::aliases::contact::*;
+released_names!(contact);
 
 /// A contact's queue position, ordered by effective arrival and then sequence number. Smaller is
 /// earlier.

@@ -48,7 +48,7 @@ pub use history_visibility::PastVisibility;
 pub use queues::{QueueRow, RecentQueueStats};
 pub use sites::SiteRow;
 
-pub use crate::compat::aliases::board::*;
+released_names!(board);
 
 /// An immutable dashboard snapshot of the contact centre. It can be sent to and read on another
 /// thread.

@@ -25,8 +25,8 @@ use crate::contact::{Contact, PastOffer, Stage};
 use crate::event::OfferEnd;
 use crate::ids::{AgentId, QueueId};
 use crate::limits::PAST_OFFERS_MAX;
-use crate::matching::fit::{Demand, DemandKey, SiteScope, SupplyKey};
 use crate::queue::Queue;
+use crate::state::matching::fit::{Demand, DemandKey, SiteScope, SupplyKey};
 use crate::table::{Find, Index, Slot};
 use crate::time::{LogTime, Millis};
 

@@ -27,7 +27,7 @@ use crate::time::{LogTime, Millis};
 pub use self::arrivals::Newcomers;
 pub use self::predictions::{AgentPrediction, ContactPrediction, PredictedState, Staffing};
 
-pub use crate::compat::aliases::preview::*;
+released_names!(preview);
 
 /// The predicted effect of a sequence of commands.
 pub struct Preview {
