@@ -7,9 +7,9 @@ use std::path::Path;
 
 use acd::command::{ClusterCommand, Command};
 use acd::ids::NodeId;
+use node::bootstrap::{BootstrapConfig, BootstrapError, ClusterPlan, NewCluster};
 use node::config::{NodeConfig, Profile};
 use node::explain::Explain;
-use node::bootstrap::{BootstrapConfig, BootstrapError, ClusterPlan, NewCluster};
 use node::identity::{CertificateAuthority, Identity, KeyKind, Validity};
 use node::setup::{NodeSetup, SetupError};
 use rand::SeedableRng;

@@ -3,9 +3,9 @@
 use std::fs;
 use std::path::Path;
 
+use node::bootstrap::CONFIG_FILE;
 use node::daemon::Daemon;
 use node::environment::{SystemClock, TcpAcceptor, WallClock};
-use node::bootstrap::CONFIG_FILE;
 use node::setup::NodeSetup;
 
 use crate::common::*;

@@ -5,10 +5,10 @@ use futures::stream;
 use node::TokioRuntime;
 use node::raft::stored::{log_id_to_stored, payload_to_bytes, vote_to_stored};
 use node::raft::{LeaderId, LogId, Payload, Vote};
-use storage::DiskIdentity;
 use proto::peer::v1::append_response::Result as Appended;
 use proto::peer::v1::peer_client::PeerClient;
 use proto::peer::v1::{AppendRequest, AppendResponse, LogEntry};
+use storage::DiskIdentity;
 
 /// Creates an entry without commands.
 fn blank_entry(log_id: LogId) -> LogEntry {

@@ -8,14 +8,14 @@ use acd::text::Label;
 use futures::future::join;
 use node::TokioRuntime;
 use node::api::{ReadsService, Viewer};
+use node::bootstrap::{CertificateValidities, ClusterPlan, NewCluster, PlannedNode};
 use node::config::Profile;
 use node::daemon::Daemon;
 use node::environment::{RealDisk, SystemClock, TcpAcceptor, WallClock};
-use node::bootstrap::{CertificateValidities, ClusterPlan, NewCluster, PlannedNode};
 use node::identity::Validity;
 use node::setup::NodeSetup;
-use storage::records::{MemoryIndex, RecordStore};
 use openraft_rt::AsyncRuntime;
+use storage::records::{MemoryIndex, RecordStore};
 
 /// Timeout for detecting a hung test.
 const TEST_TIMEOUT: Duration = Duration::from_secs(120);

@@ -12,13 +12,13 @@ use acd::record::AuditRecord;
 use acd::roles::Role;
 use node::daemon::DaemonError;
 use node::explain::Explain;
-use storage::StorageError;
-use storage::records::OLD_INDEX_DIR;
 use prost::Message;
 use proto::api::v1 as api;
 use proto::api::v1::answer::Answer as Outcome;
 use proto::api::v1::reads_client::ReadsClient;
 use proto::stored::v1 as stored;
+use storage::StorageError;
+use storage::records::OLD_INDEX_DIR;
 use tonic::Code;
 
 const REASON: &str = "all nodes run the new program";

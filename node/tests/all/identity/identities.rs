@@ -3,8 +3,8 @@
 use crate::common::*;
 use acd::command::ConfigCommand;
 use acd::roles::{Role, Roles};
-use node::environment::{SystemClock, WallClock};
 use node::bootstrap::CA_FILE;
+use node::environment::{SystemClock, WallClock};
 use node::identity::{Identity, NewKey, Validity};
 use node::submit::Answer;
 use proto::api::v1 as api;

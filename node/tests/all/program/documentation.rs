@@ -3,8 +3,8 @@
 use std::fs;
 use std::path::Path;
 
-use node::config::{EventSettings, Limits, LogSettings, MetricsSettings, NodeConfig, Profile};
 use node::bootstrap::ClusterPlan;
+use node::config::{EventSettings, Limits, LogSettings, MetricsSettings, NodeConfig, Profile};
 
 fn page(name: &str) -> String {
     fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs").join(name)).unwrap()
