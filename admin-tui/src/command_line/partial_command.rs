@@ -265,7 +265,7 @@ mod tests {
 
     #[test]
     fn explain_completes_alarm_kinds() {
-        let found = suggestions("explain site-l", |_| Vec::new());
+        let found = suggestions("explain site-lo", |_| Vec::new());
         assert_eq!(found, [("site-lost".to_owned(), String::new())]);
     }
 

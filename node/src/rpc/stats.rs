@@ -198,7 +198,8 @@ mod tests {
             call.complete();
         }
         let open = begin();
-        let (_, counts) = stats.methods().find(|(name, _)| name.ends_with("/Submit")).unwrap();
+        let (_, counts) =
+            stats.methods().find(|(name, _)| name.ends_with(".Commands/Submit")).unwrap();
         assert_eq!(counts.in_flight.get(), 1);
         drop(open);
         let expected = [("OK", 1), ("CANCELLED", 1), ("UNKNOWN", 3), ("PERMISSION_DENIED", 1)];

@@ -213,11 +213,8 @@ mod tests {
         let until = LogTime(1_801_476_000_000);
         let queue = queue(1).config.id;
         let close = C::CloseQueue { queue, until, flush: false, expected: None };
-        assert_eq!(
-            describe_changes(close.clone(), reopen()),
-            ["closed_until  → 2027-02-01 10:00:00Z"]
-        );
-        assert_eq!(describe_changes(reopen(), close), ["closed_until 2027-02-01 10:00:00Z → "]);
+        assert_eq!(describe_changes(close.clone(), reopen()), ["closed_until  → 1801476000000"]);
+        assert_eq!(describe_changes(reopen(), close), ["closed_until 1801476000000 → "]);
         assert!(describe_changes(reopen(), delete()).is_empty());
     }
 

@@ -16,10 +16,11 @@ use tonic::Code;
 use super::centre::*;
 use crate::common::*;
 
-const SERVICES: [&str; 20] = [
+const SERVICES: [&str; 21] = [
     "grpc.health.v1.Health",
     "grpc.reflection.v1.ServerReflection",
     "quorumcall.api.v1.Administration",
+    "quorumcall.api.v1.Announcements",
     "quorumcall.api.v1.Backups",
     "quorumcall.api.v1.Boards",
     "quorumcall.api.v1.Commands",

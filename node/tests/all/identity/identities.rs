@@ -124,6 +124,12 @@ async fn try_read(cluster: &Cluster, node: u64, who: &Identity) -> Result<(), St
     reads.get_cluster(api::GetClusterRequest::default()).await.map(drop)
 }
 
+/// Waits until a node accepts `who`. After a revocation, the node must first apply the entry that
+/// lists the new certificate.
+async fn wait_accepted(cluster: &Cluster, node: u64, who: &Identity) {
+    wait_for("accepted", async || try_read(cluster, node, who).await.ok()).await;
+}
+
 /// Waits until all nodes reject requests authenticated as `who`.
 async fn wait_rejected_everywhere(cluster: &Cluster, who: &Identity) {
     for node in 1..=3 {
@@ -211,7 +217,7 @@ async fn revocation_closes_streams_and_denies_access_on_all_nodes() {
     }
     // Certificates issued later are valid, and the revoked ones stay revoked.
     let (again, _) = new_identity(&cluster, VERA).await;
-    try_read(&cluster, 1, &again).await.unwrap();
+    wait_accepted(&cluster, 1, &again).await;
     wait_rejected_everywhere(&cluster, &vera).await;
     wait_rejected_everywhere(&cluster, &offline).await;
 }
