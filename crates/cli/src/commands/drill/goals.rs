@@ -31,11 +31,10 @@ pub(super) struct Goal {
     pub profile: Option<&'static str>,
     /// The maximum time after the fault.
     pub limit_ms: u64,
-    /// Whether the target was met. `None` if undecided, or if the drill could not measure it.
+    /// Whether the milestone was reached in time. `None` if undecided.
     pub met: Option<bool>,
-    /// Whether the drill is over, so that `met` cannot change.
-    #[serde(skip)]
-    is_final: bool,
+    /// Whether the drill tested the target. If not, a late or absent milestone is no failure.
+    pub measured: bool,
 }
 
 impl Goal {
@@ -52,11 +51,11 @@ impl Goal {
         let failure_ms = since_fault(times.failure_over_ms.unwrap_or(times.until_ms));
         let goal = |time, profile, limit_ms: u64, at: Option<u64>, tested_for_ms: u64| {
             let met = match at {
-                Some(at) if since_fault(at) <= limit_ms => Some(true),
-                None if !is_over => None,
-                _ => (tested_for_ms > limit_ms).then_some(false),
+                Some(at) => Some(since_fault(at) <= limit_ms),
+                None => is_over.then_some(false),
             };
-            Self { time, profile, limit_ms, met, is_final: is_over }
+            let measured = met == Some(true) || tested_for_ms > limit_ms;
+            Self { time, profile, limit_ms, met, measured }
         };
         let lost_ms = detection_goal_ms(times.leader.is_some());
         let lost = goal("detected_ms", None, lost_ms, times.detected_ms, failure_ms);
@@ -83,16 +82,15 @@ pub(super) fn verdict(goals: &[Goal], milestone: &str) -> [String; 2] {
         return ["–", "–"].map(str::to_owned);
     }
     let texts: Vec<_> = goals.iter().map(|goal| goal.text()).collect();
-    let count = |met| goals.iter().filter(|goal| goal.met == Some(met)).count();
-    let profiles = |met| {
-        let matching = goals.iter().filter(|goal| goal.met == Some(met));
-        matching.filter_map(|goal| goal.profile).collect::<Vec<_>>().join(", ")
-    };
+    let decided = |met| goals.iter().filter(move |goal| goal.measured && goal.met == Some(met));
+    let count = |met| decided(met).count();
+    let profiles =
+        |met| decided(met).filter_map(|goal| goal.profile).collect::<Vec<_>>().join(", ");
     let verdict = match (count(true), count(false)) {
         (met, _) if met == goals.len() => tr!("drill-goal-met").to_owned(),
         (_, missed) if missed == goals.len() => tr!("drill-goal-missed").to_owned(),
         (1.., _) => tr!("drill-goal-met-for", profiles = profiles(true)),
-        _ if !goals.iter().all(|goal| goal.is_final) => tr!("drill-goal-pending").to_owned(),
+        _ if goals.iter().any(|goal| goal.met.is_none()) => tr!("drill-goal-pending").to_owned(),
         (0, 1..) => tr!("drill-goal-missed-for", profiles = profiles(false)),
         (0, 0) => tr!("drill-goal-not-measured").to_owned(),
     };
@@ -156,7 +154,10 @@ mod tests {
         for first_offer_ms in [None, Some(40_000)] {
             let goals = Goal::evaluate_all(&times(true, Some(4_480), first_offer_ms), 200, true);
             assert_eq!(verdict(&goals, "first_offer_ms")[1], "not measured");
-            assert!(goals.iter().all(|goal| goal.met != Some(false)), "{goals:?}");
+            assert!(
+                goals.iter().all(|goal| goal.time == "detected_ms" || !goal.measured),
+                "{goals:?}"
+            );
         }
         // A wait of 3 s tests the targets of two profiles.
         let goals = Goal::evaluate_all(&times(true, Some(4_480), None), 3_000, true);
