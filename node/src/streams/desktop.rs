@@ -63,7 +63,7 @@ impl<RT: AsyncRuntime> Phase<RT> {
                 Err(SessionOpenError::Rejected(status)) => {
                     return Some((Err(status), Self::Closed));
                 }
-                Err(SessionOpenError::Ended(last)) => return Some((Ok(last), Self::Closed)),
+                Err(SessionOpenError::Ended(last)) => return Some((Ok(*last), Self::Closed)),
             },
             Self::Open(session) => session,
             Self::Closed => return None,
@@ -76,7 +76,7 @@ impl<RT: AsyncRuntime> Phase<RT> {
 enum SessionOpenError {
     Rejected(Status),
     /// The session ended immediately after opening.
-    Ended(DesktopEvent),
+    Ended(Box<DesktopEvent>),
 }
 
 impl From<Status> for SessionOpenError {
@@ -120,11 +120,11 @@ impl<RT: AsyncRuntime> OpeningSession<RT> {
         self.shared.wait_applied(index).await?;
         let outbox = Arc::new(Outbox::new(DESKTOP_OUTBOX_MAX));
         let guard = joining.register(outbox.clone()).map_err(|why| {
-            SessionOpenError::Ended(desktop_view::ended_message(
+            SessionOpenError::Ended(Box::new(desktop_view::ended_message(
                 self.shared.state.last_applied(),
                 why,
                 None,
-            ))
+            )))
         })?;
         tracing::debug!(%agent, epoch = epoch.0, caller = %self.caller, "session opened");
         let (submit, arrivals) = (self.shared.submit.clone(), self.shared.arrivals.clone());
