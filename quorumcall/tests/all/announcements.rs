@@ -4,6 +4,7 @@ use std::fs;
 use std::path::Path;
 use std::time::Instant;
 
+use acd::ids::PrincipalId;
 use client::{Client, Desktop, DesktopUpdate, Endpoint, Identity};
 use proto::api::v1::AgentAnnouncements;
 use serde_json::{Value, json};
@@ -145,8 +146,11 @@ fn announcements_reach_their_audience_and_survive_node_loss() {
         parsed(&operator.run_ok(&[&line, options].concat()))
     };
     apply(CENTRE);
-    operator.run_ok(&["identity", "issue", "anna", "--out", &file("anna-desktop.identity")]);
-    operator.run_ok(&["identity", "issue", "web", "--out", &file("gateway.identity")]);
+    for (principal, name) in [("anna", "anna-desktop.identity"), ("web", "gateway.identity")] {
+        let principal = PrincipalId::new(principal).expect("a slug");
+        cluster.identity(&principal).expect("an identity");
+        fs::copy(cluster.identity_path(&principal), dir.join(name)).expect("writable");
+    }
     let key = operator.run_ok(&["identity", "key", "add", "vera", "--name", "test"]);
     let address = reserve_address();
     let pages = format!("[pages]\naddress = \"http://{address}\"\n");
