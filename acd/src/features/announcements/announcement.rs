@@ -115,7 +115,7 @@ impl AnnouncementText {
             let what = "announcement length in characters";
             return Err(Rejection::OutOfRange { what, value, min: 1, max });
         }
-        if text.contains(char::is_control) {
+        if text.contains(is_forbidden) {
             let what = "an announcement cannot contain line breaks or control characters".into();
             return Err(Rejection::Malformed { what });
         }
@@ -126,6 +126,12 @@ impl AnnouncementText {
     pub fn as_str(&self) -> &str {
         &self.0
     }
+}
+
+/// Returns whether `c` is a control character, a line or paragraph separator, or a bidirectional
+/// embedding, override or isolate, which could reorder the text around the announcement.
+fn is_forbidden(c: char) -> bool {
+    c.is_control() || matches!(c, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 
 impl fmt::Debug for AnnouncementText {
