@@ -56,7 +56,7 @@ demo-moment-invalid = expected a site and a time, such as lviv@10s
 demo-moment-no-site = expected a site before the @, such as lviv@10s
 demo-more-hints =
     Press C to partition it instead: it serves its own callers.
-    Type :announcement post --site kyiv "Hello" to send a message to a site's agents.
+    With write access (E), type :announcement post --site kyiv "Hello" to post an announcement.
 demo-node-exited = exited unexpectedly
 demo-node-not-listening = is not listening
 demo-node-restarting = restarting node { $node } in { $site }

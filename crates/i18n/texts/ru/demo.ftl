@@ -56,7 +56,7 @@ demo-moment-invalid = укажите площадку и время, напри�
 demo-moment-no-site = укажите площадку перед @, например lviv@10s
 demo-more-hints =
     Нажмите C, чтобы вместо этого изолировать её: она перейдёт в автономный режим.
-    Введите :announcement post --site kyiv "Привет", чтобы написать операторам площадки.
+    С правом записи (E) введите :announcement post --site kyiv "Привет", чтобы опубликовать объявление.
 demo-node-exited = завершился сам
 demo-node-not-listening = не открывает порт
 demo-node-restarting = перезапуск узла { $node } в { $site }

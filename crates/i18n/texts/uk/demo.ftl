@@ -56,7 +56,7 @@ demo-moment-invalid = вкажіть майданчик і час, наприк�
 demo-moment-no-site = вкажіть майданчик перед @, наприклад lviv@10s
 demo-more-hints =
     Натисніть C, щоб натомість ізолювати його: він перейде в автономний режим.
-    Введіть :announcement post --site kyiv "Привіт", щоб написати операторам майданчика.
+    З правом запису (E) введіть :announcement post --site kyiv "Привіт", щоб опублікувати оголошення.
 demo-node-exited = завершився сам
 demo-node-not-listening = не відкриває порт
 demo-node-restarting = перезапуск вузла { $node } у { $site }
