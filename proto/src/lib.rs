@@ -9,6 +9,7 @@ pub mod older;
 pub mod passphrase;
 mod secrets;
 pub mod text_file;
+mod time_series;
 
 use ring::hmac;
 

@@ -95,7 +95,7 @@ impl Dashboard {
     ///
     /// Fails if a required field is missing.
     pub(crate) fn historical(snapshot: api::Screen, arrived_at: Duration) -> Result<Self, Failure> {
-        let api::Screen { freshness, cluster, queues } = snapshot;
+        let api::Screen { freshness, cluster, queues, .. } = snapshot;
         let answer = api::FollowResponse { freshness, cluster, queues, ..Default::default() };
         Ok(Self { is_historical: true, ..Self::of(answer, arrived_at)? })
     }

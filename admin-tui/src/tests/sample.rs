@@ -571,7 +571,12 @@ pub(super) fn history() -> WindowHistory {
     for (site, waiting) in cluster.sites.iter_mut().zip([12, 14, 8]) {
         site.waiting = waiting;
     }
-    let screen = api::Screen { freshness: Some(freshness), cluster: Some(cluster), queues };
+    let screen = api::Screen {
+        freshness: Some(freshness),
+        cluster: Some(cluster),
+        queues,
+        ..Default::default()
+    };
     let point = |back: u64| Point {
         at_ms: NOW_MS - back * 240_000,
         waiting: if back == 5 { 31 } else { 11 },
@@ -581,6 +586,7 @@ pub(super) fn history() -> WindowHistory {
         free: 12,
         sites: 3,
         sites_in_service: if matches!(back, 0 | 5) { 2 } else { 3 },
+        ..Point::default()
     };
     let event = |index: u64, event| api::PastEvent {
         at_ms: AT_MS - 1_000 * (48_000 - index),

@@ -3,6 +3,7 @@
 use proto::api::v1 as api;
 use proto::api::v1::get_curve_response::Point;
 use proto::api::v1::history_client::HistoryClient;
+use proto::api::v1::queue_history_client::QueueHistoryClient;
 use tonic::transport::Channel;
 use tonic::{Code, Status};
 
@@ -45,6 +46,19 @@ impl Client {
     pub async fn curve(&self, request: api::GetCurveRequest) -> Result<Vec<Point>, ClientError> {
         let call = |channel| async move {
             new_history_client(channel).get_curve(request).await.map_err(elsewhere)
+        };
+        Ok(self.read(call).await?.points)
+    }
+
+    /// Returns a time series of one queue's metrics, oldest first.
+    pub async fn queue_curve(
+        &self,
+        queue: &str,
+        range: api::GetCurveRequest,
+    ) -> Result<Vec<Point>, ClientError> {
+        let call = |channel| async move {
+            let request = api::GetQueueCurveRequest { queue: queue.to_owned(), range: Some(range) };
+            QueueHistoryClient::new(channel).get_queue_curve(request).await.map_err(elsewhere)
         };
         Ok(self.read(call).await?.points)
     }

@@ -43,6 +43,7 @@
     "quorumcall.api.v1.Islands/End",
     "quorumcall.api.v1.Islands/GetIsland",
     "quorumcall.api.v1.Joining/Join",
+    "quorumcall.api.v1.QueueHistory/GetQueueCurve",
     "quorumcall.api.v1.Reads/ExplainContact",
     "quorumcall.api.v1.Reads/GetAgent",
     "quorumcall.api.v1.Reads/GetCluster",

@@ -2144,6 +2144,44 @@ pub struct SiteStatus {
     /// for every site.
     #[prost(message, optional, tag = "17")]
     pub carried_by: ::core::option::Option<Carriers>,
+    /// The site's counters over the rolling window. Absent if the node runs an earlier release.
+    #[prost(message, optional, tag = "18")]
+    pub rolling: ::core::option::Option<RollingCounters>,
+    /// Like `carried_by`, but also set while the site is in service. Absent if the node runs an earlier
+    /// release.
+    #[prost(message, optional, tag = "19")]
+    pub handled_at: ::core::option::Option<Carriers>,
+    /// The logged-in agents whose home is this site, by the site of their session, ordered by site id.
+    #[prost(message, repeated, tag = "20")]
+    pub agents_at: ::prost::alloc::vec::Vec<AgentsAtSite>,
+}
+/// The agents of one home site that have their sessions at one site, possibly their own.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AgentsAtSite {
+    /// The site of the sessions.
+    #[prost(string, tag = "1")]
+    pub site: ::prost::alloc::string::String,
+    /// Agents whose sessions are connected.
+    #[prost(uint32, tag = "2")]
+    pub connected: u32,
+    /// Agents whose sessions are lost.
+    #[prost(uint32, tag = "3")]
+    pub unreachable: u32,
+}
+/// Counters over a rolling window that ends now, and is normally 15 minutes long.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RollingCounters {
+    /// The length of the window, in ms. Up to 30 minutes if the node has no sample from 15 minutes ago.
+    #[prost(uint64, tag = "1")]
+    pub window_ms: u64,
+    /// The contacts whose wait or handling ended in the window. `wait_max_ms` is always 0.
+    #[prost(message, optional, tag = "2")]
+    pub counters: ::core::option::Option<super::super::stored::v1::QueueCounters>,
+    /// Agent time in the window, in ms: with at least one contact, and ready without one. 0 for queues.
+    #[prost(uint64, tag = "3")]
+    pub handling_ms: u64,
+    #[prost(uint64, tag = "4")]
+    pub available_ms: u64,
 }
 /// The sites whose agents handle a site's contacts, by descending count.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -2395,6 +2433,9 @@ pub struct QueueStatus {
     /// runs an earlier release.
     #[prost(uint64, optional, tag = "17")]
     pub opens_ms: ::core::option::Option<u64>,
+    /// The queue's counters over the rolling window. Absent if the node runs an earlier release.
+    #[prost(message, optional, tag = "18")]
+    pub rolling: ::core::option::Option<RollingCounters>,
 }
 /// An agent.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -9271,6 +9312,22 @@ pub struct Screen {
     /// By id.
     #[prost(message, repeated, tag = "3")]
     pub queues: ::prost::alloc::vec::Vec<QueueStatus>,
+    /// Why contacts were waiting, in up to 20 queues, longest wait first.
+    #[prost(message, repeated, tag = "4")]
+    pub wait_reasons: ::prost::alloc::vec::Vec<QueueWaitReason>,
+}
+/// Why the first contact of a queue was waiting.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct QueueWaitReason {
+    /// The queue.
+    #[prost(string, tag = "1")]
+    pub queue: ::prost::alloc::string::String,
+    /// The contact's stage: `queued` or `stranded`.
+    #[prost(string, tag = "2")]
+    pub stage: ::prost::alloc::string::String,
+    /// Agent counts by the first rule that excluded them.
+    #[prost(message, repeated, tag = "3")]
+    pub excluded: ::prost::alloc::vec::Vec<explain_contact_response::Exclusion>,
 }
 /// A request for a time series.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -9284,6 +9341,16 @@ pub struct GetCurveRequest {
     /// The number of equal intervals: 1-1,000.
     #[prost(uint32, tag = "3")]
     pub points: u32,
+}
+/// A request for one queue's time series.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetQueueCurveRequest {
+    /// The queue.
+    #[prost(string, tag = "1")]
+    pub queue: ::prost::alloc::string::String,
+    /// The range and resolution. Required.
+    #[prost(message, optional, tag = "2")]
+    pub range: ::core::option::Option<GetCurveRequest>,
 }
 /// A time series.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -9321,6 +9388,28 @@ pub mod get_curve_response {
         /// Sites in service.
         #[prost(uint32, tag = "8")]
         pub sites_in_service: u32,
+        /// Contacts whose wait ended in the rolling window (`RollingCounters`) while their queue was open.
+        #[prost(uint64, tag = "9")]
+        pub rolling_offered: u64,
+        /// The subset of `rolling_offered` answered within the service level target.
+        #[prost(uint64, tag = "10")]
+        pub rolling_answered_in_target: u64,
+        /// Contacts abandoned in the rolling window, excluding short abandons.
+        #[prost(uint64, tag = "11")]
+        pub rolling_abandoned: u64,
+        /// Agent time in the rolling window, in ms: with at least one contact, and ready without one.
+        #[prost(uint64, tag = "12")]
+        pub rolling_handling_ms: u64,
+        #[prost(uint64, tag = "13")]
+        pub rolling_available_ms: u64,
+        /// The longest current wait, in ms.
+        #[prost(uint64, tag = "14")]
+        pub longest_wait_ms: u64,
+        /// The contacts that have arrived on the reporting day, including those still waiting. The
+        /// difference between two points is the traffic between them. Absent if the node runs an earlier
+        /// release.
+        #[prost(uint64, optional, tag = "15")]
+        pub arrived_today: ::core::option::Option<u64>,
     }
 }
 /// A query for past events.
@@ -9814,6 +9903,300 @@ pub mod history_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "quorumcall.api.v1.History";
     impl<T> tonic::server::NamedService for HistoryServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// Generated client implementations.
+pub mod queue_history_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Serves the recent history of single queues, with the roles of `History`.
+    #[derive(Debug, Clone)]
+    pub struct QueueHistoryClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl<T> QueueHistoryClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> QueueHistoryClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            QueueHistoryClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Returns a time series whose contact figures cover one queue.
+        pub async fn get_queue_curve(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetQueueCurveRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetCurveResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.QueueHistory/GetQueueCurve",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("quorumcall.api.v1.QueueHistory", "GetQueueCurve"),
+                );
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod queue_history_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with QueueHistoryServer.
+    #[async_trait]
+    pub trait QueueHistory: std::marker::Send + std::marker::Sync + 'static {
+        /// Returns a time series whose contact figures cover one queue.
+        async fn get_queue_curve(
+            &self,
+            request: tonic::Request<super::GetQueueCurveRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetCurveResponse>,
+            tonic::Status,
+        >;
+    }
+    /// Serves the recent history of single queues, with the roles of `History`.
+    #[derive(Debug)]
+    pub struct QueueHistoryServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> QueueHistoryServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for QueueHistoryServer<T>
+    where
+        T: QueueHistory,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/quorumcall.api.v1.QueueHistory/GetQueueCurve" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetQueueCurveSvc<T: QueueHistory>(pub Arc<T>);
+                    impl<
+                        T: QueueHistory,
+                    > tonic::server::UnaryService<super::GetQueueCurveRequest>
+                    for GetQueueCurveSvc<T> {
+                        type Response = super::GetCurveResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetQueueCurveRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as QueueHistory>::get_queue_curve(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetQueueCurveSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for QueueHistoryServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "quorumcall.api.v1.QueueHistory";
+    impl<T> tonic::server::NamedService for QueueHistoryServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }

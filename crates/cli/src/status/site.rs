@@ -149,6 +149,9 @@ impl SiteRow {
             cut_off,
             busy,
             carried_by,
+            rolling: _,
+            handled_at: _,
+            agents_at: _,
         } = stored;
         let unreachable = |stored::CutOff { site, until_ms }| Unreachable { site, until_ms };
         let carrier = |api::Carrier { site, contacts }| Carrier { site, contacts };

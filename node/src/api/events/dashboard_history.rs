@@ -70,7 +70,12 @@ async fn capture_snapshot<RT: AsyncRuntime>(
     }
     cluster::add_local_data(&mut cluster, reads.node(), &freshness);
     cluster.tokens.clear();
-    Ok(Some(api::Screen { freshness: Some(freshness), cluster: Some(cluster), queues }))
+    Ok(Some(api::Screen {
+        freshness: Some(freshness),
+        cluster: Some(cluster),
+        queues,
+        wait_reasons: Vec::new(),
+    }))
 }
 
 async fn store_snapshot<RT: AsyncRuntime>(reads: &ReadsService<RT>, screen: api::Screen) {

@@ -29,7 +29,7 @@ use crate::api::auth::visibility::{ScopedEventFilter, VisibleScope, has_queue};
 use crate::api::common::catch_up::ensure_erasures_applied;
 use crate::api::common::intake::{authenticated_caller, caller};
 use crate::api::reads::audit_customer_read;
-use crate::api::reads::live::cluster::{is_in_service, restrict_to_scope};
+use crate::api::reads::live::cluster::restrict_to_scope;
 use crate::api::reads::service::page_rows;
 use crate::node::Node;
 
@@ -211,28 +211,7 @@ fn decode_snapshot(
 
 /// Aggregates all queues and sites of a dashboard snapshot into one point of a time series.
 fn aggregate_point(snapshot: &api::Screen) -> Point {
-    let mut point = Point {
-        at_ms: snapshot.freshness.as_ref().map_or(0, |freshness| freshness.now_ms),
-        ..Point::default()
-    };
-    for queue in &snapshot.queues {
-        point.waiting += u64::from(queue.waiting);
-        let metrics = queue.metrics.as_ref();
-        let counters =
-            metrics.into_iter().flat_map(|metrics| [&metrics.previous, &metrics.interval]);
-        for counters in counters.flatten() {
-            point.offered += u64::from(counters.offered.saturating_sub(counters.closed));
-            point.answered_in_target += u64::from(counters.answered_in_target);
-        }
-    }
-    for site in snapshot.cluster.iter().flat_map(|cluster| &cluster.sites) {
-        point.sites += 1;
-        if is_in_service(site) {
-            point.sites_in_service += 1;
-            let agents = site.agents.unwrap_or_default();
-            point.busy += u64::from(agents.busy);
-            point.free += u64::from(agents.free);
-        }
-    }
-    point
+    let at_ms = snapshot.freshness.as_ref().map_or(0, |freshness| freshness.now_ms);
+    let sites = snapshot.cluster.as_ref().map_or(&[][..], |cluster| &cluster.sites);
+    Point::aggregate(at_ms, &snapshot.queues, sites)
 }

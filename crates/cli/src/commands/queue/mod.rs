@@ -161,6 +161,7 @@ impl QueueRow {
             unserved: _,
             options: _,
             opens_ms,
+            rolling: _,
         } = stored;
         let config =
             config.ok_or_else(|| missing_field_failure(tr!("response-queue-without-name")))?;

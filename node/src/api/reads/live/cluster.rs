@@ -207,16 +207,10 @@ pub(in crate::api) fn add_local_data<RT: AsyncRuntime>(
     cluster.nodes = statuses.into_values().collect();
     if is_current(freshness) {
         // With many sites, this field would dominate the response.
-        for site in cluster.sites.iter_mut().filter(|site| is_in_service(site)) {
+        for site in cluster.sites.iter_mut().filter(|site| site.is_in_service()) {
             site.carried_by = None;
         }
     }
-}
-
-pub(in crate::api) fn is_in_service(site: &api::SiteStatus) -> bool {
-    use stored::site_state::State;
-    let state = site.state.as_ref().and_then(|state| state.state.as_ref());
-    matches!(state, Some(State::Active(_))) && !site.silent
 }
 
 fn site_status(row: SiteRow<'_>) -> api::SiteStatus {
@@ -259,6 +253,9 @@ fn site_status(row: SiteRow<'_>) -> api::SiteStatus {
         cut_off: site.cut_off.iter().map(isolation).collect(),
         busy: Some(api::BusyCounts { talking, ringing, wrapping_up }),
         carried_by: Some(api::Carriers { sites: carried_by.into_iter().map(carrier).collect() }),
+        rolling: None,
+        handled_at: None,
+        agents_at: Vec::new(),
     }
 }
 

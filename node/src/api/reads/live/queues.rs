@@ -66,5 +66,6 @@ fn status(row: QueueRow<'_>) -> api::QueueStatus {
         outgoing: row.outgoing.as_ref().map(outgoing_metrics_to_stored),
         options: queue_options_to_stored(&queue.options),
         opens_ms: row.opens.map(|at| at.0),
+        rolling: None,
     }
 }
