@@ -2147,11 +2147,12 @@ pub struct SiteStatus {
     /// The site's counters over the rolling window. Absent if the node runs an earlier release.
     #[prost(message, optional, tag = "18")]
     pub rolling: ::core::option::Option<RollingCounters>,
-    /// Like `carried_by`, but also set while the site is in service. Absent if the node runs an earlier
-    /// release.
+    /// The first 8 sites of `carried_by`, also set while the site is in service. Absent if the node runs
+    /// an earlier release.
     #[prost(message, optional, tag = "19")]
     pub handled_at: ::core::option::Option<Carriers>,
     /// The logged-in agents whose home is this site, by the site of their session, ordered by site id.
+    /// Lists the 8 sites with the most such agents.
     #[prost(message, repeated, tag = "20")]
     pub agents_at: ::prost::alloc::vec::Vec<AgentsAtSite>,
 }
@@ -2177,11 +2178,15 @@ pub struct RollingCounters {
     /// The contacts whose wait or handling ended in the window. `wait_max_ms` is always 0.
     #[prost(message, optional, tag = "2")]
     pub counters: ::core::option::Option<super::super::stored::v1::QueueCounters>,
-    /// Agent time in the window, in ms: with at least one contact, and ready without one. 0 for queues.
+    /// Agent time in the window, in ms: with at least one contact, and ready without one. Estimated from
+    /// the agents' states every 10 s. 0 for queues.
     #[prost(uint64, tag = "3")]
     pub handling_ms: u64,
     #[prost(uint64, tag = "4")]
     pub available_ms: u64,
+    /// The start of the window, in ms of log time.
+    #[prost(uint64, tag = "5")]
+    pub from_ms: u64,
 }
 /// The sites whose agents handle a site's contacts, by descending count.
 #[derive(Clone, PartialEq, ::prost::Message)]
