@@ -24,7 +24,7 @@ use acd::time::LogTime;
 use bytes::Bytes;
 use proto::stored::v1;
 
-use self::compression::{compress, decompress};
+use self::compression::{compress, decompress, decompress_first};
 use self::file::{HourInfo, Minutes, name, open_hour, read_hour, write_hour};
 use super::framed::{path, remove_temporary};
 use crate::disk::Disk;
@@ -35,6 +35,8 @@ pub const DASHBOARD_SNAPSHOT_DIR: &str = "screens";
 
 const MINUTE_MS: u64 = 60_000;
 const HOUR_MS: u64 = 60 * MINUTE_MS;
+/// The narrowest interval that always contains the first snapshot of a minute.
+const WIDE_INTERVAL_MS: u64 = MINUTE_MS + 10_000;
 /// Age in hours after which dashboard snapshots are downsampled to one a minute.
 const FULL_RESOLUTION_HOURS: u64 = 24;
 /// Age in hours after which dashboard snapshots are deleted (31 days).
@@ -208,7 +210,11 @@ impl ScreenStore {
                 let is_new = taken != Some(part(minute)) || width < MINUTE_MS;
                 if is_new && minute + MINUTE_MS > from && minute < to {
                     taken = Some(part(minute));
-                    take(decompress(&packed));
+                    // In a wide interval, the first snapshot of a minute is all that is needed.
+                    match width >= WIDE_INTERVAL_MS && minute >= from {
+                        true => take(decompress_first(&packed).into_iter().collect()),
+                        false => take(decompress(&packed)),
+                    }
                 }
             }
         }

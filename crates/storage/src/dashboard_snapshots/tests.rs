@@ -50,6 +50,16 @@ fn recent_screen_is_found_across_restarts() {
 }
 
 #[test]
+fn first_snapshot_of_a_minute_decompresses_alone() {
+    for bytes in [0, 1, 200, 100_000] {
+        let first = StoredDashboardSnapshot { at: LogTime(1), encoded: vec![7; bytes].into() };
+        let minute = compress(0, &[first.clone(), screen(10_000)]);
+        assert_eq!(decompress_first(&minute), Some(first));
+    }
+    assert_eq!(decompress_first(&compress(0, &[])), None);
+}
+
+#[test]
 fn screens_are_downsampled_then_deleted() {
     let dir = tempfile::tempdir().unwrap();
     let store = open(&dir);
