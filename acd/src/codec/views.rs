@@ -178,6 +178,15 @@ pub fn engagement_to_stored(engagement: &AssignedAgent) -> v1::Engagement {
     }
 }
 
+/// Converts one period's queue or site counters from their stored form.
+///
+/// # Errors
+///
+/// Returns [`Rejection::Malformed`] if the histogram has the wrong number of buckets.
+pub fn queue_counters_from_stored(stored: v1::QueueCounters) -> Result<QueueCounters, Rejection> {
+    Stored::from_stored(stored, "QueueCounters")
+}
+
 /// Validates and converts the stored form of a `Put` command.
 ///
 /// # Errors

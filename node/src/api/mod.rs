@@ -15,7 +15,7 @@
 //!  Reads, Seat                     ─▶ paginated local state, with its freshness
 //!  Boards.Follow                   ─▶ the same, streamed on every change
 //!  Watches                         ─▶ events from a cursor: files, then the ring buffer
-//!  History                         ─▶ past dashboard snapshots and events, from files
+//!  History, QueueHistory           ─▶ past dashboard snapshots and events, from files
 //!  grpc.health, grpc.reflection    ─▶ health checks and API discovery
 //! ```
 //!
@@ -60,6 +60,7 @@ use proto::api::v1::gateway_certificates_server::GatewayCertificatesServer;
 use proto::api::v1::history_server::HistoryServer;
 use proto::api::v1::identities_server::IdentitiesServer;
 use proto::api::v1::islands_server::IslandsServer;
+use proto::api::v1::queue_history_server::QueueHistoryServer;
 use proto::api::v1::reads_server::ReadsServer;
 use proto::api::v1::seat_server::SeatServer;
 use proto::api::v1::watches_server::WatchesServer;
@@ -138,7 +139,7 @@ impl<RT: AsyncRuntime> Api<RT> {
             records: records.clone(),
         };
         let watches = WatchesService(node.clone(), records.clone());
-        let history = HistoryService::new(node.clone(), records.clone());
+        let history = Arc::new(HistoryService::new(node.clone(), records.clone()));
         let reads = ReadsService::new(node.clone(), records.clone()).with_islands(islands.clone());
         let boards = BoardsService::new(reads.clone());
         let workspace = WorkspaceService::new(reads.clone(), records, island_host);
@@ -165,7 +166,10 @@ impl<RT: AsyncRuntime> Api<RT> {
             .add_service(
                 GatewayCertificatesServer::new(certificates).max_decoding_message_size(bytes_max),
             )
-            .add_service(HistoryServer::new(history).max_decoding_message_size(bytes_max))
+            .add_service(
+                HistoryServer::from_arc(history.clone()).max_decoding_message_size(bytes_max),
+            )
+            .add_service(QueueHistoryServer::from_arc(history).max_decoding_message_size(bytes_max))
             .add_service(IdentitiesServer::new(identities).max_decoding_message_size(bytes_max))
             .add_service(BoardsServer::new(boards).max_decoding_message_size(bytes_max))
             .add_service(

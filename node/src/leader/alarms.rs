@@ -18,7 +18,6 @@ mod continuity;
 mod credentials;
 mod debounce;
 mod links;
-mod recent_service;
 mod rollback;
 mod rules;
 
@@ -32,12 +31,11 @@ use acd::event::SiteState;
 use acd::ids::{PrincipalId, SiteId};
 use openraft_rt::{AsyncRuntime, Instant as _};
 
-use self::continuity::{Visibility, is_handled, keep_unproven};
+use self::continuity::{Visibility, is_handled, keep_recovering, keep_unproven};
 use self::debounce::due_commands;
-use self::recent_service::{RecentSamples, ServiceCounts};
 use self::rules::{
-    AlarmFacts, CALENDAR_EXPIRY_WARNING, ConnectorFacts, NodeFacts, QueueFacts,
-    SERVICE_LEVEL_ALARM, SiteFacts, WebhookFacts, evaluate_rules,
+    AlarmFacts, CALENDAR_EXPIRY_WARNING, ConnectorFacts, NodeFacts, QueueFacts, RECOVERY_WINDOW,
+    SERVICE_LEVEL_ALARM, ServiceCounts, SiteFacts, WebhookFacts, evaluate_rules,
 };
 use super::tasks::LeaderTasks;
 use crate::peers::CLOCK_ERROR_MAX_MS;
@@ -52,16 +50,16 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         let mut before = None;
         // When this leader first saw each member, and each disconnected connector.
         let (mut tracked, mut gone) = (BTreeMap::new(), BTreeMap::new());
-        let (mut recent, mut misplaced) = (RecentSamples::default(), BTreeMap::new());
+        let (mut recovering, mut misplaced) = (BTreeMap::new(), BTreeMap::new());
         let (mut answering, mut failed_links) = (BTreeMap::new(), BTreeMap::new());
         loop {
             RT::sleep(CHECK_INTERVAL).await;
             if !self.is_unfenced() || !self.is_established_leader() {
-                (before, tracked, gone, recent, misplaced, answering, failed_links) =
+                (before, tracked, gone, recovering, misplaced, answering, failed_links) =
                     Default::default();
                 continue;
             }
-            let collected = self.collect_facts(&mut tracked, &mut gone, &mut recent).await;
+            let collected = self.collect_facts(&mut tracked, &mut gone).await;
             let Some((facts, active_alarms)) = collected else {
                 before = None;
                 continue;
@@ -73,6 +71,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             now.extend(self.link_alarms(&mut failed_links, &active_alarms));
             let visibility = self.visibility(&mut answering, &facts, &active_alarms).await;
             keep_unproven(&mut now, &active_alarms, &facts, &visibility);
+            keep_recovering(&mut now, &active_alarms, &facts, &mut recovering);
             if let Some(before) = &before {
                 for command in due_commands(before, &now, &active_alarms) {
                     let answer = self.submit_as_leader(command.clone()).await;
@@ -94,7 +93,6 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         &self,
         tracked: &mut BTreeMap<NodeId, RT::Instant>,
         disconnected_since: &mut BTreeMap<PrincipalId, RT::Instant>,
-        recent_samples: &mut RecentSamples,
     ) -> Option<(AlarmFacts, Vec<Alarm>)> {
         let (
             sites,
@@ -149,14 +147,15 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 board,
             )
         };
-        let now = board.now();
+        let state = self.state.clone();
         let collected = RT::spawn_blocking(move || {
+            let rolling = state.samples().window(&board);
+            let recent = state.samples().window_of_length(board.now(), RECOVERY_WINDOW);
             let queues = board.queues_lately().into_iter().map(|lately| QueueFacts {
                 id: lately.queue.id().clone(),
                 target: lately.queue.config.target,
-                current: ServiceCounts::of(&lately.now),
-                today: ServiceCounts::of(&lately.today),
-                recent: ServiceCounts::default(),
+                current: ServiceCounts::of(&rolling.queue_counters(lately.queue)),
+                recent: ServiceCounts::of(&recent.queue_counters(lately.queue)),
                 longest_wait: lately.longest_wait,
                 is_unserved: lately.unserved > 0,
                 is_alarm_active: false,
@@ -167,7 +166,6 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         });
         // An error means that the node is shutting down.
         let (mut queues, expiring_calendars) = collected.await.ok()?;
-        recent_samples.update(now, &mut queues);
         for queue in &mut queues {
             let alarm = format!("{SERVICE_LEVEL_ALARM}:{}", queue.id);
             queue.is_alarm_active =

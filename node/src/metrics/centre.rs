@@ -11,6 +11,7 @@ use acd::time::LogTime;
 use super::page::{MetricsWriter, seconds};
 use crate::api::{StateGauge, state_gauges};
 use crate::node::Node;
+use crate::replica::RollingWindow;
 use crate::runtime::TokioRuntime;
 
 /// Label values for site states.
@@ -111,7 +112,9 @@ pub(super) fn write(page: &mut MetricsWriter<'_>, node: &Node<TokioRuntime>) -> 
     drop(roll);
     write_contacts(page, &census)?;
     write_queues(page, &census.queues, now)?;
-    write_unserved(page, &board.at(now))?;
+    let board = board.at(now);
+    write_unserved(page, &board)?;
+    write_rolling(page, &board, &node.state().samples().window(&board))?;
     write_sites(page, &census)?;
     write_features(page, node)
 }
@@ -229,6 +232,36 @@ fn write_unserved(page: &mut MetricsWriter<'_>, board: &Board) -> fmt::Result {
             }
             Ok(())
         },
+    )
+}
+
+fn write_rolling(
+    page: &mut MetricsWriter<'_>,
+    board: &Board,
+    window: &RollingWindow,
+) -> fmt::Result {
+    let queues = board.queues_lately().into_iter();
+    let queues: BTreeMap<_, _> =
+        queues.map(|row| (row.queue.id(), window.queue_counters(row.queue))).collect();
+    let mut each = |name, help, count: fn(&QueueCounters) -> u32| {
+        page.gauges(name, help, |out| {
+            for (queue, counters) in &queues {
+                out.put([("queue", queue.as_str())], count(counters))?;
+            }
+            Ok(())
+        })
+    };
+    each(
+        "quorumcall_queue_rolling_offered",
+        "Number of contacts whose wait ended in the last 15 minutes, excluding arrivals while the \
+         queue was closed.",
+        QueueCounters::served,
+    )?;
+    each(
+        "quorumcall_queue_rolling_answered_in_target",
+        "Number of contacts answered within the service level threshold in the last 15 minutes. \
+         Divide by `quorumcall_queue_rolling_offered` for the service level.",
+        |counters| counters.answered_in_target,
     )
 }
 

@@ -11,6 +11,7 @@ use openraft_rt::AsyncRuntime;
 use tokio::sync::Notify;
 
 use super::recent::RecentRecords;
+use super::rolling::CounterSamples;
 use super::watch::{EventRing, Watch, WatchEnd, WatchToken};
 use crate::raft::{LeaderId, LogId, StoredMembership};
 #[cfg(test)]
@@ -78,6 +79,7 @@ struct Shared {
     access_changed: Arc<Notify>,
     replaced: Notify,
     records: RecentRecords,
+    samples: CounterSamples,
     leaders: Mutex<VecDeque<LeaderId>>,
 }
 
@@ -118,6 +120,7 @@ impl ReplicaState {
             access_changed: Arc::default(),
             replaced: Notify::new(),
             records: RecentRecords::default(),
+            samples: CounterSamples::default(),
             leaders: Mutex::new(leaders),
         };
         Self { shared: Arc::new(shared) }
@@ -129,6 +132,11 @@ impl ReplicaState {
 
     pub(super) fn write(&self) -> RwLockWriteGuard<'_, Inner> {
         self.shared.inner.write().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Returns this node's counter samples, from which rolling windows are computed.
+    pub fn samples(&self) -> &CounterSamples {
+        &self.shared.samples
     }
 
     /// Records that a committed entry from `leader` is about to be applied.

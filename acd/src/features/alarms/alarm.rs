@@ -195,7 +195,7 @@ texts! {
     queue_unserved(queue) = "queue {queue} has waiting contacts but no agents on duty: set agents to ready or move \
          agents to it";
     /// Alarm text for a queue that is currently below its service level target.
-    queue_behind(queue, percent, seconds) = "queue {queue} is below its service level target of {percent} % within {seconds} s";
+    queue_behind(queue, percent, seconds) = "queue {queue} is below its service level target of {percent} % within {seconds} s (last 15 min)";
     /// Alarm text for a queue whose longest wait exceeds `seconds`.
     queue_waiting(queue, seconds) = "the longest wait in queue {queue} exceeds {seconds} s";
 }

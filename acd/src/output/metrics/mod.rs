@@ -211,6 +211,40 @@ impl QueueCounters {
         add(&mut self.closed, *closed);
     }
 
+    /// Returns the increase since `earlier`, a previous value of these counters, or `None` if any
+    /// counter has decreased. `wait_max_ms` is 0 in the result, because maxima cannot be subtracted.
+    pub fn since(&self, earlier: &Self) -> Option<Self> {
+        let mut wait_histogram = self.wait_histogram;
+        for (bucket, earlier) in wait_histogram.iter_mut().zip(earlier.wait_histogram) {
+            *bucket = bucket.checked_sub(earlier)?;
+        }
+        Some(Self {
+            offered: self.offered.checked_sub(earlier.offered)?,
+            answered: self.answered.checked_sub(earlier.answered)?,
+            answered_in_target: self.answered_in_target.checked_sub(earlier.answered_in_target)?,
+            abandoned: self.abandoned.checked_sub(earlier.abandoned)?,
+            abandoned_in_target: self
+                .abandoned_in_target
+                .checked_sub(earlier.abandoned_in_target)?,
+            short_abandons: self.short_abandons.checked_sub(earlier.short_abandons)?,
+            overflowed: self.overflowed.checked_sub(earlier.overflowed)?,
+            rejected: self.rejected.checked_sub(earlier.rejected)?,
+            callbacks: self.callbacks.checked_sub(earlier.callbacks)?,
+            lost: self.lost.checked_sub(earlier.lost)?,
+            transferred: self.transferred.checked_sub(earlier.transferred)?,
+            declined: self.declined.checked_sub(earlier.declined)?,
+            rona: self.rona.checked_sub(earlier.rona)?,
+            handled: self.handled.checked_sub(earlier.handled)?,
+            wait_ms: self.wait_ms.checked_sub(earlier.wait_ms)?,
+            wait_max_ms: 0,
+            talk_ms: self.talk_ms.checked_sub(earlier.talk_ms)?,
+            hold_ms: self.hold_ms.checked_sub(earlier.hold_ms)?,
+            wrap_up_ms: self.wrap_up_ms.checked_sub(earlier.wrap_up_ms)?,
+            wait_histogram,
+            closed: self.closed.checked_sub(earlier.closed)?,
+        })
+    }
+
     /// Counts an answered contact.
     pub(crate) fn count_answered(&mut self, waited: Millis, target: Millis) {
         add(&mut self.offered, 1);
@@ -310,8 +344,8 @@ impl QueueCounters {
         self.served() >= JUDGED_MIN
     }
 
-    /// Returns the counters from which the live service level is computed: those of the `current`
-    /// interval, plus those of the `previous` interval if `current` alone has too few contacts.
+    /// Approximates the live service level's counters where no rolling window is available: those
+    /// of the `current` interval, plus those of the `previous` one if `current` has too few contacts.
     #[doc(alias = "recent")]
     pub fn lately(current: &Self, previous: &Self) -> Self {
         let mut lately = *current;

@@ -111,6 +111,9 @@ pub(crate) const METHODS: &[Method] = &[
     Method::new("/quorumcall.api.v1.History/ListEvents", READERS, Filtered)
         .read_only()
         .api_keys(ApiKeyUse::Always),
+    Method::new("/quorumcall.api.v1.QueueHistory/GetQueueCurve", READERS, Filtered)
+        .read_only()
+        .api_keys(ApiKeyUse::Always),
     Method::new("/quorumcall.api.v1.Identities/Issue", AnyOf(&[Admin]), Denied).administrative(),
     Method::new("/quorumcall.api.v1.Identities/List", AnyOf(&[Operator, Admin]), Denied)
         .read_only(),

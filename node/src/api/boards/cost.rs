@@ -18,6 +18,7 @@ use api::follow_request::{AgentWindow, ContactWindow, Rows};
 use prost::Message as _;
 
 use super::*;
+use crate::replica::CounterSamples;
 
 const AGENTS: usize = 10_000;
 const CONTACTS: usize = 5_000;
@@ -86,6 +87,7 @@ fn benchmark_centre() -> Centre {
 #[ignore = "a measurement"]
 fn the_cost_of_an_answer() {
     let (centre, scope) = (benchmark_centre(), Scope::default());
+    let samples = CounterSamples::default();
     let agents = |order: api::AgentOrder| {
         Some(Rows::Agents(AgentWindow { order: order.into(), ..AgentWindow::default() }))
     };
@@ -113,8 +115,9 @@ fn the_cost_of_an_answer() {
             };
             let (rows, _) = rows_response(&board, &scope, &window, None, explain);
             let with_rows = started.elapsed();
-            let queues = queues::statuses(&board, &scope, None);
-            let cluster = Some(cluster::with_sites(&board, &scope, in_state));
+            let rolling = samples.window(&board);
+            let queues = queues::statuses(&board, &scope, &rolling, None);
+            let cluster = Some(cluster::with_sites(&board, &scope, &rolling, in_state));
             let answer = api::FollowResponse { cluster, queues, ..rows };
             let build_time = started.elapsed();
             let bytes = answer.encode_to_vec().len();

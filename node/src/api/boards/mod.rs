@@ -55,8 +55,8 @@ const STREAMS_MAX: usize = 64;
 const UPDATE_INTERVAL_MIN: Duration = Duration::from_millis(250);
 /// Minimum interval between dashboard updates triggered by new client requests.
 const RESPONSE_INTERVAL_MIN: Duration = Duration::from_millis(100);
-/// Maximum interval between dashboard updates, since displayed ages change even when the state does
-/// not.
+/// Maximum interval between dashboard updates, since ages and rolling windows change even when the
+/// state does not.
 const UPDATE_INTERVAL_MAX: Duration = Duration::from_secs(1);
 /// Maximum number of queued client requests read before each dashboard response. Only the latest
 /// takes effect.
@@ -226,8 +226,9 @@ impl<RT: AsyncRuntime> BoardSubscription<RT> {
                     |contacts: &[_]| state.view().centre().exclusions(contacts, DEMANDS_MAX);
                 let cached = cached.map(|(_, cached)| cached);
                 let (rows, queried) = rows_response(board, scope, &window, cached, explain);
-                let cluster = cluster::with_sites(board, scope, in_state);
-                let queues = queues::statuses(board, scope, None);
+                let rolling = state.samples().window(board);
+                let cluster = cluster::with_sites(board, scope, &rolling, in_state);
+                let queues = queues::statuses(board, scope, &rolling, None);
                 let (viewer, cluster) = (Some(viewer), Some(cluster));
                 (api::FollowResponse { viewer, cluster, queues, ..rows }, queried)
             },

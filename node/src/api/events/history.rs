@@ -1,4 +1,4 @@
-//! The `History` service: past dashboard snapshots, time series and events for the timeline.
+//! The `History` and `QueueHistory` services: past dashboard snapshots, time series and events.
 //!
 //! All data is read from files on blocking threads, one read at a time, so that live dashboards and
 //! commands take priority.
@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use acd::codec::event_to_stored;
 use acd::event::Event;
-use acd::ids::SiteId;
+use acd::ids::{QueueId, SiteId};
 use acd::roles::Role;
 use acd::scope::Scope;
 use acd::time::LogTime;
@@ -17,6 +17,7 @@ use prost::Message;
 use proto::api::v1 as api;
 use proto::api::v1::get_curve_response::Point;
 use proto::api::v1::history_server::History;
+use proto::api::v1::queue_history_server::QueueHistory;
 use storage::dashboard_snapshots::{RETENTION_HOURS, StoredDashboardSnapshot};
 use storage::events::names_erased_customer;
 use storage::records::{ErasedCustomers, RecordStore};
@@ -30,7 +31,7 @@ use crate::api::common::catch_up::ensure_erasures_applied;
 use crate::api::common::intake::{authenticated_caller, caller};
 use crate::api::reads::audit_customer_read;
 use crate::api::reads::live::cluster::restrict_to_scope;
-use crate::api::reads::service::page_rows;
+use crate::api::reads::service::{malformed, not_found_status, page_rows};
 use crate::node::Node;
 
 /// Maximum number of points in a time series. Exceeds the number of columns on a wallboard.
@@ -65,6 +66,34 @@ impl<RT: AsyncRuntime> HistoryService<RT> {
         let visible_scope =
             VisibleScope::for_principal(&caller(request)?, roles, self.node.state());
         visible_scope.map_err(|why| Status::permission_denied(format!("history {why}")))
+    }
+
+    /// Builds a time series whose contact figures cover `queue`, or all visible queues.
+    async fn time_series(
+        &self,
+        visible_scope: VisibleScope,
+        range: api::GetCurveRequest,
+        queue: Option<QueueId>,
+    ) -> Result<Response<api::GetCurveResponse>, Status> {
+        let api::GetCurveRequest { from_ms, to_ms, points } = range;
+        if !(1..=POINTS_MAX).contains(&points) {
+            let message = format!("a time series must have 1 to {POINTS_MAX} points, not {points}");
+            return Err(Status::invalid_argument(message));
+        }
+        if to_ms.checked_sub(from_ms).is_none_or(|time| time > TIME_SERIES_MS_MAX) {
+            return Err(Status::invalid_argument(
+                "a time series must end after it starts and span at most 31 days",
+            ));
+        }
+        let screens = self.node.dashboard_snapshots().clone();
+        let points = self.read(move || {
+            let sampled = screens.sample(LogTime(from_ms)..LogTime(to_ms), points.into());
+            let screens = sampled
+                .iter()
+                .filter_map(|stored_screen| decode_snapshot(stored_screen, visible_scope.scope()));
+            screens.filter_map(|screen| aggregate_point(&screen, queue.as_ref())).collect()
+        });
+        Ok(Response::new(api::GetCurveResponse { points: points.await? }))
     }
 
     /// Runs `read` on a blocking thread once no other read is in progress.
@@ -108,25 +137,7 @@ impl<RT: AsyncRuntime> History for HistoryService<RT> {
         request: Request<api::GetCurveRequest>,
     ) -> Result<Response<api::GetCurveResponse>, Status> {
         let visible_scope = self.visible_scope(&request, READER_ROLES)?;
-        let api::GetCurveRequest { from_ms, to_ms, points } = request.into_inner();
-        if !(1..=POINTS_MAX).contains(&points) {
-            let message = format!("a time series must have 1 to {POINTS_MAX} points, not {points}");
-            return Err(Status::invalid_argument(message));
-        }
-        if to_ms.checked_sub(from_ms).is_none_or(|time| time > TIME_SERIES_MS_MAX) {
-            return Err(Status::invalid_argument(
-                "a time series must end after it starts and span at most 31 days",
-            ));
-        }
-        let screens = self.node.dashboard_snapshots().clone();
-        let points = self.read(move || {
-            let sampled = screens.sample(LogTime(from_ms)..LogTime(to_ms), points.into());
-            let screens = sampled
-                .iter()
-                .filter_map(|stored_screen| decode_snapshot(stored_screen, visible_scope.scope()));
-            screens.map(|screen| aggregate_point(&screen)).collect()
-        });
-        Ok(Response::new(api::GetCurveResponse { points: points.await? }))
+        self.time_series(visible_scope, request.into_inner(), None).await
     }
 
     async fn list_events(
@@ -179,6 +190,24 @@ impl<RT: AsyncRuntime> History for HistoryService<RT> {
     }
 }
 
+#[tonic::async_trait]
+impl<RT: AsyncRuntime> QueueHistory for HistoryService<RT> {
+    async fn get_queue_curve(
+        &self,
+        request: Request<api::GetQueueCurveRequest>,
+    ) -> Result<Response<api::GetCurveResponse>, Status> {
+        let visible_scope = self.visible_scope(&request, READER_ROLES)?;
+        let api::GetQueueCurveRequest { queue, range } = request.into_inner();
+        let queue = QueueId::new(&queue).map_err(malformed)?;
+        // The queue need not exist, since a deleted queue keeps its history.
+        if !visible_scope.scope().has_queue(&queue) {
+            return Err(not_found_status("queue", queue.as_str()));
+        }
+        let range = range.ok_or_else(|| Status::invalid_argument("a time series needs a range"))?;
+        self.time_series(visible_scope, range, Some(queue)).await
+    }
+}
+
 /// Decodes a stored dashboard snapshot and restricts it to `scope`. Returns `None` if a newer
 /// release wrote it.
 fn decode_snapshot(
@@ -191,6 +220,7 @@ fn decode_snapshot(
     }
     let id = |queue: &api::QueueStatus| queue.config.as_ref().map(|config| config.id.clone());
     screen.queues.retain(|queue| id(queue).is_some_and(|id| has_queue(scope, &id)));
+    screen.wait_reasons.retain(|reason| has_queue(scope, &reason.queue));
     if let Some(cluster) = &mut screen.cluster {
         restrict_to_scope(cluster, scope);
         // These totals can no longer be attributed to a scope.
@@ -209,9 +239,50 @@ fn decode_snapshot(
     Some(screen)
 }
 
-/// Aggregates all queues and sites of a dashboard snapshot into one point of a time series.
-fn aggregate_point(snapshot: &api::Screen) -> Point {
+/// Aggregates a dashboard snapshot into one point of a time series, counting `only` that queue if
+/// given. Returns `None` if the queue did not exist at the time.
+fn aggregate_point(snapshot: &api::Screen, only: Option<&QueueId>) -> Option<Point> {
     let at_ms = snapshot.freshness.as_ref().map_or(0, |freshness| freshness.now_ms);
     let sites = snapshot.cluster.as_ref().map_or(&[][..], |cluster| &cluster.sites);
-    Point::aggregate(at_ms, &snapshot.queues, sites)
+    let Some(only) = only else { return Some(Point::aggregate(at_ms, &snapshot.queues, sites)) };
+    let is_wanted = |queue: &&api::QueueStatus| {
+        queue.config.as_ref().is_some_and(|config| config.id == only.as_str())
+    };
+    Some(Point::aggregate(at_ms, [snapshot.queues.iter().find(is_wanted)?], sites))
+}
+
+#[cfg(test)]
+mod tests {
+    use proto::stored::v1::QueueConfig;
+
+    use super::*;
+
+    #[test]
+    fn scoped_snapshot_omits_other_queues_and_sites() {
+        let queue = |id: &str| api::QueueStatus {
+            config: Some(QueueConfig { id: id.into(), ..QueueConfig::default() }),
+            ..api::QueueStatus::default()
+        };
+        let reason = |id: &str| api::QueueWaitReason { queue: id.into(), ..Default::default() };
+        let site = api::SiteStatus { id: "kyiv".into(), ..api::SiteStatus::default() };
+        let detailed = api::SiteStatus {
+            rolling: Some(api::RollingCounters { handling_ms: 1, ..Default::default() }),
+            handled_at: Some(api::Carriers::default()),
+            agents_at: vec![api::AgentsAtSite::default()],
+            ..site.clone()
+        };
+        let snapshot = api::Screen {
+            cluster: Some(api::ClusterStatus { sites: vec![detailed], ..Default::default() }),
+            queues: vec![queue("billing"), queue("loans")],
+            wait_reasons: vec![reason("loans"), reason("billing")],
+            ..api::Screen::default()
+        };
+        let encoded = snapshot.encode_to_vec().into();
+        let scope = Scope { queues: vec![QueueId::new("billing").unwrap()], ..Scope::default() };
+        let shown = decode_snapshot(&StoredDashboardSnapshot { at: LogTime(1), encoded }, &scope);
+        let shown = shown.unwrap();
+        assert_eq!(shown.queues, [queue("billing")]);
+        assert_eq!(shown.wait_reasons, [reason("billing")]);
+        assert_eq!(shown.cluster.unwrap().sites, [site]);
+    }
 }

@@ -2,4 +2,5 @@
 
 pub(crate) mod dashboard_history;
 pub(crate) mod history;
+mod wait_reasons;
 pub(crate) mod watches;

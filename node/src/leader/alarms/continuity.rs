@@ -12,12 +12,15 @@ use acd::event::SiteState;
 use acd::ids::{AlarmId, QueueId};
 
 use super::debounce::has_ended;
-use super::rules::{AlarmFacts, WantedAlarm};
+use super::rules::{AlarmFacts, SERVICE_LEVEL_ALARM, WantedAlarm};
 use crate::raft::NodeId;
 
 /// How long a node must have been responding to this leader before its measurements count for
 /// alarms. Peers report their links every 5 s.
 const SETTLE_TIME: Duration = Duration::from_secs(10);
+/// The number of consecutive checks, one per second, for which a queue's service level must have
+/// recovered before its acknowledged alarm clears.
+const RECOVERY_CHECKS: u32 = 60;
 
 /// Which alarm conditions the leader can currently observe.
 #[derive(Default)]
@@ -82,14 +85,58 @@ pub(super) fn keep_unproven(
     }
 }
 
+/// Adds to `wanted` the service level alarms that have an owner or a note and recovered less than a
+/// minute ago, so that a brief recovery loses neither. `recovered_for` counts the checks since then.
+pub(super) fn keep_recovering(
+    wanted: &mut BTreeMap<AlarmId, WantedAlarm>,
+    active: &[Alarm],
+    facts: &AlarmFacts,
+    recovered_for: &mut BTreeMap<AlarmId, u32>,
+) {
+    let previous = std::mem::take(recovered_for);
+    for alarm in active {
+        let Some((SERVICE_LEVEL_ALARM, queue)) = alarm.id.as_str().split_once(':') else {
+            continue;
+        };
+        let is_annotated = alarm.acknowledged_by.is_some() || alarm.note.is_some();
+        let is_recovering = is_annotated && !has_ended(alarm) && !wanted.contains_key(&alarm.id);
+        if is_recovering && facts.queues.iter().any(|known| known.id.as_str() == queue) {
+            let checks = previous.get(&alarm.id).map_or(1, |checks| checks + 1);
+            recovered_for.insert(alarm.id.clone(), checks);
+            if checks <= RECOVERY_CHECKS {
+                wanted.insert(alarm.id.clone(), WantedAlarm::as_raised(alarm));
+            }
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use acd::ids::{PrincipalId, SiteId};
 
     use super::*;
     use crate::leader::alarms::debounce::tests::{active_alarms, wanted_alarms};
-    use crate::leader::alarms::rules::{ConnectorFacts, NodeFacts, SiteFacts};
+    use crate::leader::alarms::rules::{ConnectorFacts, NodeFacts, SiteFacts, queue_facts};
     use crate::peers::Vitals;
+
+    #[test]
+    fn acknowledged_service_level_alarm_outlives_brief_recovery() {
+        let below_target = wanted_alarms([("queue-behind:billing".to_owned(), false)]);
+        let facts = AlarmFacts { queues: vec![queue_facts()], ..AlarmFacts::default() };
+        let mut recovered_for = BTreeMap::new();
+        let mut is_kept = |active: &[Alarm], is_below: bool| {
+            let mut wanted = if is_below { below_target.clone() } else { BTreeMap::new() };
+            keep_recovering(&mut wanted, active, &facts, &mut recovered_for);
+            wanted == below_target
+        };
+        let mut active = active_alarms(&below_target);
+        assert!(!is_kept(&active, false), "an unacknowledged alarm clears at once");
+        active[0].acknowledged_by = Some(PrincipalId::new("olena").unwrap());
+        assert!((0..RECOVERY_CHECKS).all(|_| is_kept(&active, false)));
+        assert!(is_kept(&active, true), "a relapse restarts the count");
+        assert!((0..RECOVERY_CHECKS).all(|_| is_kept(&active, false)));
+        assert!(!is_kept(&active, false) && !is_kept(&active, false));
+    }
 
     /// Returns whether an acknowledged alarm stays critical (`Some(true)`), stays a warning
     /// (`Some(false)`) or clears (`None`), given the severity that the alarm rules report.

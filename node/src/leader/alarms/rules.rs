@@ -10,12 +10,12 @@ use acd::event::SiteState;
 use acd::ids::{AlarmId, CalendarId, PrincipalId, QueueId, SiteId, WebhookId};
 use acd::limits::LABEL_BYTES_MAX;
 use acd::members::survival;
+use acd::metrics::QueueCounters;
 use acd::text::Label;
 use acd::time::{LogTime, Millis};
 use acd::webhook::Webhook;
 
 use super::credentials::CRITICAL_THRESHOLD;
-use super::recent_service::ServiceCounts;
 use crate::environment::DiskSpace;
 use crate::peers::{CLOCK_ERROR_MAX_MS, Vitals};
 use crate::raft::NodeId;
@@ -37,6 +37,10 @@ const WAIT_TARGET_MULTIPLE: u64 = 10;
 /// Minimum time that a contact must wait before an alarm is raised, however short the queue's
 /// target answer time.
 const ALARM_WAIT_MIN: Millis = Millis::minutes(2);
+/// The period over which an early recovery of a queue's service level is measured.
+pub(super) const RECOVERY_WINDOW: Millis = Millis::minutes(5);
+/// Percentage points by which the rolling service level must exceed its target to clear the alarm.
+const RECOVERY_MARGIN: u64 = 2;
 /// Minimum number of recent contacts needed to conclude that a queue's service level has recovered.
 const RECOVERY_CONTACTS_MIN: u32 = 10;
 /// Age of a webhook's backlog that raises an alarm, allowing for receiver restarts and upgrades.
@@ -93,17 +97,30 @@ impl ConnectorFacts {
     }
 }
 
+/// Counts of contacts whose wait has ended.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct ServiceCounts {
+    pub(super) in_target: u32,
+    pub(super) total: u32,
+}
+
+impl ServiceCounts {
+    pub(super) fn of(counters: &QueueCounters) -> Self {
+        Self { in_target: counters.answered_in_target, total: counters.served() }
+    }
+
+    fn reaches(self, percent: u64) -> bool {
+        u64::from(self.in_target) * 100 >= percent * u64::from(self.total)
+    }
+}
+
 #[derive(Clone, Debug)]
 pub(super) struct QueueFacts {
     pub(super) id: QueueId,
     pub(super) target: ServiceTarget,
-    /// Service-level counts for the current interval, plus the previous one if the sample is too
-    /// small.
+    /// Service-level counts over the rolling 15-minute window.
     pub(super) current: ServiceCounts,
-    /// Service-level counts since the start of the day.
-    pub(super) today: ServiceCounts,
-    /// Service-level counts for the last few minutes. Zero if this node has only just become
-    /// leader.
+    /// Service-level counts over the [`RECOVERY_WINDOW`].
     pub(super) recent: ServiceCounts,
     pub(super) longest_wait: Option<Millis>,
     /// Whether there are waiting contacts that no on-duty agent can take now or soon.
@@ -115,17 +132,19 @@ pub(super) struct QueueFacts {
 impl QueueFacts {
     /// Returns whether the queue is below its service level target.
     ///
-    /// An active alarm clears early if the last few minutes were well above target, even though the
-    /// 15-minute figure lags. It returns only if they fall below target again. This hysteresis
-    /// matters because a flapping alarm would lose its operators' notes.
+    /// The rule has hysteresis. An active alarm needs a margin above the target, or half the
+    /// minimum sample, to clear. It also clears if the last few minutes were well above target,
+    /// although the 15-minute figure lags, and returns only if they fall below target again.
     fn is_below_target(&self) -> bool {
         let target = u64::from(self.target.percent);
-        let reaches = |ServiceCounts { in_target, total }, percent: u64| {
-            u64::from(in_target) * 100 >= percent * u64::from(total)
+        let well_above = target.midpoint(100);
+        let (sample_min, current_goal, recent_goal) = match self.is_alarm_active {
+            true => (JUDGED_MIN / 2, well_above.min(target + RECOVERY_MARGIN), well_above),
+            false => (JUDGED_MIN, target, target),
         };
-        let enough = if self.is_alarm_active { target.midpoint(100) } else { target };
-        let is_mended = self.recent.total >= RECOVERY_CONTACTS_MIN && reaches(self.recent, enough);
-        self.current.total >= JUDGED_MIN && !reaches(self.current, target) && !is_mended
+        let has_recovered =
+            self.recent.total >= RECOVERY_CONTACTS_MIN && self.recent.reaches(recent_goal);
+        self.current.total >= sample_min && !self.current.reaches(current_goal) && !has_recovered
     }
 }
 
@@ -327,7 +346,6 @@ pub(super) fn queue_facts() -> QueueFacts {
         id: QueueId::new("billing").unwrap(),
         target: ServiceTarget { percent: 80, within, short_abandon: Millis::ZERO },
         current: ServiceCounts { in_target: 16, total: 20 },
-        today: ServiceCounts::default(),
         recent: ServiceCounts::default(),
         longest_wait: Some(Millis::seconds(200)),
         is_unserved: false,
@@ -551,6 +569,18 @@ mod tests {
             alarms_after(|facts| facts.expiring_calendars.push(calendar)),
             ["calendar-ends:office"]
         );
+    }
+
+    #[test]
+    fn service_level_alarm_has_hysteresis() {
+        let is_below = |is_alarm_active, in_target, total| {
+            let current = ServiceCounts { in_target, total };
+            QueueFacts { current, is_alarm_active, ..queue_facts() }.is_below_target()
+        };
+        assert_eq!([79, 80].map(|in_target| is_below(false, in_target, 100)), [true, false]);
+        assert_eq!([81, 82].map(|in_target| is_below(true, in_target, 100)), [true, false]);
+        assert_eq!([20, 19].map(|total| is_below(false, 0, total)), [true, false]);
+        assert_eq!([10, 9].map(|total| is_below(true, 0, total)), [true, false]);
     }
 
     #[test]

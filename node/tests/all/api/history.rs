@@ -7,6 +7,7 @@ use node::environment::RealDisk;
 use prost::Message;
 use proto::api::v1 as api;
 use proto::api::v1::history_client::HistoryClient;
+use proto::api::v1::queue_history_client::QueueHistoryClient;
 use proto::api::v1::watch_request::Kind;
 use proto::api::v1::watch_response::News;
 use proto::stored::v1::event;
@@ -53,6 +54,10 @@ async fn every_node_serves_past_screens_and_events() {
         assert!(cluster.sites.iter().all(|site| site.busy.is_some()), "agent activity is retained");
         let loans = screen.queues.iter().find(|queue| queue.config.as_ref().unwrap().id == "loans");
         assert_eq!(loans.unwrap().waiting, 1);
+        assert!(loans.unwrap().rolling.is_some());
+        let [reason] = &screen.wait_reasons[..] else { panic!("{:?}", screen.wait_reasons) };
+        assert_eq!((&*reason.queue, &*reason.stage), ("loans", "queued"));
+        assert_eq!((&*reason.excluded[0].rule, reason.excluded[0].agents), ("offline", 3));
 
         let (from_ms, to_ms) = (freshness.now_ms - 60_000, freshness.now_ms + 1);
         // One point per second, since only the first screen in each interval is used.
@@ -60,6 +65,16 @@ async fn every_node_serves_past_screens_and_events() {
         let points = history.get_curve(time_series).await.unwrap().into_inner().points;
         let last = points.last().unwrap();
         assert_eq!((last.at_ms, last.waiting, last.sites), (freshness.now_ms, 1, 3));
+
+        let mut queues = QueueHistoryClient::with_origin(centre.channel(number, "vera"), origin());
+        for (queue, waiting) in [("loans", Some(1)), ("billing", Some(0)), ("unknown", None)] {
+            let request =
+                api::GetQueueCurveRequest { queue: queue.into(), range: Some(time_series) };
+            let points = queues.get_queue_curve(request).await.unwrap().into_inner().points;
+            assert_eq!(points.last().map(|point| point.waiting), waiting, "{queue}");
+        }
+        let no_range = api::GetQueueCurveRequest { queue: "loans".into(), range: None };
+        invalid(queues.get_queue_curve(no_range)).await;
 
         // Page through the events, newest first.
         let (mut response, mut before) = (Vec::new(), None);

@@ -15,6 +15,7 @@ mod reads;
 mod record_gaps;
 mod recorded;
 mod reports;
+mod rolling;
 mod scopes;
 mod watches;
 mod workspace;

@@ -20,12 +20,15 @@ use storage::records::Period;
 use tonic::Status;
 
 use super::links::inter_site_links;
+use super::rolling;
+use super::site_flows::{DESTINATIONS_MAX, agents_by_home_site};
 use crate::api::auth::visibility::has_queue;
 use crate::api::reads::service::freshness::{is_current, time_zone};
 use crate::api::reads::service::{ReadsService, Viewer};
 use crate::environment::DiskSpace;
 use crate::node::Node;
 use crate::peers::RollbackState;
+use crate::replica::RollingWindow;
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
     pub(crate) async fn cluster(
@@ -33,11 +36,14 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         caller: &PrincipalId,
         request: api::GetClusterRequest,
     ) -> Result<api::GetClusterResponse, Status> {
+        let state = self.node.state().clone();
         let scan = self.scan(
             Viewer::Statistics(caller),
             request.linearizable,
             |centre, _| Ok(basic_status(centre)),
-            with_sites,
+            move |board, scope, basic| {
+                with_sites(board, scope, &state.samples().window(board), basic)
+            },
         );
         let (freshness, mut cluster) = scan.await?;
         add_local_data(&mut cluster, &self.node, &freshness);
@@ -95,11 +101,18 @@ pub(in crate::api) fn basic_status(centre: &Centre) -> BasicClusterStatus {
 pub(in crate::api) fn with_sites(
     board: &Board,
     scope: &Scope,
+    window: &RollingWindow,
     basic: BasicClusterStatus,
 ) -> api::ClusterStatus {
     let BasicClusterStatus { cluster, to_hash } = basic;
     let state_hash = format!("{:032x}", to_hash.state_hash());
-    let sites = board.site_rows_within(scope).into_iter().map(site_status).collect();
+    let mut agents_at = agents_by_home_site(board, scope);
+    let sites = board.site_rows_within(scope).into_iter().map(|row| {
+        let agents_at = agents_at.remove(row.site.id()).unwrap_or_default();
+        let rolling = rolling::of_site(window, scope, row.site);
+        site_status(row, rolling, agents_at)
+    });
+    let sites = sites.collect();
     let mut cluster = api::ClusterStatus { state_hash, sites, ..cluster };
     if !scope.is_everything() {
         restrict_to_scope(&mut cluster, scope);
@@ -213,7 +226,11 @@ pub(in crate::api) fn add_local_data<RT: AsyncRuntime>(
     }
 }
 
-fn site_status(row: SiteRow<'_>) -> api::SiteStatus {
+fn site_status(
+    row: SiteRow<'_>,
+    rolling: api::RollingCounters,
+    agents_at: Vec<api::AgentsAtSite>,
+) -> api::SiteStatus {
     let SiteRow {
         site,
         nodes,
@@ -235,6 +252,7 @@ fn site_status(row: SiteRow<'_>) -> api::SiteStatus {
         let site = site.as_str().to_owned();
         api::Carrier { site, contacts }
     };
+    let handled_at = carried_by.iter().copied().take(DESTINATIONS_MAX).map(carrier).collect();
     api::SiteStatus {
         id: site.id().as_str().to_owned(),
         name: site.config.name.as_str().to_owned(),
@@ -253,9 +271,9 @@ fn site_status(row: SiteRow<'_>) -> api::SiteStatus {
         cut_off: site.cut_off.iter().map(isolation).collect(),
         busy: Some(api::BusyCounts { talking, ringing, wrapping_up }),
         carried_by: Some(api::Carriers { sites: carried_by.into_iter().map(carrier).collect() }),
-        rolling: None,
-        handled_at: None,
-        agents_at: Vec::new(),
+        rolling: Some(rolling),
+        handled_at: Some(api::Carriers { sites: handled_at }),
+        agents_at,
     }
 }
 

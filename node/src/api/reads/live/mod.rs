@@ -10,5 +10,7 @@ pub(crate) mod links;
 pub(crate) mod outcome;
 pub(crate) mod preview;
 pub(crate) mod queues;
+mod rolling;
+mod site_flows;
 pub(crate) mod wait_explanation;
 pub(crate) mod webhooks;

@@ -12,7 +12,9 @@ use proto::api::v1 as api;
 use tonic::Status;
 
 use super::cluster::agent_counts;
+use super::rolling;
 use crate::api::reads::service::{ReadsService, Viewer, not_found_status, parse_optional_id};
+use crate::replica::RollingWindow;
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
     pub(crate) async fn queues(
@@ -21,6 +23,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         request: api::ListQueuesRequest,
     ) -> Result<api::ListQueuesResponse, Status> {
         let queue = parse_optional_id(request.queue, QueueId::new)?;
+        let state = self.node.state().clone();
         let scan = self.scan(
             Viewer::Statistics(caller),
             request.linearizable,
@@ -30,7 +33,9 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 }
                 queue => Ok(queue),
             },
-            |board, scope, queue| statuses(board, scope, queue.as_ref()),
+            move |board, scope, queue| {
+                statuses(board, scope, &state.samples().window(board), queue.as_ref())
+            },
         );
         let (freshness, queues) = scan.await?;
         Ok(api::ListQueuesResponse { freshness: Some(freshness), queues })
@@ -40,13 +45,14 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
 pub(in crate::api) fn statuses(
     board: &Board,
     scope: &Scope,
+    window: &RollingWindow,
     only: Option<&QueueId>,
 ) -> Vec<api::QueueStatus> {
     let rows = board.queue_rows(only).into_iter();
-    rows.filter(|row| scope.has_queue(row.queue.id())).map(status).collect()
+    rows.filter(|row| scope.has_queue(row.queue.id())).map(|row| status(row, window)).collect()
 }
 
-fn status(row: QueueRow<'_>) -> api::QueueStatus {
+fn status(row: QueueRow<'_>, window: &RollingWindow) -> api::QueueStatus {
     let queue = row.queue;
     api::QueueStatus {
         config: Some(queue_config_to_stored(&queue.config)),
@@ -66,6 +72,6 @@ fn status(row: QueueRow<'_>) -> api::QueueStatus {
         outgoing: row.outgoing.as_ref().map(outgoing_metrics_to_stored),
         options: queue_options_to_stored(&queue.options),
         opens_ms: row.opens.map(|at| at.0),
-        rolling: None,
+        rolling: Some(rolling::of_queue(window, queue)),
     }
 }
