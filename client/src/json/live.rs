@@ -32,7 +32,7 @@ pub struct Queue {
     pub unserved: u32,
     /// Number of contacts that are ringing at an agent or being connected.
     pub offered: u32,
-    /// Current service level, as shown in the console; null if it has not been evaluated yet.
+    /// Service level over the last 15 minutes, as in the console; null if it has not been evaluated yet.
     pub judged_by: Option<LevelNow>,
     /// Agents who serve the queue, by state.
     pub agents: AgentCounts,
@@ -49,7 +49,7 @@ impl From<&api::QueueStatus> for Queue {
             stranded: queue.stranded,
             unserved: queue.unserved,
             offered: queue.offered,
-            judged_by: queue.metrics.as_ref().map(LevelNow::of),
+            judged_by: LevelNow::of(queue),
             agents: AgentCounts::of(queue.agents),
             revision: queue.revision,
         }
@@ -59,15 +59,24 @@ impl From<&api::QueueStatus> for Queue {
 /// Current service level of a queue.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct LevelNow {
-    /// Answered within target / offered in the current 15-minute interval, including the previous
-    /// interval early in the current one; null if no contacts were counted.
+    /// Answered within target / offered over the rolling 15-minute window; null if no contacts
+    /// were counted.
     pub service_level: Option<f64>,
     /// Start of the measured period, in ms since the Unix epoch.
     pub from_ms: u64,
 }
 
 impl LevelNow {
-    fn of(metrics: &stored::QueueMetrics) -> Self {
+    fn of(queue: &api::QueueStatus) -> Option<Self> {
+        let Some(rolling) = &queue.rolling else {
+            return queue.metrics.as_ref().map(Self::of_intervals);
+        };
+        let level = QueueCounters::of(rolling.counters.clone()).sums().service_level();
+        Some(Self { service_level: share(level.negative), from_ms: rolling.from_ms })
+    }
+
+    /// Approximates the rolling window for a node of an earlier release.
+    fn of_intervals(metrics: &stored::QueueMetrics) -> Self {
         let [running, before] = [&metrics.interval, &metrics.previous]
             .map(|counters| *QueueCounters::of(counters.clone()).sums());
         let earlier_ms = if running.is_significant() { 0 } else { INTERVAL.0 };

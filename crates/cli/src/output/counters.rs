@@ -65,6 +65,17 @@ pub struct QueueMetrics {
     interval: QueueCounters,
     previous: QueueCounters,
     today: QueueCounters,
+    /// `None` if the node runs an earlier release.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    rolling: Option<RollingCounters>,
+}
+
+/// Counters over the rolling window, normally the last 15 minutes.
+#[derive(Clone, Debug, Serialize)]
+struct RollingCounters {
+    window_ms: u64,
+    #[serde(flatten)]
+    counters: QueueCounters,
 }
 
 impl QueueMetrics {
@@ -78,7 +89,18 @@ impl QueueMetrics {
             interval: QueueCounters::of(interval),
             previous: QueueCounters::of(previous),
             today: QueueCounters::of(today),
+            rolling: None,
         }
+    }
+
+    /// Adds the counters of the rolling window.
+    #[must_use]
+    pub fn with_rolling(self, rolling: Option<api::RollingCounters>) -> Self {
+        let rolling = rolling.map(|rolling| RollingCounters {
+            window_ms: rolling.window_ms,
+            counters: QueueCounters::of(rolling.counters),
+        });
+        Self { rolling, ..self }
     }
 
     /// Returns the counters for the reporting day.
@@ -86,9 +108,13 @@ impl QueueMetrics {
         self.today.sums()
     }
 
-    /// Returns the counters that determine the current service level.
+    /// Returns the counters of the rolling 15-minute window, or the closest whole intervals if the
+    /// node runs an earlier release.
     pub fn current(&self) -> QueueSums {
-        QueueSums::lately(self.interval(), self.previous())
+        match &self.rolling {
+            Some(rolling) => *rolling.counters.sums(),
+            None => QueueSums::lately(self.interval(), self.previous()),
+        }
     }
 
     /// Returns the counters for the current interval.
@@ -190,6 +216,23 @@ mod tests {
         assert_eq!(json["today"]["wait_histogram"][2], 1);
         assert_eq!(json["interval"]["service_level"]["negative"], serde_json::Value::Null);
         assert_eq!(json["interval"]["asa_ms"], serde_json::Value::Null);
+    }
+
+    #[test]
+    fn current_counters_prefer_the_rolling_window() {
+        let counters = |offered| Some(stored::QueueCounters { offered, ..Default::default() });
+        let stored = stored::QueueMetrics { interval: counters(30), ..Default::default() };
+        let metrics = QueueMetrics::of(Some(stored));
+        assert_eq!(metrics.current().offered, 30);
+        let rolling = api::RollingCounters {
+            window_ms: 900_000,
+            counters: counters(45),
+            ..Default::default()
+        };
+        let metrics = metrics.with_rolling(Some(rolling));
+        assert_eq!(metrics.current().offered, 45);
+        let json = &serde_json::to_value(&metrics).expect("JSON")["rolling"];
+        assert_eq!((&json["window_ms"], &json["offered"]), (&900_000.into(), &45.into()));
     }
 
     #[test]

@@ -149,7 +149,7 @@ impl SiteRow {
             cut_off,
             busy,
             carried_by,
-            rolling: _,
+            rolling,
             handled_at: _,
             agents_at: _,
         } = stored;
@@ -174,7 +174,7 @@ impl SiteRow {
             carried_by: carried_by.map(carriers),
             occupancy: share(load),
             unreachable: cut_off.into_iter().map(unreachable).collect(),
-            metrics: QueueMetrics::of(metrics),
+            metrics: QueueMetrics::of(metrics).with_rolling(rolling),
             load,
             now,
         }

@@ -78,8 +78,7 @@ pub(crate) struct Queue {
     expected_wait_ms: Option<u64>,
     /// Service-level target: the share of contacts to answer within a threshold.
     target: Option<Target>,
-    /// Answered within target / offered, over the current and previous 15-minute intervals; null if
-    /// no wait ended in them.
+    /// Answered within target / offered, over the last 15 minutes; null if no wait ended in them.
     service_level: Option<f64>,
     #[serde(flatten)]
     now: live::Queue,
@@ -188,7 +187,8 @@ pub(crate) fn service_level(counters: stored::QueueCounters) -> Option<f64> {
     share(QueueCounters::of(Some(counters)).sums().service_level().negative)
 }
 
-/// Returns a queue's combined service level over the current and previous 15-minute intervals.
+/// Returns a queue's combined service level over the current and previous 15-minute intervals, for
+/// a node that reports no rolling window.
 fn combined_service_level(metrics: &stored::QueueMetrics) -> Option<f64> {
     let [running, mut both] = [&metrics.interval, &metrics.previous]
         .map(|counters| *QueueCounters::of(counters.clone()).sums());
@@ -208,7 +208,10 @@ pub(crate) fn queue(queue: &api::QueueStatus) -> Queue {
         longest_wait_ms: queue.oldest_wait_ms,
         expected_wait_ms: queue.expected_head_of_line_ms,
         target: config.target.map(Into::into),
-        service_level: queue.metrics.as_ref().and_then(combined_service_level),
+        service_level: match &queue.rolling {
+            Some(rolling) => rolling.counters.clone().and_then(service_level),
+            None => queue.metrics.as_ref().and_then(combined_service_level),
+        },
         now: queue.into(),
     }
 }
@@ -489,6 +492,14 @@ mod tests {
             shown["service_level"], 0.5652,
             "the service level covers both 15-minute intervals, as released"
         );
+        status.rolling = Some(api::RollingCounters {
+            from_ms: 1_797_876_420_000,
+            counters: counters(25, 10),
+            ..api::RollingCounters::default()
+        });
+        let shown = json!(queue(&status));
+        let judged_by = json!({ "service_level": 0.4, "from_ms": 1_797_876_420_000_u64 });
+        assert_eq!((&shown["judged_by"], &shown["service_level"]), (&judged_by, &json!(0.4)));
         let unused = json!(queue(&api::QueueStatus::default()));
         assert_eq!(unused["service_level"], Value::Null);
     }

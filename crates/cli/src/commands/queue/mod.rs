@@ -161,7 +161,7 @@ impl QueueRow {
             unserved: _,
             options: _,
             opens_ms,
-            rolling: _,
+            rolling,
         } = stored;
         let config =
             config.ok_or_else(|| missing_field_failure(tr!("response-queue-without-name")))?;
@@ -176,7 +176,7 @@ impl QueueRow {
                 queue_length_ms: expected_queue_length_ms,
             },
             target: target.into(),
-            metrics: QueueMetrics::of(metrics),
+            metrics: QueueMetrics::of(metrics).with_rolling(rolling),
             outgoing: outgoing.map(OutgoingMetrics::of),
             closed: config.closed.and_then(|closed| closed.outcome),
             opens_ms,
@@ -225,6 +225,7 @@ impl Printable for QueueList {
             right("STRANDED"),
             right("AVAIL"),
             right("BUSY"),
+            right("SL 15M").human_only(),
             right("WITHIN SL"),
             right("ANSWERED"),
             right("ABANDONED"),
@@ -247,6 +248,7 @@ impl Printable for QueueList {
                 queue.stranded.to_string(),
                 queue.agents.free.to_string(),
                 queue.agents.busy.to_string(),
+                percent(queue.metrics.current().service_level().negative),
                 percent(today.service_level().negative),
                 today.answered.to_string(),
                 today.abandoned.to_string(),
@@ -305,6 +307,10 @@ impl Printable for QueueDetails {
             .fact("stranded", queue.stranded.to_string())
             .fact("agents", AgentCounts(queue.agents).describe())
             .fact("target", tr!("queue-show-sl-target", share = target, time = duration(within_ms)))
+            .fact(
+                "within SL, last 15 min",
+                percent(queue.metrics.current().service_level().negative),
+            )
             .fact(
                 "within SL today",
                 tr!(
