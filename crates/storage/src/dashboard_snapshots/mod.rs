@@ -4,8 +4,8 @@
 //! screen ──▶ current minute ──compressed──▶ current hour ──▶ one file per hour
 //! ```
 //!
-//! The screens within a minute are nearly identical, so they are compressed together, to about 2 KB
-//! for twenty queues or 70 MB a month. The current hour's file is rewritten every minute, and
+//! The screens within a minute are nearly identical, so they are compressed together, to about 3 KB
+//! for twenty queues or 120 MB a month. The current hour's file is rewritten every minute, and
 //! downsampled after a day. Showing a point in time reads one file and decompresses one minute.
 //!
 //! Peers hold the same screens, so a corrupt file is simply deleted, a minute lost in a crash is
@@ -41,8 +41,8 @@ const WIDE_INTERVAL_MS: u64 = MINUTE_MS + 10_000;
 const FULL_RESOLUTION_HOURS: u64 = 24;
 /// Age in hours after which dashboard snapshots are deleted (31 days).
 pub const RETENTION_HOURS: u64 = 31 * 24;
-/// Total size of the dashboard snapshot files, in bytes, above which the oldest are deleted. Ten
-/// times what twenty queues need.
+/// Total size of the dashboard snapshot files, in bytes, above which the oldest are deleted. About
+/// eight times what twenty queues need.
 const BYTES_MAX: u64 = 1 << 30;
 
 /// A dashboard snapshot at one point in time.
