@@ -9,6 +9,8 @@ Rgb = tuple[int, int, int]
 #: An index into the 256-colour palette, a direct colour, or `None` for the terminal's default.
 Colour = int | Rgb | None
 
+#: The private mode that switches to a blank screen.
+ALTERNATE_SCREEN = 1049
 #: The private mode that brackets a frame.
 SYNCHRONISED_UPDATE = 2026
 
@@ -41,7 +43,7 @@ def frame_text(frame: Frame) -> str:
 
 
 class Screen(pyte.Screen):
-    """A pyte screen that also tracks dim text, palette indices and synchronised updates.
+    """A pyte screen that also supports dim text, palette indices, the alternate screen and synchronised updates.
 
     pyte has no dim attribute, so `blink` stores it. Colours are stored as `"INDEX"` or `"R;G;B"`.
     """
@@ -53,6 +55,8 @@ class Screen(pyte.Screen):
         self.is_updating = False
 
     def set_mode(self, *modes: int, **kwargs: Any) -> None:
+        if ALTERNATE_SCREEN in modes:
+            self.buffer.clear()
         self.is_updating |= SYNCHRONISED_UPDATE in modes
         super().set_mode(*modes, **kwargs)
 

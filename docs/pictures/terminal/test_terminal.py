@@ -22,6 +22,9 @@ class ScreenTest(unittest.TestCase):
         text = "Київ\n東京\n"
         self.assertEqual(frame_text(parse_ansi(text.encode(), Size(4, 2))), text)
 
+    def test_alternate_screen_starts_blank(self) -> None:
+        self.assertEqual(frame_text(parse_ansi(b"progress\x1b[?1049h\x1b[Hui", Size(10, 1))), "ui\n")
+
     def test_reverse_swaps_the_palette_defaults(self) -> None:
         ((cell,),) = parse_ansi(b"\x1b[7mx", Size(1, 1))
         self.assertEqual(LIGHT.resolve(cell), (LIGHT.background, LIGHT.foreground))
