@@ -14,7 +14,7 @@ use crate::collections::digest::Digest;
 use crate::command::{Command, CommandMetadata};
 use crate::event::ObjectKind;
 use crate::ids::{ContactId, NodeId, PrincipalId};
-use crate::island::Island;
+use crate::island::{Island, IslandMerge};
 use crate::metrics::QueueCounters;
 use crate::scope::Scope;
 use crate::state::centre::Centre;
@@ -87,6 +87,10 @@ pub(crate) fn on_island_start(centre: &mut Centre) {
 
 pub(crate) fn on_island_merge(centre: &mut Centre, island: &Island, merged: Merged<'_>) {
     for_each_feature!(|F| F::on_island_merge(centre, island, merged));
+}
+
+pub(crate) fn on_island_merged(centre: &mut Centre, merge: &IslandMerge) {
+    for_each_feature!(|F| F::on_island_merged(centre, merge));
 }
 
 pub(crate) fn on_erasure(centre: &mut Centre, customers: &[u128], contacts: &[ContactId]) {

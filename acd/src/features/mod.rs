@@ -39,6 +39,7 @@ pub mod alarms;
 pub mod announcements;
 pub mod drills;
 pub mod elevations;
+pub mod incidents;
 pub mod sign_in;
 pub mod ssh_keys;
 pub mod webhooks;
@@ -58,7 +59,7 @@ use crate::command::{Command, CommandMetadata};
 use crate::contact::Contact;
 use crate::event::ObjectKind;
 use crate::ids::{ContactId, NodeId, PrincipalId};
-use crate::island::Island;
+use crate::island::{Island, IslandMerge};
 use crate::metrics::QueueCounters;
 use crate::record::{AuditRecord, ContactRecord};
 use crate::rejection::Rejection;
@@ -110,6 +111,12 @@ registry::features! {
             /// A command that posts or withdraws an announcement. Sent by supervisors.
             Announcement(AnnouncementCommand),
         items: [Announcement = 31],
+    }
+    incidents::Incidents {
+        commands:
+            /// A command that annotates, reports or records an incident. Sent by users and nodes.
+            Incident(IncidentCommand),
+        items: [IncidentTracker = 32, Incident = 33],
     }
 }
 
@@ -240,6 +247,9 @@ pub(crate) trait Feature: Clone + Default {
 
     /// Called when a contact's wait ends, with the update that was made to its queue's counters.
     fn on_wait_counted(_centre: &mut Centre, _count: &impl Fn(&mut QueueCounters)) {}
+
+    /// Called in the cluster once, when the last part of an island has been merged.
+    fn on_island_merged(_centre: &mut Centre, _merge: &IslandMerge) {}
 
     /// Appends the state that an ended island sends to the cluster, as [`Merged::FeatureItem`].
     fn export_from_island(&self, _island: &Island, _items: &mut Vec<IslandItem>) {}

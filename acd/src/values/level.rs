@@ -159,6 +159,8 @@ pub const CROSS_SITE_CALLS: u32 = 5;
 /// The feature level from which a call event that an ingress reports late is recorded at the time
 /// when it happened, not when it was reported.
 pub const EVENT_AGE: u32 = 5;
+/// The feature level that introduced incidents.
+pub const INCIDENTS: u32 = 5;
 /// The feature level from which a drill's report includes the contacts that the drilled site served
 /// in island mode.
 pub const ISLAND_DRILL_REPORTS: u32 = 5;

@@ -10738,6 +10738,576 @@ pub mod identities_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+/// A request to append a note to an incident.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SubmitIncidentRequest {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub request: ::core::option::Option<super::super::stored::v1::Request>,
+    /// The reason, 1-200 bytes. Absent if none was given.
+    #[prost(string, optional, tag = "2")]
+    pub reason: ::core::option::Option<::prost::alloc::string::String>,
+    /// Required. Only `note` is accepted.
+    #[prost(message, optional, tag = "3")]
+    pub command: ::core::option::Option<super::super::stored::v1::IncidentCommand>,
+}
+/// A request for a page of incidents.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListIncidentsRequest {
+    /// Whether the response must reflect everything committed before the call.
+    #[prost(bool, tag = "1")]
+    pub linearizable: bool,
+    /// Only incidents that are open or ended at or after this time.
+    #[prost(uint64, tag = "2")]
+    pub from_ms: u64,
+    /// The number of recorded incidents per page: 1-1,000, or 0 for 100. The first page also has all
+    /// incidents that are not yet recorded.
+    #[prost(uint32, tag = "3")]
+    pub page_size: u32,
+    /// The `next` cursor of the previous page.
+    #[prost(string, optional, tag = "4")]
+    pub after: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// A page of incidents.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListIncidentsResponse {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub freshness: ::core::option::Option<Freshness>,
+    /// Newest first, without timelines. An incident that changed after it was recorded may appear again
+    /// on a later page, with an earlier revision.
+    #[prost(message, repeated, tag = "2")]
+    pub incidents: ::prost::alloc::vec::Vec<super::super::stored::v1::Incident>,
+    /// The cursor of the next page. Absent on the last page.
+    #[prost(string, optional, tag = "3")]
+    pub next: ::core::option::Option<::prost::alloc::string::String>,
+    /// Whether this node lacks records that another node may have.
+    #[prost(bool, tag = "4")]
+    pub incomplete: bool,
+    /// The node's current time. Unlike `Freshness.now_ms`, it advances without a quorum.
+    #[prost(uint64, tag = "5")]
+    pub now_ms: u64,
+}
+/// A request for one incident.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetIncidentRequest {
+    /// Whether the response must reflect everything committed before the call.
+    #[prost(bool, tag = "1")]
+    pub linearizable: bool,
+    /// The id; 0 selects the provisional incident. If absent, the incident that started last.
+    #[prost(uint64, optional, tag = "2")]
+    pub incident: ::core::option::Option<u64>,
+}
+/// An incident in full.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GetIncidentResponse {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub freshness: ::core::option::Option<Freshness>,
+    /// Required.
+    #[prost(message, optional, tag = "2")]
+    pub incident: ::core::option::Option<super::super::stored::v1::Incident>,
+    /// Computed for each request until the incident is recorded. Absent for a provisional incident, and
+    /// if it covers queues outside the caller's scope.
+    #[prost(message, optional, tag = "3")]
+    pub analysis: ::core::option::Option<super::super::stored::v1::IncidentAnalysis>,
+    /// Up to 100 actions from 30 minutes before the incident to its end, oldest first. Empty unless the
+    /// caller may read the audit log.
+    #[prost(message, repeated, tag = "4")]
+    pub changes: ::prost::alloc::vec::Vec<IncidentChange>,
+    /// The latest 500 notes, oldest first. Empty unless the caller may read the audit log.
+    #[prost(message, repeated, tag = "5")]
+    pub notes: ::prost::alloc::vec::Vec<IncidentNote>,
+    /// Whether changes or notes were omitted because of these limits.
+    #[prost(bool, tag = "6")]
+    pub truncated: bool,
+    /// Whether this node lacks records that another node may have.
+    #[prost(bool, tag = "7")]
+    pub incomplete: bool,
+    /// The node's current time. Unlike `Freshness.now_ms`, it advances without a quorum.
+    #[prost(uint64, tag = "8")]
+    pub now_ms: u64,
+    /// When one of the incident's alarms was first acknowledged. Absent if `changes` has no such action.
+    #[prost(uint64, optional, tag = "9")]
+    pub acknowledged_ms: ::core::option::Option<u64>,
+    /// When the first change after the start was made. Absent if `changes` has none.
+    #[prost(uint64, optional, tag = "10")]
+    pub first_change_ms: ::core::option::Option<u64>,
+}
+/// One action of an operator, which may consist of several commands.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct IncidentChange {
+    /// The audit entry of the first command. Required.
+    #[prost(message, optional, tag = "1")]
+    pub entry: ::core::option::Option<AuditEntry>,
+    /// The number of commands.
+    #[prost(uint32, tag = "2")]
+    pub commands: u32,
+    /// Whether the action acknowledged or shelved one of the incident's alarms, and so changed no routing.
+    #[prost(bool, tag = "3")]
+    pub is_alarm_response: bool,
+}
+/// A note on an incident.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct IncidentNote {
+    /// When it was added.
+    #[prost(uint64, tag = "1")]
+    pub at_ms: u64,
+    /// The principal that added it.
+    #[prost(string, tag = "2")]
+    pub author: ::prost::alloc::string::String,
+    /// Plain text. Escape it before displaying it as markup.
+    #[prost(string, tag = "3")]
+    pub text: ::prost::alloc::string::String,
+}
+/// Generated client implementations.
+pub mod incidents_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Reads and annotates incidents. Below feature level 5, reads fail with FAILED_PRECONDITION and notes
+    /// are rejected with `needs-upgrade`.
+    ///
+    /// A caller with a scope sees every outage, and the breaches of the queues in that scope.
+    #[derive(Debug, Clone)]
+    pub struct IncidentsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl<T> IncidentsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> IncidentsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            IncidentsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Appends a note. Requires the supervisor, operator or admin role, without a scope.
+        pub async fn submit(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SubmitIncidentRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Incidents/Submit",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Incidents", "Submit"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists incidents, newest first.
+        pub async fn list(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListIncidentsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListIncidentsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Incidents/List",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Incidents", "List"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns one incident in full.
+        pub async fn get(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetIncidentRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetIncidentResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Incidents/Get",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Incidents", "Get"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod incidents_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with IncidentsServer.
+    #[async_trait]
+    pub trait Incidents: std::marker::Send + std::marker::Sync + 'static {
+        /// Appends a note. Requires the supervisor, operator or admin role, without a scope.
+        async fn submit(
+            &self,
+            request: tonic::Request<super::SubmitIncidentRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
+        /// Lists incidents, newest first.
+        async fn list(
+            &self,
+            request: tonic::Request<super::ListIncidentsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListIncidentsResponse>,
+            tonic::Status,
+        >;
+        /// Returns one incident in full.
+        async fn get(
+            &self,
+            request: tonic::Request<super::GetIncidentRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetIncidentResponse>,
+            tonic::Status,
+        >;
+    }
+    /// Reads and annotates incidents. Below feature level 5, reads fail with FAILED_PRECONDITION and notes
+    /// are rejected with `needs-upgrade`.
+    ///
+    /// A caller with a scope sees every outage, and the breaches of the queues in that scope.
+    #[derive(Debug)]
+    pub struct IncidentsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> IncidentsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for IncidentsServer<T>
+    where
+        T: Incidents,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/quorumcall.api.v1.Incidents/Submit" => {
+                    #[allow(non_camel_case_types)]
+                    struct SubmitSvc<T: Incidents>(pub Arc<T>);
+                    impl<
+                        T: Incidents,
+                    > tonic::server::UnaryService<super::SubmitIncidentRequest>
+                    for SubmitSvc<T> {
+                        type Response = super::Answer;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SubmitIncidentRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Incidents>::submit(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SubmitSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Incidents/List" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListSvc<T: Incidents>(pub Arc<T>);
+                    impl<
+                        T: Incidents,
+                    > tonic::server::UnaryService<super::ListIncidentsRequest>
+                    for ListSvc<T> {
+                        type Response = super::ListIncidentsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListIncidentsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Incidents>::list(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Incidents/Get" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetSvc<T: Incidents>(pub Arc<T>);
+                    impl<
+                        T: Incidents,
+                    > tonic::server::UnaryService<super::GetIncidentRequest>
+                    for GetSvc<T> {
+                        type Response = super::GetIncidentResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetIncidentRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Incidents>::get(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for IncidentsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "quorumcall.api.v1.Incidents";
+    impl<T> tonic::server::NamedService for IncidentsServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
 /// A message from the ingress.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct IngressRequest {

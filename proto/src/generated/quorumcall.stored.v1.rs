@@ -3242,6 +3242,474 @@ pub mod identity_command {
         Renew(Renew),
     }
 }
+/// A command that concerns an incident. Users send `note`; nodes send the others.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct IncidentCommand {
+    /// Required.
+    #[prost(oneof = "incident_command::Command", tags = "1, 2, 3, 4, 5")]
+    pub command: ::core::option::Option<incident_command::Command>,
+}
+/// Nested message and enum types in `IncidentCommand`.
+pub mod incident_command {
+    /// Appends a note to an open or resolved incident. The audit entry is the note's only copy.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Note {
+        /// The incident.
+        #[prost(uint64, tag = "1")]
+        pub incident: u64,
+        /// Plain text of 1-2,000 bytes, without control characters other than line breaks.
+        #[prost(string, tag = "2")]
+        pub text: ::prost::alloc::string::String,
+    }
+    /// Reports a period that a node spent without a quorum.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Observe {
+        /// Required.
+        #[prost(message, optional, tag = "1")]
+        pub observation: ::core::option::Option<super::QuorumObservation>,
+    }
+    /// Reports that a queue is below its service level target.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct StartBreach {
+        /// The queue.
+        #[prost(string, tag = "1")]
+        pub queue: ::prost::alloc::string::String,
+        /// When its alarm was raised.
+        #[prost(uint64, tag = "2")]
+        pub since_ms: u64,
+    }
+    /// Reports that a queue's service level alarm has cleared.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct EndBreach {
+        /// The queue.
+        #[prost(string, tag = "1")]
+        pub queue: ::prost::alloc::string::String,
+    }
+    /// Writes a resolved incident to the audit log. The latest such entry is the incident's durable copy.
+    #[derive(Clone, PartialEq, ::prost::Message)]
+    pub struct Record {
+        /// The incident, at its current revision. Required.
+        #[prost(message, optional, tag = "1")]
+        pub incident: ::core::option::Option<super::Incident>,
+        /// Required.
+        #[prost(message, optional, tag = "2")]
+        pub analysis: ::core::option::Option<super::IncidentAnalysis>,
+    }
+    /// Required.
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Command {
+        #[prost(message, tag = "1")]
+        Note(Note),
+        #[prost(message, tag = "2")]
+        Observe(Observe),
+        #[prost(message, tag = "3")]
+        StartBreach(StartBreach),
+        #[prost(message, tag = "4")]
+        EndBreach(EndBreach),
+        #[prost(message, tag = "5")]
+        Record(Record),
+    }
+}
+/// A period that one node spent without a quorum.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct QuorumObservation {
+    /// The node.
+    #[prost(uint64, tag = "1")]
+    pub node: u64,
+    /// Its site.
+    #[prost(string, tag = "2")]
+    pub site: ::prost::alloc::string::String,
+    /// When the node last confirmed a quorum; after a restart, the time of its last log entry.
+    #[prost(uint64, tag = "3")]
+    pub from_ms: u64,
+    /// When the node confirmed a quorum again. Absent while the period lasts.
+    #[prost(uint64, optional, tag = "4")]
+    pub until_ms: ::core::option::Option<u64>,
+    /// Whether the node was down for part of the period.
+    #[prost(bool, tag = "5")]
+    pub restarted: bool,
+    /// Up to 8 sites that the node could not reach at some point.
+    #[prost(string, repeated, tag = "6")]
+    pub unreachable_sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether the node was the leader when the period ended. Only a node with the complete log can lead, so the whole
+    /// cluster had no quorum. Otherwise the node may merely have been partitioned.
+    #[prost(bool, tag = "7")]
+    pub ended_as_leader: bool,
+}
+/// The contents of a node's `observations` file.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct QuorumObservations {
+    /// The observations that are not yet committed, oldest first.
+    #[prost(message, repeated, tag = "1")]
+    pub observations: ::prost::alloc::vec::Vec<QuorumObservation>,
+}
+/// An outage or a sustained service-level breach.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Incident {
+    /// The sequential id, from 1. 0 for a provisional incident, which is known only to the responding node.
+    #[prost(uint64, tag = "1")]
+    pub id: u64,
+    /// Increases with every change. Notes do not count.
+    #[prost(uint64, tag = "2")]
+    pub revision: u64,
+    /// The most severe condition so far.
+    #[prost(enumeration = "IncidentKind", tag = "3")]
+    pub kind: i32,
+    /// When the first condition started.
+    #[prost(uint64, tag = "4")]
+    pub started_ms: u64,
+    /// When the last condition ended. Absent while the incident is open.
+    #[prost(uint64, optional, tag = "5")]
+    pub ended_ms: ::core::option::Option<u64>,
+    /// When a site or the quorum last recovered. 0 if neither has.
+    #[prost(uint64, tag = "6")]
+    pub outage_ended_ms: u64,
+    /// The sites that were lost or in island mode, in order of appearance; at most 256.
+    #[prost(message, repeated, tag = "7")]
+    pub sites: ::prost::alloc::vec::Vec<IncidentSubject>,
+    /// The queues that were below their target, in order of appearance; at most 256.
+    #[prost(message, repeated, tag = "8")]
+    pub queues: ::prost::alloc::vec::Vec<IncidentSubject>,
+    /// Oldest first; at most 64 events.
+    #[prost(message, repeated, tag = "9")]
+    pub timeline: ::prost::alloc::vec::Vec<IncidentEvent>,
+    /// The number of events dropped from the middle of `timeline`.
+    #[prost(uint32, tag = "10")]
+    pub omitted_events: u32,
+    /// Whether this revision is in the audit log.
+    #[prost(bool, tag = "11")]
+    pub recorded: bool,
+}
+/// A site or queue that an incident affects.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct IncidentSubject {
+    /// The id.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// Whether the site is still out of service, or the queue still below its target.
+    #[prost(bool, tag = "2")]
+    pub active: bool,
+}
+/// An event in an incident's timeline. Its kind determines which fields are set.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct IncidentEvent {
+    /// The time.
+    #[prost(uint64, tag = "1")]
+    pub at_ms: u64,
+    /// What happened.
+    #[prost(enumeration = "IncidentEventKind", tag = "2")]
+    pub kind: i32,
+    /// The site or queue; for an event of a node, its site.
+    #[prost(string, tag = "3")]
+    pub subject: ::prost::alloc::string::String,
+    /// The node.
+    #[prost(uint64, tag = "4")]
+    pub node: u64,
+    /// The length of the period that the event describes.
+    #[prost(uint64, tag = "5")]
+    pub duration_ms: u64,
+    /// A number of contacts.
+    #[prost(uint32, tag = "6")]
+    pub contacts: u32,
+    /// The sites that the node could not reach.
+    #[prost(string, repeated, tag = "7")]
+    pub unreachable_sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// The snapshot item for the state that all incidents share.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct IncidentTracker {
+    /// The id of the latest incident.
+    #[prost(uint64, tag = "1")]
+    pub last_id: u64,
+    /// The latest election and the suspect sites, which begin the timeline if a site loss follows; at most 16.
+    #[prost(message, repeated, tag = "2")]
+    pub precursors: ::prost::alloc::vec::Vec<IncidentEvent>,
+}
+/// The figures of an incident, from dashboard snapshots. They cover the whole centre for an outage, and otherwise the
+/// incident's queues.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct IncidentAnalysis {
+    /// The likely cause.
+    #[prost(enumeration = "IncidentCause", tag = "1")]
+    pub cause: i32,
+    /// The sites that `cause` refers to; at most 8.
+    #[prost(string, repeated, tag = "2")]
+    pub cause_sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// If the cause is a change, the log index and ordinal of its first audit entry.
+    #[prost(uint64, tag = "3")]
+    pub cause_index: u64,
+    #[prost(uint32, tag = "4")]
+    pub cause_ordinal: u32,
+    /// Up to 30 minutes before `onset`. Absent if there are no snapshots.
+    #[prost(message, optional, tag = "5")]
+    pub baseline: ::core::option::Option<IncidentFigures>,
+    /// The period of an outage, or up to 10 minutes on each side of a breach's start. Absent if there are no snapshots.
+    #[prost(message, optional, tag = "6")]
+    pub onset: ::core::option::Option<IncidentFigures>,
+    /// Absent if there are no snapshots.
+    #[prost(message, optional, tag = "7")]
+    pub impact: ::core::option::Option<IncidentImpact>,
+    /// Up to 60 points from before the incident to after it, oldest first.
+    #[prost(message, repeated, tag = "8")]
+    pub series: ::prost::alloc::vec::Vec<IncidentPoint>,
+    /// The service level target. Absent if the queues have different targets.
+    #[prost(uint32, optional, tag = "9")]
+    pub target_percent: ::core::option::Option<u32>,
+}
+/// Traffic and staffing in a period.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct IncidentFigures {
+    /// The period.
+    #[prost(uint64, tag = "1")]
+    pub from_ms: u64,
+    #[prost(uint64, tag = "2")]
+    pub to_ms: u64,
+    /// Contacts that arrived.
+    #[prost(uint64, tag = "3")]
+    pub arrived: u64,
+    /// Contacts whose wait ended while their queue was open.
+    #[prost(uint64, tag = "4")]
+    pub offered: u64,
+    /// The subset of `offered` answered within the service level threshold.
+    #[prost(uint64, tag = "5")]
+    pub answered_in_target: u64,
+    /// Contacts whose handling ended.
+    #[prost(uint64, tag = "6")]
+    pub handled: u64,
+    /// Their total talk, hold and wrap-up time.
+    #[prost(uint64, tag = "7")]
+    pub handling_ms: u64,
+    /// The mean number of busy and available agents.
+    #[prost(uint32, tag = "8")]
+    pub agents: u32,
+}
+/// The contacts that an incident affected.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct IncidentImpact {
+    /// Contacts whose wait ended during the incident, while their queue was open.
+    #[prost(uint64, tag = "1")]
+    pub offered: u64,
+    /// The subset of `offered` answered within the service level threshold.
+    #[prost(uint64, tag = "2")]
+    pub answered_in_target: u64,
+    /// Contacts abandoned, excluding short abandons.
+    #[prost(uint64, tag = "3")]
+    pub abandoned: u64,
+    /// Contacts dropped because their ingress was lost, or because they were removed.
+    #[prost(uint64, tag = "4")]
+    pub lost: u64,
+    /// The longest sampled wait.
+    #[prost(uint64, tag = "5")]
+    pub longest_wait_ms: u64,
+    /// The sample with the lowest service level. Absent if no sample has one.
+    #[prost(message, optional, tag = "6")]
+    pub worst: ::core::option::Option<IncidentPoint>,
+    /// The largest sampled number of waiting contacts.
+    #[prost(uint32, tag = "7")]
+    pub peak_waiting: u32,
+}
+/// One sample of an incident's time series.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct IncidentPoint {
+    /// The time.
+    #[prost(uint64, tag = "1")]
+    pub at_ms: u64,
+    /// The service level over the rolling window, in thousandths. Absent if no wait ended in the window.
+    #[prost(uint32, optional, tag = "2")]
+    pub service_level_per_mille: ::core::option::Option<u32>,
+    /// The arrival rate since the previous point.
+    #[prost(uint32, tag = "3")]
+    pub arrivals_per_hour: u32,
+    /// Waiting contacts.
+    #[prost(uint32, tag = "4")]
+    pub waiting: u32,
+    /// Busy and available agents.
+    #[prost(uint32, tag = "5")]
+    pub agents: u32,
+}
+/// The most severe condition of an incident. Higher values are more severe.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum IncidentKind {
+    /// Never stored.
+    Unspecified = 0,
+    /// Queues stayed below their service level target.
+    ServiceLevel = 1,
+    /// A site was lost.
+    SiteLoss = 2,
+    /// A site ran in island mode.
+    Island = 3,
+    /// The cluster had no quorum.
+    QuorumLoss = 4,
+}
+impl IncidentKind {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "INCIDENT_KIND_UNSPECIFIED",
+            Self::ServiceLevel => "INCIDENT_KIND_SERVICE_LEVEL",
+            Self::SiteLoss => "INCIDENT_KIND_SITE_LOSS",
+            Self::Island => "INCIDENT_KIND_ISLAND",
+            Self::QuorumLoss => "INCIDENT_KIND_QUORUM_LOSS",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "INCIDENT_KIND_UNSPECIFIED" => Some(Self::Unspecified),
+            "INCIDENT_KIND_SERVICE_LEVEL" => Some(Self::ServiceLevel),
+            "INCIDENT_KIND_SITE_LOSS" => Some(Self::SiteLoss),
+            "INCIDENT_KIND_ISLAND" => Some(Self::Island),
+            "INCIDENT_KIND_QUORUM_LOSS" => Some(Self::QuorumLoss),
+            _ => None,
+        }
+    }
+}
+/// The kind of an `IncidentEvent`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum IncidentEventKind {
+    /// Never stored.
+    Unspecified = 0,
+    /// The site stopped responding.
+    SiteSuspect = 1,
+    /// The site was declared lost.
+    SiteLost = 2,
+    /// The site reconnected and caught up.
+    SiteReturning = 3,
+    /// The site returned to service.
+    SiteActive = 4,
+    /// The site was drained or deleted instead of returning to service.
+    SiteWithdrawn = 5,
+    /// The node began to lead, after `duration_ms` without a leader.
+    LeaderElected = 6,
+    /// The cluster lost its quorum.
+    QuorumLost = 7,
+    /// The quorum returned after `duration_ms`, with the node as leader.
+    QuorumRestored = 8,
+    /// The node ran without a quorum for `duration_ms`.
+    NodeIsolated = 9,
+    /// The node was down or without a quorum for `duration_ms`.
+    NodeDown = 10,
+    /// The site entered island mode.
+    IslandStarted = 11,
+    /// The site's island was merged, with its `contacts`.
+    IslandMerged = 12,
+    /// The queue fell below its service level target.
+    BreachStarted = 13,
+    /// The queue's service level recovered.
+    BreachEnded = 14,
+}
+impl IncidentEventKind {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "INCIDENT_EVENT_KIND_UNSPECIFIED",
+            Self::SiteSuspect => "INCIDENT_EVENT_KIND_SITE_SUSPECT",
+            Self::SiteLost => "INCIDENT_EVENT_KIND_SITE_LOST",
+            Self::SiteReturning => "INCIDENT_EVENT_KIND_SITE_RETURNING",
+            Self::SiteActive => "INCIDENT_EVENT_KIND_SITE_ACTIVE",
+            Self::SiteWithdrawn => "INCIDENT_EVENT_KIND_SITE_WITHDRAWN",
+            Self::LeaderElected => "INCIDENT_EVENT_KIND_LEADER_ELECTED",
+            Self::QuorumLost => "INCIDENT_EVENT_KIND_QUORUM_LOST",
+            Self::QuorumRestored => "INCIDENT_EVENT_KIND_QUORUM_RESTORED",
+            Self::NodeIsolated => "INCIDENT_EVENT_KIND_NODE_ISOLATED",
+            Self::NodeDown => "INCIDENT_EVENT_KIND_NODE_DOWN",
+            Self::IslandStarted => "INCIDENT_EVENT_KIND_ISLAND_STARTED",
+            Self::IslandMerged => "INCIDENT_EVENT_KIND_ISLAND_MERGED",
+            Self::BreachStarted => "INCIDENT_EVENT_KIND_BREACH_STARTED",
+            Self::BreachEnded => "INCIDENT_EVENT_KIND_BREACH_ENDED",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "INCIDENT_EVENT_KIND_UNSPECIFIED" => Some(Self::Unspecified),
+            "INCIDENT_EVENT_KIND_SITE_SUSPECT" => Some(Self::SiteSuspect),
+            "INCIDENT_EVENT_KIND_SITE_LOST" => Some(Self::SiteLost),
+            "INCIDENT_EVENT_KIND_SITE_RETURNING" => Some(Self::SiteReturning),
+            "INCIDENT_EVENT_KIND_SITE_ACTIVE" => Some(Self::SiteActive),
+            "INCIDENT_EVENT_KIND_SITE_WITHDRAWN" => Some(Self::SiteWithdrawn),
+            "INCIDENT_EVENT_KIND_LEADER_ELECTED" => Some(Self::LeaderElected),
+            "INCIDENT_EVENT_KIND_QUORUM_LOST" => Some(Self::QuorumLost),
+            "INCIDENT_EVENT_KIND_QUORUM_RESTORED" => Some(Self::QuorumRestored),
+            "INCIDENT_EVENT_KIND_NODE_ISOLATED" => Some(Self::NodeIsolated),
+            "INCIDENT_EVENT_KIND_NODE_DOWN" => Some(Self::NodeDown),
+            "INCIDENT_EVENT_KIND_ISLAND_STARTED" => Some(Self::IslandStarted),
+            "INCIDENT_EVENT_KIND_ISLAND_MERGED" => Some(Self::IslandMerged),
+            "INCIDENT_EVENT_KIND_BREACH_STARTED" => Some(Self::BreachStarted),
+            "INCIDENT_EVENT_KIND_BREACH_ENDED" => Some(Self::BreachEnded),
+            _ => None,
+        }
+    }
+}
+/// The likely cause of an incident.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum IncidentCause {
+    /// Nothing stands out, or there are too few figures.
+    Unspecified = 0,
+    /// More contacts arrived.
+    Volume = 1,
+    /// Contacts took longer to handle.
+    HandleTime = 2,
+    /// Fewer agents were on duty.
+    Staffing = 3,
+    /// A site was down or unreachable.
+    Site = 4,
+    /// An operator took agents from the queue or changed its settings.
+    Change = 5,
+    /// A site was drained.
+    Drain = 6,
+    /// A drill took a site out of service.
+    Drill = 7,
+    /// A site kept running, but was partitioned from the quorum.
+    Partition = 8,
+    /// A majority of the voters was down or unreachable.
+    Quorum = 9,
+}
+impl IncidentCause {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "INCIDENT_CAUSE_UNSPECIFIED",
+            Self::Volume => "INCIDENT_CAUSE_VOLUME",
+            Self::HandleTime => "INCIDENT_CAUSE_HANDLE_TIME",
+            Self::Staffing => "INCIDENT_CAUSE_STAFFING",
+            Self::Site => "INCIDENT_CAUSE_SITE",
+            Self::Change => "INCIDENT_CAUSE_CHANGE",
+            Self::Drain => "INCIDENT_CAUSE_DRAIN",
+            Self::Drill => "INCIDENT_CAUSE_DRILL",
+            Self::Partition => "INCIDENT_CAUSE_PARTITION",
+            Self::Quorum => "INCIDENT_CAUSE_QUORUM",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "INCIDENT_CAUSE_UNSPECIFIED" => Some(Self::Unspecified),
+            "INCIDENT_CAUSE_VOLUME" => Some(Self::Volume),
+            "INCIDENT_CAUSE_HANDLE_TIME" => Some(Self::HandleTime),
+            "INCIDENT_CAUSE_STAFFING" => Some(Self::Staffing),
+            "INCIDENT_CAUSE_SITE" => Some(Self::Site),
+            "INCIDENT_CAUSE_CHANGE" => Some(Self::Change),
+            "INCIDENT_CAUSE_DRAIN" => Some(Self::Drain),
+            "INCIDENT_CAUSE_DRILL" => Some(Self::Drill),
+            "INCIDENT_CAUSE_PARTITION" => Some(Self::Partition),
+            "INCIDENT_CAUSE_QUORUM" => Some(Self::Quorum),
+            _ => None,
+        }
+    }
+}
 /// Overrides the state machine's own completion of a telephone number.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CompletedNumber {
@@ -6312,7 +6780,10 @@ pub struct Submission {
     #[prost(message, repeated, tag = "16")]
     pub numbers: ::prost::alloc::vec::Vec<CompletedNumber>,
     /// The command. Required.
-    #[prost(oneof = "submission::Command", tags = "4, 5, 6, 7, 8, 9, 11, 12, 13, 17")]
+    #[prost(
+        oneof = "submission::Command",
+        tags = "4, 5, 6, 7, 8, 9, 11, 12, 13, 17, 18"
+    )]
     pub command: ::core::option::Option<submission::Command>,
 }
 /// Nested message and enum types in `Submission`.
@@ -6340,13 +6811,15 @@ pub mod submission {
         Duty(super::DutyCommand),
         #[prost(message, tag = "17")]
         Announcement(super::AnnouncementCommand),
+        #[prost(message, tag = "18")]
+        Incident(super::IncidentCommand),
     }
 }
 /// A command of any group.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct AnyCommand {
     /// Required.
-    #[prost(oneof = "any_command::Command", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10")]
+    #[prost(oneof = "any_command::Command", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11")]
     pub command: ::core::option::Option<any_command::Command>,
 }
 /// Nested message and enum types in `AnyCommand`.
@@ -6374,6 +6847,8 @@ pub mod any_command {
         Duty(super::DutyCommand),
         #[prost(message, tag = "10")]
         Announcement(super::AnnouncementCommand),
+        #[prost(message, tag = "11")]
+        Incident(super::IncidentCommand),
     }
 }
 /// One item of a snapshot, at most 128 KiB.
@@ -6382,7 +6857,7 @@ pub struct SnapshotItem {
     /// Required.
     #[prost(
         oneof = "snapshot_item::Item",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 14"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 14"
     )]
     pub item: ::core::option::Option<snapshot_item::Item>,
 }
@@ -6481,6 +6956,12 @@ pub mod snapshot_item {
         /// By id, at most 256.
         #[prost(message, tag = "31")]
         Announcement(super::Announcement),
+        /// At most once.
+        #[prost(message, tag = "32")]
+        IncidentTracker(super::IncidentTracker),
+        /// By id, at most 48.
+        #[prost(message, tag = "33")]
+        Incident(super::Incident),
         /// Last, once.
         #[prost(message, tag = "14")]
         Trailer(super::SnapshotTrailer),

@@ -70,6 +70,9 @@ impl Centre {
             let _ = self.merge_item(&mut progress, item);
         }
         (progress.next, progress.whole) = (part.saturating_add(1), last);
+        if last {
+            dispatch::on_island_merged(self, &progress);
+        }
         self.prune_merged_islands();
         self.merges.insert(progress.island.epoch, progress);
         Ok(Reply::Done)

@@ -47,6 +47,7 @@ use acd::command::{Command, Command as C, Submission};
 use acd::features::announcements::{
     AnnouncementCommand as N, AnnouncementId, AnnouncementText, Audience,
 };
+use acd::features::incidents::IncidentCommand as X;
 
 const TOKEN: OfferToken = OfferToken(1);
 const EPOCH: SessionEpoch = SessionEpoch(1);
@@ -99,6 +100,14 @@ table! {
         text: AnnouncementText::new("Hello").ok(), duration: Millis::hours(1),
     } => [Supervisor];
     C::Announcement(N::Withdraw { .. }) => N::Withdraw { id: announcement() } => [Supervisor];
+    // Incidents.
+    C::Incident(X::Note { .. }) =>
+        X::Note { incident: 1, text: notes("Power cut") } => [Supervisor, Operator, Admin];
+    C::Incident(X::Observe { .. }) => X::Observe { observation: Box::default() } => [Node];
+    C::Incident(X::StartBreach { .. }) => X::StartBreach { queue: billing(), since: at(0) } => [Node];
+    C::Incident(X::EndBreach { .. }) => X::EndBreach { queue: billing() } => [Node];
+    C::Incident(X::Record { .. }) =>
+        X::Record { incident: Box::default(), analysis: Box::default() } => [Node];
     // Commands that the leader issues itself.
     C::Cluster(L::Tick) => L::Tick => [Node];
     C::Cluster(L::RaiseVersion { .. }) => L::RaiseVersion { to: 9 } => [Admin];

@@ -4,4 +4,5 @@ mod announcements;
 mod assertions;
 mod drills;
 mod elevations_and_alarms;
+mod incidents;
 mod webhooks;
