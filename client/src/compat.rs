@@ -8,7 +8,6 @@ use crate::calls::watch::WatchEntry;
 use crate::connection::Client;
 use crate::connection::error::ClientError;
 use crate::connection::ssh_login::SshSession;
-use crate::islands::{ObservedCluster, ObservedNode, PollHistory};
 use crate::secrets::api_key::ApiKey;
 use crate::streams::desktop::Desktop;
 use crate::streams::endpoint::Endpoint;
@@ -28,18 +27,6 @@ pub type ProgramKey = ApiKey;
 /// Former name of [`WatchEntry`].
 #[deprecated(since = "0.1.5", note = "renamed to `WatchEntry`")]
 pub type Happened = WatchEntry;
-
-/// Former name of [`ObservedNode`].
-#[deprecated(since = "0.1.5", note = "renamed to `ObservedNode`")]
-pub type SeenNode = ObservedNode;
-
-/// Former name of [`ObservedCluster`].
-#[deprecated(since = "0.1.5", note = "renamed to `ObservedCluster`")]
-pub type Seen = ObservedCluster;
-
-/// Former name of [`PollHistory`].
-#[deprecated(since = "0.1.5", note = "renamed to `PollHistory`")]
-pub type Looks = PollHistory;
 
 /// Former name of [`SshSession`].
 #[deprecated(since = "0.1.5", note = "renamed to `SshSession`")]

@@ -7,6 +7,7 @@
 //! Calls to an island use a separate identity from
 //! [`Identity::on_island`](crate::Identity::on_island).
 
+mod compat;
 mod decision;
 mod observations;
 mod placement;
@@ -26,7 +27,7 @@ pub use observations::PollHistory;
 pub use placement::{NodeAdvice, Placement, PlacementTracker};
 
 #[allow(deprecated)]
-pub use crate::compat::{Looks, Seen, SeenNode};
+pub use self::compat::{Looks, Seen, SeenNode};
 
 use crate::connection::error::{
     ClientError, can_retry_elsewhere, failed, format_status, may_have_started,
