@@ -6,12 +6,14 @@ use std::time::Duration;
 
 use acd::Centre;
 use acd::command::Submission;
+use acd::ids::PrincipalId;
 use acd::time::LogTime;
 use openraft::errors::Fatal;
 use openraft_rt::watch::WatchReceiver;
 use openraft_rt::{AsyncRuntime, Instant as _, Select2};
 use storage::dashboard_snapshots::ScreenStore;
 use storage::events::EventStore;
+use storage::observations::ObservationStore;
 use storage::read_audit::ReadAuditOutbox;
 use storage::records::RecordStore;
 use tokio::sync::Semaphore;
@@ -87,6 +89,7 @@ pub struct Node<RT: AsyncRuntime> {
 pub(crate) struct NodeInner<RT: AsyncRuntime> {
     pub(crate) raft: Raft<RT>,
     pub(crate) node: NodeId,
+    pub(crate) principal: PrincipalId,
     pub(crate) state: ReplicaState,
     pub(crate) read_index: Arc<ReadIndex<RT>>,
     pub(crate) router: CommandRouter<RT>,
@@ -98,6 +101,7 @@ pub(crate) struct NodeInner<RT: AsyncRuntime> {
     pub(crate) events: Arc<EventStore>,
     pub(crate) dashboard_snapshots: Arc<ScreenStore>,
     pub(crate) read_audit: Arc<ReadAuditOutbox>,
+    pub(crate) observations: Arc<ObservationStore>,
     pub(crate) rpc: Arc<RpcStats>,
     pub(crate) inbox: Arc<Inbox>,
     /// One permit per in-flight entry. All are available when the node is idle.
@@ -275,6 +279,16 @@ impl<RT: AsyncRuntime> Node<RT> {
     /// Returns the pending audit entries for reads of customer data.
     pub(crate) fn read_audit(&self) -> &Arc<ReadAuditOutbox> {
         &self.inner.read_audit
+    }
+
+    /// Returns this node's uncommitted observations of periods without a quorum.
+    pub(crate) fn observations(&self) -> &Arc<ObservationStore> {
+        &self.inner.observations
+    }
+
+    /// Returns the principal for this node's own commands.
+    pub(crate) fn principal(&self) -> &PrincipalId {
+        &self.inner.principal
     }
 
     /// Returns this node's estimate of the current log time.

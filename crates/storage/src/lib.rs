@@ -10,6 +10,7 @@
 //! ├ sorted-index/….index  record positions; `sled` lists the files          records
 //! │                       (can be rebuilt)
 //! ├ reads/…               uncommitted audit entries for customer reads      read_audit
+//! ├ observations          uncommitted periods without a quorum              observations
 //! ├ events/….events       events of the last few days, by log range         events
 //! ├ screens/….screens     dashboard snapshots of the last month, by hour    dashboard_snapshots
 //! └ island/…/…            the same layout for each island of this node
@@ -42,6 +43,7 @@ pub mod events;
 mod framed;
 pub mod histogram;
 pub mod log;
+pub mod observations;
 pub mod panics;
 #[cfg(test)]
 mod power_cut;

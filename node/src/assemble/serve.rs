@@ -7,6 +7,7 @@ use proto::api::v1::backups_server::BackupsServer;
 use proto::api::v1::commands_server::CommandsServer;
 use proto::api::v1::joining_server::JoiningServer;
 use proto::peer::v1::peer_server::PeerServer;
+use storage::observations::ObservationStore;
 use storage::read_audit::ReadAuditOutbox;
 
 use super::Assembly;
@@ -108,6 +109,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
         let node = Node::new(NodeInner {
             raft: self.raft.clone(),
             node: self.node(),
+            principal: self.principal.clone(),
             state: self.state.clone(),
             read_index: reads.clone(),
             router: submissions.router,
@@ -119,6 +121,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             events: self.storage.events.clone(),
             dashboard_snapshots: self.storage.dashboard_snapshots.clone(),
             read_audit: Arc::new(ReadAuditOutbox::new(self.storage.disk.clone())),
+            observations: Arc::new(ObservationStore::open(self.storage.disk.clone())),
             rpc: rpc.clone(),
             inbox: submissions.inbox,
             batch_permits: submissions.batch_permits,

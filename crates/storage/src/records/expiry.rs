@@ -60,7 +60,10 @@ impl Expiry {
         match by {
             SearchKey::Time => contacts.min(audit).min(counters),
             SearchKey::Principal(_) => contacts.min(audit),
-            SearchKey::Audit => audit,
+            SearchKey::Audit
+            | SearchKey::Incidents
+            | SearchKey::Incident(_)
+            | SearchKey::IncidentNotes(_) => audit,
             SearchKey::States(_) | SearchKey::Stats { .. } | SearchKey::LateStats { .. } => {
                 counters
             }

@@ -14,7 +14,9 @@ use std::collections::BTreeMap;
 use std::ops::Bound;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use acd::command::Command;
 use acd::event_history::HistoryChunk;
+use acd::features::incidents::IncidentCommand;
 use acd::ids::{AgentId, ContactId, PrincipalId, QueueId, SiteId};
 use acd::record::{Amended, ContactRecord, Record};
 use acd::report::QueueVisit;
@@ -44,6 +46,12 @@ pub enum SearchKey {
     /// Contacts created by an ingress, and a principal's audit entries.
     Principal(PrincipalId),
     Audit,
+    /// The audit entries that record incidents.
+    Incidents,
+    /// The audit entries that record one incident.
+    Incident(u64),
+    /// The audit entries that add notes to one incident.
+    IncidentNotes(u64),
     /// Matches interval statistics records, either per agent or per queue and site.
     Stats {
         agents: bool,
@@ -205,6 +213,15 @@ impl SearchKey {
             Self::States(id) => (kind::STATES, id.as_str()),
             Self::Principal(id) => (kind::PRINCIPAL, id.as_str()),
             Self::Audit => (kind::AUDIT, ""),
+            Self::Incidents => (kind::AUDIT, INCIDENTS),
+            Self::Incident(id) => {
+                text = incident_key_name(*id);
+                (kind::AUDIT, text.as_str())
+            }
+            Self::IncidentNotes(id) => {
+                text = incident_notes_key_name(*id);
+                (kind::AUDIT, text.as_str())
+            }
             Self::Stats { agents } => (kind::STATS, stats_key_name(*agents)),
             Self::Customer(customer) => {
                 text = hash_customer(customer);
@@ -251,6 +268,18 @@ pub(super) fn visit_key_prefix(queue: &QueueId) -> Vec<u8> {
     let mut prefix = Vec::new();
     push_prefix(&mut prefix, kind::VISIT, queue.as_str());
     prefix
+}
+
+/// The search term under which all recorded incidents are indexed. Incidents share the key kind of
+/// audit entries, since no segment that was indexed without their terms has any.
+const INCIDENTS: &str = "incidents";
+
+fn incident_key_name(id: u64) -> String {
+    format!("incident {id}")
+}
+
+fn incident_notes_key_name(id: u64) -> String {
+    format!("incident {id} notes")
 }
 
 fn stats_key_name(agents: bool) -> &'static str {
@@ -320,6 +349,9 @@ impl SegmentKeys {
             Record::Audit(audit) => {
                 self.push(kind::PRINCIPAL, audit.principal.as_str());
                 self.push(kind::AUDIT, "");
+                if let (Command::Incident(command), None) = (&audit.command, &audit.refused) {
+                    self.add_incident_command(command);
+                }
             }
             Record::Amendment(amendment) => match &amendment.what {
                 Amended::Passage(chunk) => {
@@ -336,6 +368,19 @@ impl SegmentKeys {
                     self.push(kind::LATE, name);
                 }
             }
+        }
+    }
+
+    fn add_incident_command(&mut self, command: &IncidentCommand) {
+        match command {
+            IncidentCommand::Record { incident, .. } => {
+                self.push(kind::AUDIT, INCIDENTS);
+                self.push(kind::AUDIT, &incident_key_name(incident.id));
+            }
+            IncidentCommand::Note { incident, .. } => {
+                self.push(kind::AUDIT, &incident_notes_key_name(*incident));
+            }
+            _ => {}
         }
     }
 

@@ -150,6 +150,9 @@ impl RecordStore {
             // still on disk can be skipped too.
             SearchKey::Principal(_)
             | SearchKey::Audit
+            | SearchKey::Incidents
+            | SearchKey::Incident(_)
+            | SearchKey::IncidentNotes(_)
             | SearchKey::States(_)
             | SearchKey::Stats { .. }
             | SearchKey::LateStats { .. } => oldest().max(self.expiry().cutoff_for(&query.by)),

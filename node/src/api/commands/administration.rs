@@ -96,7 +96,7 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
     ///
     /// `usage`, if set, replaces the rejection message and lists the commands that the method
     /// accepts. It is for command groups that clients also send through other methods.
-    async fn administer_checked(
+    pub(crate) async fn administer_checked(
         &self,
         caller: Caller,
         request: Option<stored::Request>,

@@ -3,13 +3,14 @@
 //! To add a feature, declare its module here and name it in `features!`. The module provides:
 //!
 //! - `METHODS: &[Method]`, the access policy of each method;
-//! - `fn add_to(Routes, &ServiceContext<RT>) -> Routes`, which adds its server;
+//! - `fn add_to(Routes, &ServiceContext<RT>) -> Routes`, which adds its server and starts its tasks;
 //! - `SECTIONS: &[SessionSection]`, what it adds to agents' sessions;
 //! - `GAUGES: &[StateGauge]`, the metrics that it reads from the replicated state.
 //!
 //! Reflection, health checks and per-method metrics follow from the `.proto` file.
 
 mod announcements;
+mod incidents;
 mod sign_in;
 
 use acd::Centre;
@@ -51,4 +52,4 @@ macro_rules! features {
     };
 }
 
-features!(announcements, sign_in);
+features!(announcements, incidents, sign_in);

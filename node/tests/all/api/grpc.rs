@@ -16,7 +16,7 @@ use tonic::Code;
 use super::centre::*;
 use crate::common::*;
 
-const SERVICES: [&str; 22] = [
+const SERVICES: [&str; 23] = [
     "grpc.health.v1.Health",
     "grpc.reflection.v1.ServerReflection",
     "quorumcall.api.v1.Administration",
@@ -29,6 +29,7 @@ const SERVICES: [&str; 22] = [
     "quorumcall.api.v1.GatewayCertificates",
     "quorumcall.api.v1.History",
     "quorumcall.api.v1.Identities",
+    "quorumcall.api.v1.Incidents",
     "quorumcall.api.v1.Ingress",
     "quorumcall.api.v1.Islands",
     "quorumcall.api.v1.Joining",

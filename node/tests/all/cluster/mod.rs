@@ -5,6 +5,7 @@ mod disk_rollback;
 mod drill;
 mod former_leader;
 mod idle;
+mod incidents;
 mod leader_placement;
 mod one_thread;
 mod operations;

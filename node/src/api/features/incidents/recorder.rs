@@ -1,0 +1,72 @@
+//! The leader's task that reports breaches and writes settled incidents to the audit log.
+//!
+//! The task keeps no state, so a new leader continues where the last one stopped.
+
+use std::time::Duration;
+
+use acd::command::Submission;
+use acd::features::incidents::IncidentCommand;
+use openraft_rt::AsyncRuntime;
+use proto::stored::v1::Incident;
+
+use super::analysis::analyse;
+use super::audit_entries::AuditReader;
+use crate::node::{NORMAL_LAG_MAX, Node, Role};
+use crate::submit::Answer;
+
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
+/// Delay after a failed command. A rejected record still adds an audit entry.
+const RETRY_DELAY: Duration = Duration::from_secs(10);
+
+/// Runs until the future is dropped.
+pub(super) async fn run<RT: AsyncRuntime>(node: Node<RT>) {
+    loop {
+        RT::sleep(CHECK_INTERVAL).await;
+        for command in due_commands(&node).await {
+            let submission = Submission::new(node.principal().clone(), command.into());
+            let answer = node.router().call_local(&submission).await;
+            if !matches!(answer, Answer::Committed { .. }) {
+                tracing::warn!(?answer, "failed to commit an incident update");
+                RT::sleep(RETRY_DELAY).await;
+                break;
+            }
+        }
+    }
+}
+
+async fn due_commands<RT: AsyncRuntime>(node: &Node<RT>) -> Vec<IncidentCommand> {
+    let freshness = node.freshness();
+    if freshness.role != Role::Leader || freshness.lag > NORMAL_LAG_MAX || !node.is_serving() {
+        return Vec::new();
+    }
+    let now = node.now();
+    let (breaches, settled) = {
+        let view = node.state().view();
+        let centre = view.centre();
+        if !centre.tracks_incidents() {
+            return Vec::new();
+        }
+        (centre.due_breach_commands(now), centre.settled_incident(now).cloned())
+    };
+    match settled {
+        // A breach may reopen the settled incident, so breaches go first.
+        Some(incident) if breaches.is_empty() => {
+            let node = node.clone();
+            let record = RT::spawn_blocking(move || record_command(&node, incident));
+            // An error means that the node is shutting down.
+            record.await.ok().into_iter().collect()
+        }
+        _ => breaches,
+    }
+}
+
+/// Builds the command that records an incident. Blocks.
+fn record_command<RT: AsyncRuntime>(node: &Node<RT>, incident: Incident) -> IncidentCommand {
+    let actions = AuditReader::new(node.records(), node.state()).actions(&incident);
+    let (actions, _) = actions.unwrap_or_else(|error| {
+        tracing::warn!(%error, incident = incident.id, "analysing an incident without its changes");
+        Default::default()
+    });
+    let analysis = analyse(&incident, &actions, node.dashboard_snapshots(), node.now().0);
+    IncidentCommand::Record { incident: Box::new(incident), analysis: Box::new(analysis) }
+}
