@@ -19,14 +19,12 @@ use acd::config::{Calendar, CalendarOptions, Interval, WholeCalendar};
 use acd::ids::CalendarId;
 use acd::rejection::Rejection;
 use acd::text::Label;
-use acd::time::LogTime;
 use hours::{Day, DayHours, LocalHours, WeeklyHours, Zone};
 use i18n::tr;
 use jiff::civil::Date;
 use serde::de::{Deserializer, Error as _};
 use serde::{Deserialize, Serialize};
 
-use crate::compile::compile;
 use crate::text::{Instant, Text};
 
 /// A named set of opening hours.
@@ -126,19 +124,6 @@ impl CalendarEntry {
                 open: open.iter().map(entry).collect(),
             }),
         }
-    }
-
-    /// Builds the complete calendar, compiling local hours at `now`.
-    pub(super) fn to_object(&self, now: LogTime) -> Result<WholeCalendar, Rejection> {
-        let rules = match &self.hours {
-            OpeningHours::Local(hours) => Some(hours.to_stored()?),
-            OpeningHours::Instants(_) => None,
-        };
-        Ok(WholeCalendar {
-            config: compile(self, now)?,
-            rules,
-            options: CalendarOptions::default(),
-        })
     }
 
     /// Validates everything that is independent of the current time.

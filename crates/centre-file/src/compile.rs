@@ -1,6 +1,6 @@
 //! Compiles a `[[calendar]]` to opening hours in instants.
 
-use acd::config::Calendar;
+use acd::config::{Calendar, CalendarOptions, WholeCalendar};
 use acd::rejection::Rejection;
 use acd::time::LogTime;
 use hours::CompiledHours;
@@ -18,6 +18,21 @@ pub fn compile(entry: &CalendarEntry, from: LogTime) -> Result<Calendar, Rejecti
     };
     let CompiledHours { open, covers_until } = hours::compile(hours, from)?;
     Calendar { id: entry.id.0.clone(), name: entry.name.0.clone(), open, covers_until }.normalise()
+}
+
+impl CalendarEntry {
+    /// Builds the complete calendar, compiling local hours at `now`.
+    pub(super) fn to_object(&self, now: LogTime) -> Result<WholeCalendar, Rejection> {
+        let rules = match &self.hours {
+            OpeningHours::Local(hours) => Some(hours.to_stored()?),
+            OpeningHours::Instants(_) => None,
+        };
+        Ok(WholeCalendar {
+            config: compile(self, now)?,
+            rules,
+            options: CalendarOptions::default(),
+        })
+    }
 }
 
 #[cfg(test)]
