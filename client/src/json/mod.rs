@@ -1,6 +1,7 @@
 //! JSON types shared by `-o json` and the HTTP API, and human-readable labels.
 
 pub mod counters;
+pub mod incident;
 pub mod labels;
 pub mod live;
 pub mod record;

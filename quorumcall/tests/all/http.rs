@@ -53,6 +53,9 @@ const EXPECTED_ROLES: &str = "
     GET    /v1/announcements               viewer supervisor operator admin gateway
     POST   /v1/announcements               supervisor
     DELETE /v1/announcements/{announcement} supervisor
+    GET    /v1/incidents                   viewer supervisor operator admin gateway
+    GET    /v1/incidents/{incident}        viewer supervisor operator admin gateway
+    POST   /v1/incidents/{incident}/notes  supervisor operator admin
     GET    /v1/webhooks                    operator admin gateway
     GET    /v1/webhooks/{webhook}          operator admin gateway
     PUT    /v1/webhooks/{webhook}          admin
@@ -545,6 +548,7 @@ fn every_route_admits_only_its_intended_roles() {
         let needed = expected.get(&(*method, *path));
         let needed = needed.unwrap_or_else(|| panic!("{method} {path} has no permitted role"));
         for (role, key) in &keys {
+            let path = path.replace("{incident}", "1");
             let path = path.replace('{', "").replace('}', &format!("-{role}"));
             let once = format!("Idempotency-Key: {role}\r\n");
             let body = match *method {
@@ -553,6 +557,7 @@ fn every_route_admits_only_its_intended_roles() {
                 "POST" if path.contains("announcement") => {
                     r#"{"audience":{"site":"kyiv"},"text":"Hello"}"#
                 }
+                "POST" if path.contains("incident") => r#"{"text":"Hello"}"#,
                 "PUT" | "POST" => r#"{"queue":"support","channel":"email"}"#,
                 _ => "",
             };

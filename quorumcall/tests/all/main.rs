@@ -20,6 +20,7 @@ mod drill;
 mod files;
 mod guides;
 mod http;
+mod incidents;
 mod island;
 mod receiver;
 mod recovery;

@@ -7,6 +7,7 @@
 
 mod announcements;
 mod drills;
+mod incidents;
 
 use proto::api::v1::Answer;
 use proto::stored::v1 as stored;
@@ -37,4 +38,4 @@ macro_rules! features {
     };
 }
 
-features!(announcements(Announcement), drills(Drill));
+features!(announcements(Announcement), drills(Drill), incidents(Incident));

@@ -8,6 +8,7 @@ use acd::command::{
 use acd::config::{Assignment, Object};
 use acd::drill::{DrillPlan, Scenario, StopRule};
 use acd::features::announcements::AnnouncementCommand;
+use acd::features::incidents::IncidentCommand;
 use acd::site::NodeRole;
 use acd::ssh_key::PublicKey;
 use acd::time::{LogTime, Millis};
@@ -188,6 +189,8 @@ fn describe_target(command: &Command) -> String {
             format!("{id}: {} {}", localise_static(audience.kind()), audience.id())
         }
         Command::Drill(DrillCommand::Abort { drill, .. }) => drill.to_string(),
+        Command::Incident(IncidentCommand::Note { incident, .. }) => incident.to_string(),
+        Command::Incident(IncidentCommand::Record { incident, .. }) => incident.id.to_string(),
         Command::Duty(D::Elevate { duration: ms }) => {
             tr!("duration-for", duration = duration(ms.0))
         }

@@ -7,6 +7,7 @@ use std::cell::Cell;
 use acd::audit_log::AuditLink;
 use acd::codec::{audit_link_from_stored, command_from_stored};
 use acd::command::{Command, OperationsCommand};
+use acd::features::incidents::RECORD_AUDIT_NAME;
 use acd::time::LogTime;
 use centre_file::reconcile::{FieldChange, fields_changed};
 use client::ACT_BYTES;
@@ -42,7 +43,8 @@ pub fn recent_entries(
         Some(from_ms) => from_ms,
         None => cluster_time_ago(connection, DAY_MS, read)?,
     };
-    let mut entries = AuditListing::read(connection, (from_ms, None), |_| true, limit, read)?.acts;
+    let is_action = |entry: &AuditRow| !entry.is_incident_record();
+    let mut entries = AuditListing::read(connection, (from_ms, None), is_action, limit, read)?.acts;
     entries.reverse();
     Ok(entries)
 }
@@ -334,6 +336,11 @@ impl AuditRow {
             back,
             others: Vec::new(),
         })
+    }
+
+    /// Returns whether the entry is the leader's copy of an incident, rather than an action.
+    pub fn is_incident_record(&self) -> bool {
+        self.command == RECORD_AUDIT_NAME && self.refused.is_none()
     }
 
     /// Returns the request id prefix shared by all commands of the action.

@@ -16,6 +16,7 @@ mod customer;
 mod drill;
 pub(crate) mod find;
 mod identity;
+pub mod incident;
 mod node;
 mod queue;
 mod recording;
@@ -37,6 +38,7 @@ use self::customer::CustomerVerb;
 use self::drill::DrillVerb;
 use self::find::FindArgs;
 use self::identity::IdentityVerb;
+use self::incident::IncidentVerb;
 use self::queue::QueueVerb;
 use self::recording::RecordingVerb;
 use self::report::ReportVerb;
@@ -113,6 +115,9 @@ nouns! {
     /// List, acknowledge and shelve alarms.
     #[command(subcommand)]
     Alarm(AlarmVerb),
+    /// Review outages and service-level breaches, and write post-mortems.
+    #[command(subcommand)]
+    Incident(IncidentVerb),
     /// Inspect and export the audit log, and undo changes.
     #[command(subcommand)]
     Audit(AuditVerb),

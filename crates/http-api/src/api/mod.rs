@@ -5,6 +5,7 @@ pub(crate) mod centre;
 mod contacts;
 mod errors;
 pub(crate) mod events;
+mod incidents;
 mod reports;
 pub(crate) mod supervision;
 mod time_series;
@@ -31,6 +32,7 @@ pub(crate) fn routes() -> impl Iterator<Item = Route> {
         contacts::routes(),
         errors::routes(),
         events::routes(),
+        incidents::routes(),
         reports::routes(),
         supervision::routes(),
         time_series::routes(),

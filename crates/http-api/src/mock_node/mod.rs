@@ -397,6 +397,7 @@ impl MockNode {
             "SignIn/GetPerson" => reply(&person(&role)),
             "SignIn/SignOut"
             | "Announcements/Submit"
+            | "Incidents/Submit"
             | "Administration/SteerAgent"
             | "Administration/SteerIdentity" => reply(&ok_reply()),
             "Administration/SteerContact" => {

@@ -82,6 +82,7 @@ rejection-unknown = { $kind ->
     [site] площадка { $id } не найдена
     [team] команда { $id } не найдена
     [announcement] объявление { $id } не найдено
+    [incident] инцидент { $id } не найден
     [skill] навык { $id } не найден
     [calendar] календарь { $id } не найден
     [principal] учётная запись { $id } не найдена

@@ -82,6 +82,7 @@ rejection-unknown = { $kind ->
     [site] майданчик { $id } не знайдено
     [team] команду { $id } не знайдено
     [announcement] оголошення { $id } не знайдено
+    [incident] інцидент { $id } не знайдено
     [skill] навичку { $id } не знайдено
     [calendar] календар { $id } не знайдено
     [principal] обліковий запис { $id } не знайдено

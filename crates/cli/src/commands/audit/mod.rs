@@ -107,10 +107,11 @@ impl Noun for AuditVerb {
         };
         let conversation = ClusterConnection::open(options)?;
         let from_ms = cluster_time_ago(&conversation, *since, *read)?;
+        let shows_incidents = principal.is_some();
         let principal = principal.as_ref().map(PrincipalId::to_string);
         let matches_request = |entry: &AuditRow| match request {
             Some(id) => entry.request.as_ref().is_some_and(|request| request.starts_with(id)),
-            None => true,
+            None => shows_incidents || !entry.is_incident_record(),
         };
         let audit_log = AuditListing::read(
             &conversation,

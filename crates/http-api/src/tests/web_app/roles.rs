@@ -79,6 +79,9 @@ const EXPECTED_ACCESS: &str = "
     GET    /v1/announcements              viewer supervisor operator admin
     POST   /v1/announcements              supervisor
     DELETE /v1/announcements/{announcement} supervisor
+    GET    /v1/incidents                  viewer supervisor operator admin
+    GET    /v1/incidents/{incident}       viewer supervisor operator admin
+    POST   /v1/incidents/{incident}/notes supervisor operator admin
     GET    /v1/webhooks                   operator admin
     GET    /v1/webhooks/{webhook}         operator admin
     PUT    /v1/webhooks/{webhook}         admin
@@ -111,7 +114,8 @@ async fn every_route_allows_exactly_its_intended_roles() {
     for &(method, path, rule) in &all {
         let needed = expected.get(&(method, rule));
         let needed = needed.unwrap_or_else(|| panic!("{method} {path} has no permitted role"));
-        let request = format!("{method} {}", path.replace(['{', '}'], ""));
+        let request =
+            format!("{method} {}", path.replace("{incident}", "1").replace(['{', '}'], ""));
         let body = match path {
             "/seat/sign-in" => json!({ "name": "viewer", "password": PASSWORD }),
             "/seat/key" => json!({ "key": key("viewer") }),
@@ -125,6 +129,7 @@ async fn every_route_allows_exactly_its_intended_roles() {
             }
             "/v1/contacts/{contact}/move" => json!({ "queue": "support" }),
             "/v1/contacts/{contact}/remove" => json!({ "reason": "test" }),
+            "/v1/incidents/{incident}/notes" => json!({ "text": "Hello" }),
             "/v1/queues/{queue}/close" => {
                 json!({ "until": "2026-12-21T18:30:00Z", "revision": 1, "reason": "test" })
             }

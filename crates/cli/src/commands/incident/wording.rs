@@ -1,0 +1,174 @@
+//! The localised sentences that describe an incident.
+
+use acd::metrics::Ratio;
+use client::incident::{IncidentAnalysis, IncidentImpact, IncidentSample, IncidentSummary};
+use i18n::tr;
+use proto::stored::v1 as stored;
+use proto::stored::v1::{IncidentCause as Cause, IncidentEventKind as Kind, IncidentKind};
+
+use super::rows::{ChangeRow, IncidentRow};
+use crate::output::{decimal_mark, duration, percent};
+
+/// Maximum number of sites or queues that a title names.
+const NAMES_MAX: usize = 3;
+
+fn names(ids: &[String]) -> String {
+    let first = ids[..ids.len().min(NAMES_MAX)].join(", ");
+    match ids.len().saturating_sub(NAMES_MAX) {
+        0 => first,
+        more => format!("{first} +{more}"),
+    }
+}
+
+pub(super) fn service_level(share: Option<f64>) -> String {
+    percent(share.map_or(Ratio::new(0, 0), |it| Ratio::new((it * 10_000.0).round() as u64, 10_000)))
+}
+
+fn rate(per_minute: f64) -> String {
+    format!("{per_minute:.1}").replace('.', &decimal_mark().to_string())
+}
+
+/// Formats a relative change as ` (+40 %)`, or as nothing if there is no base.
+fn trend(before: f64, after: f64) -> String {
+    match before > 0.0 {
+        true => format!(" ({:+} %)", ((after / before - 1.0) * 100.0).round() as i64),
+        false => String::new(),
+    }
+}
+
+pub(super) fn title(incident: &stored::Incident, summary: &IncidentSummary) -> String {
+    let sites = names(&summary.sites);
+    match incident.kind() {
+        IncidentKind::ServiceLevel => tr!("incident-title-breach", queues = names(&summary.queues)),
+        IncidentKind::SiteLoss => tr!("incident-title-site-loss", sites),
+        IncidentKind::Island => tr!("incident-title-island", sites),
+        IncidentKind::QuorumLoss if incident.id == 0 => tr!("incident-title-no-quorum").into(),
+        IncidentKind::QuorumLoss => tr!("incident-title-quorum-loss").into(),
+        IncidentKind::Unspecified => tr!("word-unknown").into(),
+    }
+}
+
+pub(super) fn cause(
+    incident: &stored::Incident,
+    analysis: Option<&stored::IncidentAnalysis>,
+    change: Option<&ChangeRow>,
+) -> String {
+    let Some(analysis) = analysis else {
+        return match (incident.id, incident.kind()) {
+            (0, IncidentKind::Island) => tr!("incident-cause-own-island"),
+            (0, _) => tr!("incident-cause-provisional"),
+            _ => tr!("incident-cause-out-of-scope"),
+        }
+        .into();
+    };
+    let sites = names(&analysis.cause_sites);
+    match (analysis.cause(), change) {
+        (Cause::Volume, _) => tr!("incident-cause-volume").into(),
+        (Cause::HandleTime, _) => tr!("incident-cause-handle-time").into(),
+        (Cause::Staffing, _) => tr!("incident-cause-staffing").into(),
+        (Cause::Site, _) => tr!("incident-cause-site", sites),
+        (Cause::Partition, _) => tr!("incident-cause-partition", sites),
+        (Cause::Quorum, _) => tr!("incident-cause-quorum").into(),
+        (Cause::Drain, _) => tr!("incident-cause-drain", sites),
+        (Cause::Drill, _) => tr!("incident-cause-drill", sites),
+        (Cause::Change, None) => tr!("incident-cause-unlisted-change").into(),
+        (Cause::Change, Some(ChangeRow { at_ms, principal, action, .. })) => {
+            let before = duration(incident.started_ms.saturating_sub(*at_ms));
+            tr!("incident-cause-change", principal, before, action)
+        }
+        (Cause::Unspecified, _) if analysis.baseline.is_some() && analysis.onset.is_some() => {
+            tr!("incident-cause-undetermined").into()
+        }
+        (Cause::Unspecified, _) => tr!("incident-cause-no-baseline").into(),
+    }
+}
+
+/// Compares each figure of the onset with the baseline.
+pub(super) fn evidence(analysis: &IncidentAnalysis) -> Vec<String> {
+    let (Some(baseline), Some(onset)) = (analysis.baseline, analysis.onset) else {
+        return Vec::new();
+    };
+    let volume = baseline.arrivals_per_minute.zip(onset.arrivals_per_minute).map(|(from, to)| {
+        tr!("incident-evidence-volume", from = rate(from), to = rate(to), trend = trend(from, to))
+    });
+    let handle_time = baseline.aht_ms.zip(onset.aht_ms).map(|(from, to)| {
+        let trend = trend(from as f64, to as f64);
+        tr!("incident-evidence-handle-time", from = duration(from), to = duration(to), trend)
+    });
+    let (from, to) = (baseline.agents, onset.agents);
+    let staffing =
+        tr!("incident-evidence-staffing", from, to, trend = trend(from.into(), to.into()));
+    let level = baseline.service_level.zip(onset.service_level).map(|(from, to)| {
+        let [from, to] = [from, to].map(|share| service_level(Some(share)));
+        tr!("incident-evidence-service-level", from, to)
+    });
+    [volume, handle_time, Some(staffing), level].into_iter().flatten().collect()
+}
+
+pub(super) fn impact(impact: Option<&IncidentImpact>) -> String {
+    match impact {
+        None => tr!("incident-impact-unknown").into(),
+        Some(impact) if impact.offered == 0 && impact.peak_waiting == 0 => {
+            tr!("incident-impact-none").into()
+        }
+        Some(impact) => tr!(
+            "incident-impact",
+            offered = impact.offered,
+            missed = impact.offered.saturating_sub(impact.answered_in_target),
+            abandoned = impact.abandoned,
+            lost = impact.lost,
+            level = service_level(impact.lowest_service_level),
+            wait = duration(impact.longest_wait_ms),
+        ),
+    }
+}
+
+pub(super) fn response(
+    row: &IncidentRow,
+    acknowledged_ms: Option<u64>,
+    first_change_ms: Option<u64>,
+) -> String {
+    let after = |at_ms: u64| duration(at_ms.saturating_sub(row.started_ms));
+    let length = duration(row.summary.duration_ms);
+    let end = match row.ended_ms {
+        Some(_) => tr!("incident-response-resolved", length),
+        None => tr!("incident-response-open", length),
+    };
+    let steps = [
+        acknowledged_ms.map(|at| tr!("incident-response-acknowledged", after = after(at))),
+        first_change_ms.map(|at| tr!("incident-response-first-change", after = after(at))),
+        Some(end),
+    ];
+    steps.into_iter().flatten().collect::<Vec<_>>().join(" ")
+}
+
+pub(super) fn worst_point(sample: &IncidentSample) -> String {
+    let level = service_level(sample.service_level);
+    tr!("incident-event-worst-point", level, waiting = sample.waiting)
+}
+
+pub(super) fn event(event: &stored::IncidentEvent) -> String {
+    let (site, queue, node) = (&event.subject, &event.subject, event.node);
+    let length = duration(event.duration_ms);
+    let text = match event.kind() {
+        Kind::SiteSuspect => tr!("incident-event-site-suspect", site),
+        Kind::SiteLost => tr!("incident-event-site-lost", site),
+        Kind::SiteReturning => tr!("incident-event-site-returning", site),
+        Kind::SiteActive => tr!("incident-event-site-active", site),
+        Kind::SiteWithdrawn => tr!("incident-event-site-withdrawn", site),
+        Kind::LeaderElected => tr!("incident-event-leader-elected", node, site, length),
+        Kind::QuorumLost => tr!("incident-event-quorum-lost").into(),
+        Kind::QuorumRestored => tr!("incident-event-quorum-restored", node, site, length),
+        Kind::NodeIsolated => tr!("incident-event-node-isolated", node, site, length),
+        Kind::NodeDown => tr!("incident-event-node-down", node, site, length),
+        Kind::IslandStarted => tr!("incident-event-island-started", site),
+        Kind::IslandMerged => tr!("incident-event-island-merged", site, contacts = event.contacts),
+        Kind::BreachStarted => tr!("incident-event-breach-started", queue),
+        Kind::BreachEnded => tr!("incident-event-breach-ended", queue),
+        Kind::Unspecified => tr!("word-unknown").into(),
+    };
+    match event.unreachable_sites.as_slice() {
+        [] => text,
+        sites => tr!("incident-event-unreachable", text, sites = sites.join(", ")),
+    }
+}
