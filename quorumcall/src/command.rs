@@ -242,8 +242,8 @@ fn dispatch(program: CommandLine, out: &mut impl Write, err: &mut impl Write) ->
         Command::Bench(args) => lab::bench::run(&args, err),
         Command::Import(verb) => verb.run(options.output).map(CommandOutput::from),
         Command::Explain(args) => Ok(args.render(options.output)),
-        Command::Completions(args) => Ok(args.script().into()),
-        Command::Man(args) => args.write(),
+        Command::Completions(args) => Ok(args.script(whole()).into()),
+        Command::Man(args) => args.write(whole()),
         Command::Console(args) => {
             // Keep the sender alive, since dropping it would close the console.
             let (_end, notes) = tokio::sync::mpsc::unbounded_channel();

@@ -3,12 +3,10 @@
 use std::io;
 use std::path::PathBuf;
 
-use clap::Args;
+use clap::{Args, Command};
 use clap_mangen::Man;
 use cli::{CommandOutput, ErrorCode, Failure};
 use i18n::tr;
-
-use crate::command::whole;
 
 /// Arguments of `quorumcall man`.
 #[derive(Debug, Args)]
@@ -25,12 +23,11 @@ impl ManArgs {
     /// # Errors
     ///
     /// Fails if the directory is missing or not writable.
-    pub fn write(&self) -> Result<CommandOutput, Failure> {
+    pub fn write(&self, definition: Command) -> Result<CommandOutput, Failure> {
         let written = match &self.folder {
-            Some(dir) => {
-                clap_mangen::generate_to(whole(), dir).map(|()| CommandOutput::from(String::new()))
-            }
-            None => page().map(CommandOutput::from),
+            Some(dir) => clap_mangen::generate_to(definition, dir)
+                .map(|()| CommandOutput::from(String::new())),
+            None => page(definition).map(CommandOutput::from),
         };
         written.map_err(|error| {
             Failure::new(
@@ -43,9 +40,9 @@ impl ManArgs {
     }
 }
 
-fn page() -> io::Result<String> {
+fn page(definition: Command) -> io::Result<String> {
     let mut page = Vec::new();
-    Man::new(whole()).render(&mut page)?;
+    Man::new(definition).render(&mut page)?;
     // The page is built from our own strings, so it is valid UTF-8.
     Ok(String::from_utf8_lossy(&page).into_owned())
 }
@@ -53,10 +50,11 @@ fn page() -> io::Result<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::command::whole;
 
     #[test]
     fn manual_page_lists_every_noun() {
-        let page = page().expect("a page");
+        let page = page(whole()).expect("a page");
         for command in whole().get_subcommands().filter(|command| !command.is_hide_set()) {
             let name = command.get_name().replace('-', "\\-");
             assert!(page.contains(&name), "{name}");
