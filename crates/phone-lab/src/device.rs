@@ -8,7 +8,6 @@
 use std::collections::{HashMap, VecDeque};
 use std::net::{IpAddr, SocketAddr};
 use std::panic::Location;
-use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -18,9 +17,8 @@ use tokio::task::JoinHandle;
 use tokio::time::{interval, timeout};
 
 use crate::audio::{self, RtpStream, SAMPLES_PER_PACKET};
-use crate::dialog::{CallStage, Dialog};
-use crate::phone::{AutoResponse, CallEnd};
-use crate::sip::{self, Direction, Message};
+use crate::dialog::{AutoResponse, CallEnd, CallStage, Dialog};
+use crate::sip::{self, Direction, Message, unique_id};
 
 /// Duration of one audio packet.
 pub(crate) const PACKET_DURATION: Duration = Duration::from_millis(20);
@@ -36,12 +34,6 @@ const RETRANSMIT_INTERVAL_MAX: Duration = Duration::from_secs(4);
 const TRANSACTION_TIMEOUT: Duration = Duration::from_secs(32);
 /// Number of recent SIP messages printed when a test times out waiting for a phone.
 const RECENT_MESSAGES_MAX: usize = 40;
-
-/// Returns a process-unique number for call IDs, tags and branches.
-pub(crate) fn unique_id() -> u32 {
-    static NEXT: AtomicU32 = AtomicU32::new(1);
-    NEXT.fetch_add(1, Relaxed)
-}
 
 /// A SIP message that is retransmitted until its response or acknowledgement arrives.
 struct Retransmission {

@@ -44,6 +44,7 @@ mod device;
 mod dialog;
 pub mod network;
 pub mod phone;
+mod signalling;
 mod sip;
 
 pub use asterisk::{Asterisk, Config};

@@ -12,26 +12,11 @@ use std::time::Instant;
 use tokio::task::JoinHandle;
 
 use crate::audio;
-use crate::device::{Device, DeviceState, PACKET_DURATION, unique_id};
+use crate::device::{Device, DeviceState, PACKET_DURATION};
 use crate::dialog::{CallStage, Dialog};
-use crate::sip;
+use crate::sip::{self, unique_id};
 
-/// How a phone responds automatically to an incoming call.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub enum AutoResponse {
-    /// Rings, unless the call requests auto-answer (`Call-Info` with `answer-after=0`).
-    #[default]
-    Ring,
-    /// Rings until answered, ignoring auto-answer requests.
-    KeepRinging,
-    /// Answers immediately.
-    Answer,
-    /// Rejects immediately with this status code: 486 (busy), 480 (unavailable), 603 (declined) or
-    /// 503 (trunk full).
-    Reject(u16),
-    /// Sends no response.
-    Ignore,
-}
+pub use crate::dialog::{AutoResponse, CallEnd};
 
 /// Builder for an outgoing call.
 #[derive(Clone, Debug)]
@@ -66,18 +51,6 @@ impl Dial {
         self.headers.push((name.into(), value.into()));
         self
     }
-}
-
-/// How a call ended.
-#[derive(Clone, Debug, PartialEq)]
-pub struct CallEnd {
-    /// Whether this phone ended the call.
-    pub is_local: bool,
-    /// SIP status code of a rejected or cancelled call, or 0 for a normal hang-up.
-    pub code: u16,
-    /// The peer's `Reason` header, if any. For example, `Q.850;cause=26` means "answered
-    /// elsewhere".
-    pub reason: String,
 }
 
 /// A simulated phone. Methods shared with [`Call`] apply to its most recent call.

@@ -2,6 +2,13 @@
 
 use std::fmt::Write;
 use std::net::{IpAddr, SocketAddr};
+use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
+
+/// Returns a process-unique number for call IDs, tags and branches.
+pub(crate) fn unique_id() -> u32 {
+    static NEXT: AtomicU32 = AtomicU32::new(1);
+    NEXT.fetch_add(1, Relaxed)
+}
 
 /// A SIP request or response.
 #[derive(Clone, Debug, Default)]
