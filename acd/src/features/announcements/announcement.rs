@@ -110,7 +110,8 @@ impl AnnouncementText {
     /// Fails if the text is blank, longer than [`TEXT_CHARS_MAX`], or contains control characters.
     pub fn new(text: &str) -> Result<Self, Rejection> {
         let text = text.trim();
-        let (value, max) = (text.chars().count() as u64, TEXT_CHARS_MAX as u64);
+        let length = if text.chars().all(is_invisible) { 0 } else { text.chars().count() };
+        let (value, max) = (length as u64, TEXT_CHARS_MAX as u64);
         if !(1..=max).contains(&value) {
             let what = "announcement length in characters";
             return Err(Rejection::OutOfRange { what, value, min: 1, max });
@@ -132,6 +133,18 @@ impl AnnouncementText {
 /// embedding, override or isolate, which could reorder the text around the announcement.
 fn is_forbidden(c: char) -> bool {
     c.is_control() || matches!(c, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+}
+
+/// Returns whether `c` leaves no mark: whitespace, the blank braille pattern, or a default-ignorable
+/// code point such as the zero-width space.
+fn is_invisible(c: char) -> bool {
+    c.is_whitespace()
+        || matches!(c,
+            '\u{ad}' | '\u{34f}' | '\u{61c}' | '\u{115f}'..='\u{1160}' | '\u{17b4}'..='\u{17b5}'
+            | '\u{180b}'..='\u{180f}' | '\u{200b}'..='\u{200f}' | '\u{2060}'..='\u{206f}'
+            | '\u{2800}' | '\u{3164}' | '\u{fe00}'..='\u{fe0f}' | '\u{feff}' | '\u{ffa0}'
+            | '\u{fff0}'..='\u{fff8}' | '\u{1bca0}'..='\u{1bca3}' | '\u{1d173}'..='\u{1d17a}'
+            | '\u{e0000}'..='\u{e0fff}')
 }
 
 impl fmt::Debug for AnnouncementText {

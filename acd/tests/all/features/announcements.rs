@@ -166,6 +166,8 @@ fn text_is_one_bounded_line() {
     assert!(AnnouncementText::new(&"ї".repeat(TEXT_CHARS_MAX)).is_ok());
     assert_eq!(code(&"a".repeat(TEXT_CHARS_MAX + 1)), "out-of-range");
     assert_eq!(code(" \n"), "out-of-range");
+    assert_eq!(code("\u{200b} \u{feff}\u{3164}"), "out-of-range");
+    assert!(AnnouncementText::new("👩\u{200d}💻").is_ok());
     for text in ["a\nb", "\u{1b}[2J", "\u{9b}31m", "a\u{2028}b", "a\u{202e}b"] {
         assert_eq!(code(text), "malformed", "{text:?}");
     }
