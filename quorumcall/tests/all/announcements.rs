@@ -191,6 +191,13 @@ fn announcements_reach_their_audience_and_survive_node_loss() {
     ] {
         assert_eq!(as_vera("POST /v1/announcements", "", &body).status, status, "{body}");
     }
+    for (body, detail) in [
+        (json!({ "audience": { "queue": "loans", "site": "kyiv" }, "text": "Hi" }), "exactly one"),
+        (json!({ "audience": { "queue": "loans" }, "text": "Hi", "for_ms": u64::MAX }), "7d"),
+    ] {
+        let problem = as_vera("POST /v1/announcements", "", &body).json();
+        assert!(problem["detail"].as_str().expect("a detail").contains(detail), "{problem}");
+    }
     assert_eq!(ids(&gateway.request(key.trim(), "GET /v1/announcements", "", "").json()), [id]);
     let listed = operator.run_ok(&["announcement", "list", "--linearizable", "-o", "json"]);
     assert_eq!(ids(&parsed(&listed)), ["shift", id]);

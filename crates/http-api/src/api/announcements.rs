@@ -1,9 +1,13 @@
 //! Supervisor announcements, and their view in an agent's web session.
 
+use std::collections::BTreeMap;
+
 use acd::features::announcements::limits::{
     DURATION_DEFAULT, DURATION_MAX, DURATION_MIN, TEXT_CHARS_MAX,
 };
-use client::{Sections, SessionSection, new_request};
+use acd::level;
+use acd::rejection::Rejection;
+use client::{ClientError, Sections, SessionSection, new_request};
 use data_encoding::HEXLOWER;
 use hyper::{Response, StatusCode};
 use proto::api::v1 as api;
@@ -12,8 +16,10 @@ use proto::stored::v1::announcement_command::{Command, Post, Withdraw};
 use proto::stored::v1::any_command::Command as Group;
 use proto::stored::v1::audience::Audience as StoredAudience;
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Value, json};
+use tonic::Code;
 
 use crate::cluster::administration::Idempotency;
 use crate::cluster::request_context::RequestContext;
@@ -30,7 +36,7 @@ const WRITER_ROLES: &str = "Requires the supervisor role, and an audience within
 const ID_BYTES: usize = 4;
 
 /// The agents who receive an announcement.
-#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 enum Audience {
     /// The members of this team.
@@ -39,6 +45,21 @@ enum Audience {
     Queue(String),
     /// The agents whose home site this is.
     Site(String),
+}
+
+// The derived implementation reports a second key as a JSON syntax error.
+impl<'de> Deserialize<'de> for Audience {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let mut fields = BTreeMap::<String, String>::deserialize(deserializer)?;
+        match fields.pop_first().filter(|_| fields.is_empty()) {
+            Some((kind, id)) if kind == "team" => Ok(Self::Team(id)),
+            Some((kind, id)) if kind == "queue" => Ok(Self::Queue(id)),
+            Some((kind, id)) if kind == "site" => Ok(Self::Site(id)),
+            _ => {
+                Err(D::Error::custom("`audience` needs exactly one of `team`, `queue` and `site`"))
+            }
+        }
+    }
 }
 
 /// An announcement to post.
@@ -151,7 +172,8 @@ fn to_views(announcements: Vec<stored::Announcement>) -> Vec<Announcement> {
 }
 
 async fn list(context: RequestContext) -> Result<Response<Body>, Problem> {
-    let response = context.query(api::ListAnnouncementsRequest::default()).await?;
+    let response = context.query(api::ListAnnouncementsRequest::default()).await;
+    let response = or_needs_upgrade(&context, response).await??;
     let announcements = to_views(response.announcements);
     Ok(ok(&views::as_of(Announcements { announcements }, response.freshness.as_ref())))
 }
@@ -161,6 +183,11 @@ async fn post(
     Change(idempotency, new): Change<NewAnnouncement>,
 ) -> Result<Response<Body>, Problem> {
     let NewAnnouncement { id, audience, text, for_ms, reason } = new;
+    let (value, min, max) = (for_ms.unwrap_or(DURATION_DEFAULT.0), DURATION_MIN.0, DURATION_MAX.0);
+    if !(min..=max).contains(&value) {
+        // For a huge value, a node would report the wider range that applies to all durations.
+        return Err(Rejection::OutOfRange { what: "duration in ms", value, min, max }.into());
+    }
     let id = id.unwrap_or_else(|| {
         // A retry must return the id that its first attempt posted.
         let request_id = idempotency.id(&context.key).unwrap_or_else(|| new_request().id);
@@ -170,9 +197,10 @@ async fn post(
         id: id.clone(),
         audience: Some(audience.into()),
         text: Some(text),
-        duration_ms: for_ms.unwrap_or(DURATION_DEFAULT.0),
+        duration_ms: value,
     });
-    context.commit(&idempotency, reason, wrap(command)).await?;
+    let committed = context.commit(&idempotency, reason, wrap(command)).await;
+    or_needs_upgrade(&context, committed).await??;
     Ok(json_with_status(StatusCode::CREATED, &Posted { id }))
 }
 
@@ -184,8 +212,25 @@ async fn withdraw(
 ) -> Result<Response<Body>, Problem> {
     let reason = query.text("reason").map(str::to_owned);
     let command = wrap(Command::Withdraw(Withdraw { id }));
-    context.commit(&idempotency, reason, command).await.map_err(Problem::for_removal_error)?;
+    let committed = context.commit(&idempotency, reason, command).await;
+    or_needs_upgrade(&context, committed).await?.map_err(Problem::for_removal_error)?;
     Ok(no_content())
+}
+
+/// Fails with `needs-upgrade` if `result` shows that the nodes run an earlier release, which does
+/// not implement the service. Otherwise returns `result`.
+async fn or_needs_upgrade<T>(
+    context: &RequestContext,
+    result: Result<T, ClientError>,
+) -> Result<Result<T, ClientError>, Problem> {
+    if matches!(result, Err(ClientError::Failed { code: Code::Unimplemented, .. }))
+        && let Some(cluster) = context.get_cluster().await?.cluster
+        && cluster.version < level::ANNOUNCEMENTS
+    {
+        let (now, needs) = (cluster.version, level::ANNOUNCEMENTS);
+        return Err(Rejection::NeedsUpgrade { now, needs }.into());
+    }
+    Ok(result)
 }
 
 fn wrap(command: Command) -> Group {
