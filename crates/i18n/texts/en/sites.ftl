@@ -33,6 +33,7 @@ site-check-drain-times = the drain expires in { $expiry }; its deadline is in { 
 site-check-has-drain = the site has an active drain
 site-check-lost-cannot-drain = the site is lost, so there is nothing to drain
 site-check-lost-cannot-return = the site is lost: it can return once its nodes are reachable and have caught up
+site-check-lost-use-unplanned = the site is lost, and its work has moved to the other sites; to release any calls and callbacks still held for it, add --unplanned
 site-check-no-drain = the site has no active drain
 site-check-nodes-reachable = the site's nodes are reachable
 site-check-nodes-unreachable = the site's nodes are unreachable

@@ -27,6 +27,7 @@ site-check-drain-times = вывод действует { $expiry }; крайни
 site-check-has-drain = для площадки действует вывод из работы
 site-check-lost-cannot-drain = площадка потеряна: выводить из работы нечего
 site-check-lost-cannot-return = площадка потеряна: она вернётся, когда её узлы станут доступны и синхронизируются
+site-check-lost-use-unplanned = площадка потеряна, её нагрузка перешла на другие площадки; чтобы освободить закреплённые за ней звонки и обратные звонки, добавьте --unplanned
 site-check-no-drain = площадка не выводится из работы
 site-check-nodes-reachable = узлы площадки доступны
 site-check-nodes-unreachable = узлы площадки недоступны

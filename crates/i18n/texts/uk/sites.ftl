@@ -27,6 +27,7 @@ site-check-drain-times = виведення діє { $expiry }; гранични
 site-check-has-drain = для майданчика діє виведення з роботи
 site-check-lost-cannot-drain = майданчик втрачено: виводити з роботи нічого
 site-check-lost-cannot-return = майданчик втрачено: він повернеться, коли його вузли стануть доступними й синхронізуються
+site-check-lost-use-unplanned = майданчик втрачено, його навантаження перейшло на інші майданчики; щоб звільнити закріплені за ним дзвінки та зворотні дзвінки, додайте --unplanned
 site-check-no-drain = майданчик не виводиться з роботи
 site-check-nodes-reachable = вузли майданчика доступні
 site-check-nodes-unreachable = вузли майданчика недоступні

@@ -231,6 +231,9 @@ fn preconditions(
             );
             vec![can_drain(), works(deadline <= expiry, text)]
         }
+        SiteAction::Failover { .. } if state == "lost" => {
+            vec![works(false, tr!("site-check-lost-use-unplanned").into()), quorum()]
+        }
         SiteAction::Failover { .. } => vec![can_drain(), quorum()],
         // Declaring it lost again would change nothing.
         SiteAction::DeclareLost if state == "lost" && !leaves_callbacks => {

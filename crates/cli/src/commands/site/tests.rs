@@ -447,6 +447,17 @@ fn second_drain_warns_that_first_site_must_stay_up() {
 }
 
 #[test]
+fn planned_failover_of_lost_site_names_unplanned() {
+    let node = TestNode::start();
+    mark_suspect(&node);
+    let failover = ["site", "failover", "kyiv", "--reason", "fire", "--yes"];
+    node.run(&[&failover[..], &["--unplanned"]].concat()).assert_ok();
+    let output = node.run(&failover);
+    assert_eq!(output.error(), "E-PRECONDITION");
+    assert!(output.err.contains("add --unplanned"), "{}", output.err);
+}
+
+#[test]
 fn site_is_declared_lost_and_returns() {
     let node = TestNode::start();
     let give_up = ["site", "failover", "kyiv", "--unplanned", "--reason", "fire", "--yes"];
