@@ -163,7 +163,7 @@ impl NodeRow {
             applied,
             lag: applied.map(|applied| freshness.committed().saturating_sub(applied)),
             heard_ms: heard_ms.filter(|_| !answers),
-            round_trip_us,
+            round_trip_us: round_trip_us.filter(|_| state != "silent"),
             clock_offset_ms,
             clock_error_ms: clock_offset_ms,
             is_spare: false,
@@ -396,6 +396,16 @@ mod tests {
         let unknown = row(api::NodeStatus::default());
         assert_eq!((unknown.disk_free_bytes, &*unknown.disk_text()), (None, ""));
         assert_eq!(unknown.certificate_text(now_ms), "");
+    }
+
+    #[test]
+    fn unreachable_node_has_no_round_trip() {
+        let round_trip = |heard_ms| {
+            let (heard_ms, round_trip_us) = (Some(heard_ms), Some(830));
+            let member = api::NodeStatus { node: 2, member: true, ..Default::default() };
+            row(api::NodeStatus { heard_ms, round_trip_us, ..member }).round_trip_us
+        };
+        assert_eq!([100, UNREACHABLE_MS_MIN].map(round_trip), [Some(830), None]);
     }
 
     #[test]
