@@ -120,6 +120,11 @@ pub(crate) fn rejection_message(Refused { code, message, values, .. }: &Refused)
     sanitise(&refusal(code, message, values)).into_owned()
 }
 
+/// Returns the failure with which the cluster would reject a command.
+pub(crate) fn predicted_rejection(rejection: &Refused) -> Failure {
+    refused(&rejection.code, &rejection_message(rejection))
+}
+
 /// Converts a rejection into a failure that includes its code.
 fn refused(code: &str, message: &str) -> Failure {
     let message = format!("{}: {message}", sanitise(code));

@@ -2,6 +2,7 @@
 
 use std::io;
 
+use acd::command::Command;
 use acd::features::announcements::limits::{DURATION_DEFAULT, DURATION_MAX, DURATION_MIN};
 use acd::features::announcements::{
     AnnouncementCommand, AnnouncementId, AnnouncementText, Audience,
@@ -12,11 +13,13 @@ use clap::Args;
 use i18n::{format_rejection, tr};
 use serde::Serialize;
 
-use super::{describe_audience, serialize_audience};
+use super::{describe_audience, missing_feature_level, serialize_audience};
 use crate::change::consent::{Confirmation, Consent};
 use crate::change::flow::{ChangeFlow, PlannedCommand, request_id};
 use crate::change::plan::Plan;
+use crate::change::preview::Preview;
 use crate::connection::ClusterConnection;
+use crate::failure::client_error::predicted_rejection;
 use crate::failure::{CommandOutput, Failure};
 use crate::options::Options;
 use crate::options::values::{parse_queue, parse_site, slug_format};
@@ -164,7 +167,7 @@ pub(super) fn post(
     };
     let command = AnnouncementCommand::Post { id, audience, text: Some(text.clone()), duration };
     let flow = ChangeFlow { options, consent, terminal, out: &mut io::sink() };
-    flow.send(connection, plan, unconfirmed(command))
+    flow.send(connection, plan, plan_command(connection, command.into(), consent))
 }
 
 pub(super) fn withdraw(
@@ -177,15 +180,25 @@ pub(super) fn withdraw(
     let plan = WithdrawalPlan { id: id.to_string() };
     let command = AnnouncementCommand::Withdraw { id: id.clone() };
     let flow = ChangeFlow { options, consent, terminal, out: &mut io::sink() };
-    flow.send(connection, plan, unconfirmed(command))
+    flow.send(connection, plan, plan_command(connection, command.into(), consent))
 }
 
 /// Plans a command that needs no confirmation, because announcements do not affect routing.
-fn unconfirmed(command: AnnouncementCommand) -> PlannedCommand {
+///
+/// A dry run is validated by a preview, since the cluster never receives the command itself.
+fn plan_command(
+    connection: &ClusterConnection,
+    command: Command,
+    consent: &Consent,
+) -> PlannedCommand {
+    let failed_precondition = missing_feature_level(connection).or_else(|| {
+        let preview = consent.dry_run.then(|| Preview::request(connection, [&command]))??;
+        preview.rejection_of(0).map(predicted_rejection)
+    });
     PlannedCommand {
-        failed_precondition: None,
+        failed_precondition,
         confirmation: Confirmation::NotNeeded,
         needs_reason: false,
-        command: command.into(),
+        command,
     }
 }
