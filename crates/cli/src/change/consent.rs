@@ -158,7 +158,8 @@ pub(crate) fn prompt_failed(error: &std::io::Error) -> Failure {
     }
 }
 
-fn not_confirmed(why: &str) -> Failure {
+/// Returns the error for a change that the operator did not confirm.
+pub(crate) fn not_confirmed(why: &str) -> Failure {
     Failure::new(
         ErrorCode::NotConfirmed,
         tr!("error-nothing-changed"),

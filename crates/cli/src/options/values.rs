@@ -109,7 +109,13 @@ pub(crate) fn parse_skill(text: &str) -> Result<SkillId, String> {
 }
 
 pub(crate) fn parse_agent(text: &str) -> Result<AgentId, String> {
-    AgentId::new(text).map_err(|why| format!("{}: {}", format_rejection(&why), slug_format()))
+    AgentId::new(text).map_err(|why| {
+        let hint = match AgentId::new(&text.to_lowercase()) {
+            Ok(id) => tr!("agent-id-suggestion", id),
+            Err(_) => slug_format().to_owned(),
+        };
+        format!("{}: {hint}; {}", format_rejection(&why), tr!("agent-id-lookup-hint"))
+    })
 }
 
 pub(crate) fn parse_phone(text: &str) -> Result<PhoneName, String> {

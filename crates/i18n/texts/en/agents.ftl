@@ -15,6 +15,9 @@ agent-end-move-confirm = { $count ->
 }
 agent-end-move-failed = no agents were moved back
 agent-history-ongoing = { $duration } so far
+agent-id-lookup-hint = to find an id by name, run `quorumcall agent list --text NAME`
+agent-id-suggestion = try `{ $id }`
+agent-list-home-site = HOME SITE
 agent-list-more = showing { $shown } of { $total } agents; next page: --after { $next }
 agent-log-out-confirm = { $count ->
     [one] Log out { $count } agent?

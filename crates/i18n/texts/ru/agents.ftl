@@ -15,6 +15,9 @@ agent-end-move-confirm = { $count ->
 }
 agent-end-move-failed = никто не возвращён к своим очередям
 agent-history-ongoing = пока { $duration }
+agent-id-lookup-hint = чтобы найти идентификатор по имени, выполните `quorumcall agent list --text NAME`
+agent-id-suggestion = попробуйте `{ $id }`
+agent-list-home-site = ОСН. ПЛОЩАДКА
 agent-list-more = показано операторов: { $shown } из { $total }; дальше — с --after { $next }
 agent-log-out-confirm = { $count ->
     [one] Вывести из системы { $count } оператора?

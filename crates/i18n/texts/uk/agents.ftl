@@ -15,6 +15,9 @@ agent-end-move-confirm = { $count ->
 }
 agent-end-move-failed = нікого не повернуто до своїх черг
 agent-history-ongoing = поки що { $duration }
+agent-id-lookup-hint = щоб знайти ідентифікатор за ім’ям, виконайте `quorumcall agent list --text NAME`
+agent-id-suggestion = спробуйте `{ $id }`
+agent-list-home-site = ОСН. МАЙДАНЧИК
 agent-list-more = показано операторів: { $shown } із { $total }; далі — з --after { $next }
 agent-log-out-confirm = { $count ->
     [one] Вивести із системи { $count } оператора?

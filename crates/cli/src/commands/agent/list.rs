@@ -66,10 +66,12 @@ impl AgentList {
 impl Printable for AgentList {
     fn table(&self) -> String {
         let now_ms = self.freshness.now_ms;
+        let home_site = left(tr!("agent-list-home-site"));
         let mut table = Table::new([
             left("AGENT"),
             left("NAME"),
             left("SITE"),
+            home_site.human_only(),
             left("STATE").human_only(),
             right("SINCE").human_only(),
             left("PRESENCE").machine_only(),
@@ -79,6 +81,7 @@ impl Printable for AgentList {
             right("OCCUPANCY"),
             left("QUEUES"),
             left("ACTIVITY").machine_only(),
+            home_site.machine_only(),
         ]);
         for agent in &self.agents {
             let today = agent.metrics.as_ref().map(AgentMetrics::today);
@@ -86,6 +89,7 @@ impl Printable for AgentList {
                 agent.id.clone(),
                 agent.name.clone(),
                 agent.site.clone().unwrap_or_default(),
+                agent.home_site.clone(),
                 agent.state_text(),
                 duration(now_ms.saturating_sub(agent.doing_since_ms)),
                 agent.presence_text(),
@@ -95,6 +99,7 @@ impl Printable for AgentList {
                 today.map_or_else(|| "–".into(), |today| percent(today.occupancy())),
                 agent.queues_text(),
                 agent.contact_activity_text(now_ms),
+                agent.home_site.clone(),
             ]);
         }
         let shown = self.agents.len() as u64;

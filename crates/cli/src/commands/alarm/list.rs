@@ -137,7 +137,7 @@ impl Printable for AlarmList {
                 if alarm.critical {
                     tr!("alarm-severity-critical-upper").into()
                 } else {
-                    String::new()
+                    tr!("alarm-severity-non-critical").into()
                 },
                 duration(now_ms.saturating_sub(alarm.since_ms)),
                 acknowledged_by.clone(),

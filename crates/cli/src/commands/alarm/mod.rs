@@ -11,9 +11,10 @@ use acd::text::Label;
 use acd::time::{LogTime, Millis};
 use clap::{Args, Subcommand};
 use i18n::{format_rejection, localise_static, tr};
+use proto::api::v1 as api;
 use serde::Serialize;
 
-use crate::change::consent::{obtain_reason, prompt_failed};
+use crate::change::consent::{not_confirmed, obtain_reason, prompt_failed};
 use crate::change::flow::SentCommand;
 use crate::change::period::{PeriodArg, length};
 use crate::connection::ClusterConnection;
@@ -24,6 +25,7 @@ use crate::options::{Options, ReadArgs};
 use crate::output::{Printable, duration, print};
 use crate::status::StatusReport;
 use crate::terminal::Terminal;
+use crate::text::sanitise;
 
 pub use self::list::{UNSERVED_PREFIX, unserved_message};
 
@@ -99,12 +101,16 @@ impl Noun for AlarmVerb {
         terminal: &mut dyn Terminal,
         _out: &mut dyn Write,
     ) -> Result<CommandOutput, Failure> {
-        let steered = match self {
+        let result = match self {
             Self::List(read) => return list::list(options, *read),
             Self::Acknowledge(AcknowledgeArgs { alarm, note }) => {
-                let note = resolve_note(note.as_ref(), terminal)?;
+                let current = current_note(options, alarm);
+                let note = resolve_note(note.as_ref(), current.as_deref(), terminal)?;
+                let replaced_note =
+                    current.filter(|old| note.as_ref().is_some_and(|new| new.as_str() != old));
                 let command = OperationsCommand::AcknowledgeAlarm { alarm: alarm.clone() };
                 send_alarm_command(options, alarm, command, note.as_ref(), "acknowledged")
+                    .map(|result| AlarmChangeResult { replaced_note, ..result })
             }
             Self::Shelve(ShelveArgs { alarm: AlarmArgs { alarm, reason: given }, length }) => {
                 let duration = match length.duration() {
@@ -122,20 +128,41 @@ impl Noun for AlarmVerb {
                 send_alarm_command(options, alarm, command, reason.as_ref(), "unshelved")
             }
         };
-        steered.map(CommandOutput::from)
+        print(&result?, options.output).map(CommandOutput::from)
     }
 }
 
-/// Returns the handover note, prompting an interactive user if none was given. An empty answer
-/// keeps any existing note.
+/// Reads an alarm's handover note. A failed read is ignored, so that it cannot prevent the
+/// acknowledgement.
+fn current_note(options: &Options, alarm: &AlarmId) -> Option<String> {
+    let connection = ClusterConnection::open(options).ok()?;
+    let cluster = connection.read(api::GetClusterRequest::default()).ok()?.cluster?;
+    cluster.alarms.into_iter().find(|active| active.id == alarm.as_str())?.note
+}
+
+/// Returns the new handover note, prompting an interactive user if none was given. An empty answer
+/// keeps the `current` note.
+///
+/// Only the console confirms a `given` note, because scripts do not expect a prompt.
 fn resolve_note(
     given: Option<&Label>,
+    current: Option<&str>,
     terminal: &mut dyn Terminal,
 ) -> Result<Option<Label>, Failure> {
-    if given.is_some() {
-        return Ok(given.cloned());
+    if let Some(given) = given {
+        if let Some(note) = current.filter(|note| terminal.is_console() && *note != given.as_str())
+        {
+            let question = tr!("alarm-note-replace-question", note = sanitise(note));
+            if !terminal.confirm("", &question).map_err(|error| prompt_failed(&error))? {
+                return Err(not_confirmed(tr!("confirm-declined")));
+            }
+        }
+        return Ok(Some(given.clone()));
     }
-    let mut prompt = tr!("alarm-note-prompt").to_owned();
+    let mut prompt = match current {
+        Some(note) => tr!("alarm-note-prompt-replace", note = sanitise(note)),
+        None => tr!("alarm-note-prompt").to_owned(),
+    };
     loop {
         let answer = terminal.prompt_if_typed(&prompt).map_err(|error| prompt_failed(&error))?;
         match Label::new(answer.trim()) {
@@ -160,12 +187,12 @@ fn send_alarm_command(
     command: OperationsCommand,
     reason: Option<&Label>,
     done: &'static str,
-) -> Result<String, Failure> {
+) -> Result<AlarmChangeResult, Failure> {
     let conversation = ClusterConnection::open(options)?;
     let sent = SentCommand::command(&conversation, &command.into(), reason)?;
     let whether = tr!("alarm-change-outcome-unknown", alarm, done = localise_static(done));
     sent.committed(&whether, "quorumcall alarm list")?;
-    print(&AlarmChangeResult { id: alarm.to_string(), done }, options.output)
+    Ok(AlarmChangeResult { id: alarm.to_string(), done, replaced_note: None })
 }
 
 /// Formats who acknowledged an alarm and, if known, how long ago.
@@ -183,11 +210,20 @@ struct AlarmChangeResult {
     id: String,
     /// The change made to the alarm: `acknowledged`, `shelved` or `unshelved`.
     done: &'static str,
+    /// The handover note that a new note replaced.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    replaced_note: Option<String>,
 }
 
 impl Printable for AlarmChangeResult {
     fn table(&self) -> String {
-        tr!("alarm-change-done", alarm = self.id, done = localise_static(self.done)) + "\n"
+        let done = tr!("alarm-change-done", alarm = self.id, done = localise_static(self.done));
+        match &self.replaced_note {
+            Some(note) => {
+                format!("{done}\n{}\n", tr!("alarm-note-replaced", note = sanitise(note)))
+            }
+            None => done + "\n",
+        }
     }
 }
 
@@ -196,7 +232,48 @@ mod tests {
     use clap::Parser;
     use i18n::Advice;
 
+    use super::*;
     use crate::commands::Cli;
+
+    /// A console that gives one answer to every prompt, and records the questions.
+    struct Console {
+        answer: &'static str,
+        questions: Vec<String>,
+    }
+
+    impl Terminal for Console {
+        fn is_attended(&self) -> bool {
+            true
+        }
+
+        fn is_console(&self) -> bool {
+            true
+        }
+
+        fn prompt(&mut self, _text: &str, question: &str) -> std::io::Result<String> {
+            self.questions.push(question.to_owned());
+            Ok(self.answer.to_owned())
+        }
+
+        fn say(&mut self, _line: &str) {}
+
+        fn progress(&mut self, _done: usize, _all: usize) {}
+    }
+
+    #[test]
+    fn console_shows_a_note_before_replacing_it() {
+        let new = Label::new("rebooting").ok();
+        for (given, answer, expected) in [
+            (None, "", Some(None)),
+            (None, "rebooting", Some(new.clone())),
+            (new.as_ref(), "y", Some(new.clone())),
+            (new.as_ref(), "", None),
+        ] {
+            let mut console = Console { answer, questions: Vec::new() };
+            assert_eq!(resolve_note(given, Some("carrier called"), &mut console).ok(), expected);
+            assert!(console.questions[0].contains("carrier called"), "{:?}", console.questions);
+        }
+    }
 
     const REFERENCE: &str = include_str!("../../../../../docs/cli/alarm-list.md");
 

@@ -1,5 +1,6 @@
 //! Tests of the command line against in-process nodes: requests, output and exit codes.
 
+mod announcements;
 mod effects;
 mod exports;
 mod fixtures;
@@ -188,6 +189,7 @@ fn status_shows_alarms_and_they_can_be_acknowledged() {
         .expect("a node");
     let leader = test_node::principal("node-1");
     inside.apply(acd::command::Submission::new(leader, raise.into())).expect("a valid alarm ID");
+    let cluster_with_note = inside.canned.cluster.take();
     drop(inside);
     let steer = |args: &[&str]| node.run(&[&["alarm"], args].concat()).assert_ok().out;
     for option in ["--reason", "--note"] {
@@ -196,6 +198,10 @@ fn status_shows_alarms_and_they_can_be_acknowledged() {
         let note = node.state().centre.alarms()[0].note.clone();
         assert_eq!(note.as_ref().map(acd::text::Label::as_str), Some("on it"));
     }
+    node.state().canned.cluster = cluster_with_note;
+    let replaced = steer(&["ack", "site-lost:lviv", "--note", "mine"]);
+    assert!(replaced.contains("\nreplaced the note \"the carrier"), "{replaced}");
+    assert!(!replaced.contains('\u{202e}'), "{replaced}");
     steer(&["shelve", "site-lost:lviv", "--for", "2h"]);
     {
         let inside = node.state();
@@ -215,6 +221,8 @@ fn alarm_list_shows_owners_notes_and_closed_queues() {
     let listed = node.run(&["alarm", "list"]).assert_ok().out;
     let acknowledged = |line: &str| line.contains("  olena, ") && line.contains(" ago");
     assert!(listed.lines().any(acknowledged), "{listed}");
+    let severities = listed.lines().skip(1).filter_map(|line| line.split_whitespace().nth(1));
+    assert_eq!(severities.take(2).collect::<Vec<_>>(), ["CRITICAL", "warning"], "{listed}");
     assert!(listed.contains("handover notes\nsite-lost:lviv  the carrier"), "{listed}");
     {
         let mut inside = node.state();
@@ -230,6 +238,26 @@ fn alarm_list_shows_owners_notes_and_closed_queues() {
     assert_documented(&json);
     let queues = node.run(&["queue", "list"]).assert_ok().out;
     assert!(queues.contains("  closed until 2027-02-"), "{queues}");
+}
+
+#[test]
+fn agent_list_shows_home_site() {
+    let node = node();
+    node.state().canned.agents[0].config.as_mut().expect("a configuration").home_site =
+        "odesa".into();
+    let listed = node.run(&["agent", "list"]).assert_ok().out;
+    let lines: Vec<_> = listed.lines().collect();
+    assert!(lines[0].contains("HOME SITE") && lines[1].contains("odesa"), "{listed}");
+}
+
+#[test]
+fn agent_name_in_place_of_id_gets_a_suggestion() {
+    let node = node();
+    let error = |name| node.run(&["agent", "move", name, "--to", "billing"]).err;
+    let latin = error("Olena");
+    assert!(latin.contains("\"Olena\" is not a valid agent id: try `olena`"), "{latin}");
+    let cyrillic = error("Олена");
+    assert!(cyrillic.contains("agent list --text") && !cyrillic.contains("try `"), "{cyrillic}");
 }
 
 #[test]
