@@ -29,6 +29,11 @@ use crate::sessions::{
     Sessions, hash_secret, is_session_secret, is_ssh_login_secret, unconfirmed_session_status,
 };
 
+/// The reads from which the console and the CLI learn that a node has no quorum, and that they
+/// should look for an island.
+const STATUS_READS: [&str; 2] =
+    ["/quorumcall.api.v1.Boards/Follow", "/quorumcall.api.v1.Reads/GetCluster"];
+
 pub struct Access<RT: AsyncRuntime> {
     /// The replicated state, for roles and membership.
     pub state: ReplicaState,
@@ -48,6 +53,17 @@ pub struct Access<RT: AsyncRuntime> {
 }
 
 impl<RT: AsyncRuntime> Access<RT> {
+    /// Returns whether a call is served although a drill has isolated this node.
+    ///
+    /// A node that hosts an island also serves its stale status to operators, as it would in a real
+    /// partition. Nothing crosses between the sites: these reads use only the local replica.
+    fn passes_fence(&self, caller: Option<&Caller>, method: &Method) -> bool {
+        method.is_fence_exempt
+            || (STATUS_READS.contains(&method.path)
+                && self.fence.hosts_island()
+                && caller.is_some_and(|caller| !self.is_gateway(caller)))
+    }
+
     /// Returns why `who` is rejected if it is a gateway at another site that a drill has isolated
     /// to rehearse island mode. Returns `None` otherwise.
     fn drill_isolation_reason(&self, centre: &Centre, who: &PrincipalId) -> Option<String> {
@@ -88,7 +104,7 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
 
     fn check_call(&self, caller: Option<&Caller>, path: &str) -> Result<(), Status> {
         let method = implemented_method(path)?;
-        if let Some(up) = self.fence.active().filter(|_| !method.is_fence_exempt) {
+        if let Some(up) = self.fence.active().filter(|_| !self.passes_fence(caller, method)) {
             return Err(Status::unavailable(up.to_string()));
         }
         let refused = |why| Status::permission_denied(format!("{path} {why}"));

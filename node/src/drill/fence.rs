@@ -44,10 +44,15 @@ pub struct Fence {
 /// A callback that returns the last log entry applied on this node.
 type LastApplied = Box<dyn Fn() -> Option<LogId> + Send + Sync>;
 
+/// A callback that returns whether this node hosts an island.
+type HostsIsland = Box<dyn Fn() -> bool + Send + Sync>;
+
 struct FenceShared {
     now: Stopwatch,
     /// The callback that reads the last applied log entry. Set once the state machine exists.
     applied: OnceLock<LastApplied>,
+    /// Unset on a node that cannot host islands.
+    hosts_island: OnceLock<HostsIsland>,
     /// A lock-free hint for per-call checks: if `false`, no drill is isolating this node.
     maybe_raised: AtomicBool,
     state: Mutex<FenceState>,
@@ -73,6 +78,7 @@ impl Fence {
         let shared = FenceShared {
             now,
             applied: OnceLock::new(),
+            hosts_island: OnceLock::new(),
             maybe_raised: AtomicBool::new(false),
             state: Mutex::default(),
             raised: Arc::default(),
@@ -86,6 +92,18 @@ impl Fence {
     pub fn set_last_applied(&self, applied: impl Fn() -> Option<LogId> + Send + Sync + 'static) {
         // A later callback would read the same state.
         let _ = self.shared.applied.set(Box::new(applied));
+    }
+
+    /// Sets the callback behind [`hosts_island`](Self::hosts_island). Only the first call has an
+    /// effect.
+    pub(crate) fn set_hosts_island(&self, check: impl Fn() -> bool + Send + Sync + 'static) {
+        // A later callback would read the same state.
+        let _ = self.shared.hosts_island.set(Box::new(check));
+    }
+
+    /// Returns whether an island is running behind this fence.
+    pub(crate) fn hosts_island(&self) -> bool {
+        self.shared.hosts_island.get().is_some_and(|check| check())
     }
 
     fn lock_state(&self) -> MutexGuard<'_, FenceState> {

@@ -172,6 +172,8 @@ impl<RT: AsyncRuntime> Islands<RT> {
 
     /// Resumes the islands from the previous run and manages all islands until the node shuts down.
     pub fn start(&self, node: &Node<RT>) {
+        let router = self.router().clone();
+        node.fence().set_hosts_island(move || router.has_open_island());
         let (islands, node) = (self.clone(), node.clone());
         let held_up = node.shutdown().delay_exit();
         drop(RT::spawn(async move {

@@ -38,6 +38,11 @@ impl IslandRouter {
         drop(closed);
     }
 
+    /// Returns whether any island is accepting RPCs.
+    pub(crate) fn has_open_island(&self) -> bool {
+        !self.0.read().unwrap_or_else(PoisonError::into_inner).is_empty()
+    }
+
     /// Returns the routes of the island that an RPC addresses, or `None` if the RPC is for the node
     /// itself.
     pub(super) fn addressed_island(&self, uri: &Uri) -> Option<GatedRoutes> {
