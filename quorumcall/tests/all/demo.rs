@@ -101,6 +101,46 @@ fn take_a_call(address: &str) {
 }
 
 #[test]
+fn printed_command_opens_console_inside_island() {
+    let _turn = ClusterPermit::acquire_loaded();
+    let directory = dir("demo-island-console");
+    let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
+    command.args(["demo", "-o", "json", "--cut-off", "kyiv@1s", "--duration", "90s"]);
+    command.args(LIGHT_LOAD).arg("--data").arg(&directory);
+    let demo = command.stdout(Stdio::null()).stderr(Stdio::piped()).spawn();
+    let mut demo = demo.expect("the binary starts");
+    let mut lines = BufReader::new(demo.stderr.take().expect("a pipe")).lines();
+    let hint = lines.find_map(|line| {
+        let line = line.expect("UTF-8");
+        Some(line.split_once("in another terminal: quorumcall ")?.1.to_owned())
+    });
+    let hint = hint.expect("the demo prints a command");
+    let options: Vec<_> = hint.split(' ').collect();
+    let run = |args: &[&str]| {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
+        command.args(&options).args(args).args(["-o", "json"]).output().expect("the binary starts")
+    };
+    let parse = |output: Output| -> Value {
+        serde_json::from_slice(&output.stdout).unwrap_or_else(|_| panic!("{output:?}"))
+    };
+
+    let pane = Pane::run(&options.iter().map(Path::new).collect::<Vec<_>>());
+    pane.wait_for_text(&["kyiv ONLY", "billing"]);
+    let queues = parse(run(&["queue", "list"]));
+    assert_eq!(queues["freshness"]["island"], true, "{queues}");
+    let status = parse(run(&["cluster", "status"]));
+    assert_eq!(status["islands"][0]["site"], "kyiv", "{status}");
+    // The drill still rejects everything else.
+    let audit = run(&["audit", "list", "--timeout", "1s"]);
+    assert!(text(&audit.stderr).contains("deliberately offline"), "{audit:?}");
+    drop(pane);
+
+    kill_process(Pid::from_child(&demo), Signal::INT).expect("the process is running");
+    let printed: Vec<_> = lines.collect();
+    assert!(demo.wait().expect("the process exits").success(), "{printed:?}");
+}
+
+#[test]
 fn site_failover_neither_loses_nor_duplicates_offers() {
     let _turn = ClusterPermit::acquire_loaded();
     let directory = dir("demo-headless");

@@ -4,8 +4,8 @@
 //! isolated and its clients reach only them. Entering and leaving island mode is decided with the
 //! same logic as in a site's gateway.
 
-use std::slice;
 use std::time::Duration;
+use std::{path, slice};
 
 use acd::command::DrillCommand;
 use acd::drill::{DrillPlan, Scenario, StopRule};
@@ -14,6 +14,7 @@ use acd::reply::Reply;
 use acd::text::Label;
 use acd::time::Millis;
 use admin_tui::Narration;
+use cli::audit_log::shell_line;
 use client::islands::{Decision, PollHistory, Side, decide};
 use client::{Client, ClientError, Identity};
 use i18n::{localise_received, tr};
@@ -223,6 +224,14 @@ impl FaultInjector {
         self.shared.record_error(localise_received(&error.to_string()).into_owned());
     }
 
+    /// Returns the shell command that opens a console on the node at `address` only.
+    fn console_command(&self, address: &str) -> String {
+        let identity = self.processes.cluster().operator_path();
+        // The user's second terminal may have a different working directory.
+        let identity = path::absolute(&identity).unwrap_or(identity).display().to_string();
+        shell_line(&["--identity", &identity, "--endpoint", address].map(str::to_owned))
+    }
+
     /// Switches the site's clients to its island.
     fn switch_to_island(
         &self,
@@ -242,7 +251,8 @@ impl FaultInjector {
         self.partition.send_replace(Some(Partition { site: site.clone(), island }));
         let after = *state.report.island_after.get_or_insert(state.started.elapsed());
         let time = localise_decimal(format!("{:.1}", after.as_secs_f64()));
-        let message = tr!("demo-island-started", city = site, time);
+        let command = self.console_command(&address);
+        let message = tr!("demo-island-started", city = site, time, command);
         self.say(state.narration_id, &site, message, false);
         state.side = Side::Island { epoch, site, address };
         Ok(())
