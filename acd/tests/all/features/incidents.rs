@@ -121,7 +121,7 @@ fn flapping_site_keeps_one_bounded_incident() {
     }
     let incident = only_incident(&s);
     assert_eq!((incident.timeline.len(), incident.omitted_events), (TIMELINE_MAX, 90 - 64));
-    lead_after(&mut s, Millis::minutes(1));
+    lead_after(&mut s, Millis::minutes(2));
     s.lose("lviv");
     assert_eq!(only_incident(&s).id, 2);
 }

@@ -9,8 +9,9 @@ use acd::command::{
 };
 use acd::config::Assignment;
 use acd::features::incidents::{IncidentCommand, is_outage};
-use acd::ids::{AgentId, AlarmId};
+use acd::ids::{AgentId, AlarmId, PrincipalId};
 use acd::record::{AuditRecord, Record};
+use acd::text::Label;
 use acd::time::LogTime;
 use proto::api::v1 as api;
 use proto::stored::v1::{Incident, IncidentAnalysis, IncidentSubject};
@@ -22,6 +23,8 @@ use crate::replica::ReplicaState;
 
 /// How long before an incident a change is still listed.
 pub(super) const CHANGES_LOOKBACK_MS: u64 = 30 * 60_000;
+/// Maximum time between two commands of one batch.
+const BATCH_GAP_MS: u64 = 2_000;
 /// Maximum number of actions listed for an incident.
 const ACTIONS_MAX: usize = 100;
 /// Maximum number of pages read for an incident's actions. Each scans up to 10,000 audit entries.
@@ -43,6 +46,22 @@ pub(super) struct Action {
     pub effect: Option<ChangeEffect>,
     /// The first half of the request id, which the commands of one action share.
     id: Option<u64>,
+    /// The principal and the reason, if one was given.
+    purpose: Option<(PrincipalId, Label)>,
+    /// The time of the last command.
+    last_ms: u64,
+}
+
+impl Action {
+    /// Returns whether `next` belongs to this action. The commands of `quorumcall apply` have
+    /// unrelated request ids, but follow each other closely with the same reason.
+    fn includes(&self, next: &Self) -> bool {
+        let is_batch = self.purpose.is_some()
+            && self.purpose == next.purpose
+            && self.change.is_alarm_response == next.change.is_alarm_response
+            && next.at_ms.abs_diff(self.last_ms) <= BATCH_GAP_MS;
+        is_batch || self.id.is_some() && self.id == next.id
+    }
 }
 
 #[cfg(test)]
@@ -50,7 +69,7 @@ impl Action {
     pub(super) fn with_effect(at_ms: u64, index: u64, effect: ChangeEffect) -> Self {
         let entry = Some(api::AuditEntry { index, ..Default::default() });
         let change = api::IncidentChange { entry, ..Default::default() };
-        Self { at_ms, change, effect: Some(effect), id: None }
+        Self { at_ms, change, effect: Some(effect), id: None, purpose: None, last_ms: at_ms }
     }
 }
 
@@ -142,10 +161,11 @@ impl<'a> AuditReader<'a> {
             let pick = |logged: &LoggedRecord| self.action(incident, logged);
             let (commands, next) = read_page(self.records, &self.recent, request, pick)?;
             for new in commands {
-                let same = actions.iter().position(|old| old.id.is_some() && old.id == new.id);
+                let same = actions.iter().rposition(|old| old.includes(&new));
                 match same {
                     Some(at) => {
                         actions[at].change.commands += 1;
+                        actions[at].last_ms = new.at_ms;
                         actions[at].effect = actions[at].effect.or(new.effect);
                     }
                     None if actions.len() == ACTIONS_MAX => return Ok((actions, true)),
@@ -178,6 +198,8 @@ impl<'a> AuditReader<'a> {
             change: api::IncidentChange { entry: Some(stored), commands: 1, is_alarm_response },
             effect: self.effect(&incident.queues, entry),
             id: entry.request.map(|request| (request.id.0 >> 64) as u64),
+            purpose: entry.reason.clone().map(|reason| (entry.principal.clone(), reason)),
+            last_ms: entry.at.0,
         })
     }
 
