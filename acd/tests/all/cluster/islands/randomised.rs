@@ -86,7 +86,7 @@ fn unrelated_items(s: &Scene) -> Vec<Item> {
         let item = v1::SnapshotItem::decode_length_delimited(&mut rest).unwrap().item.unwrap();
         let is_other = match &item {
             Item::Centre(_) | Item::Trailer(_) | Item::Tally(_) | Item::GivenBack(_) => false,
-            Item::ClosedContact(_) => false,
+            Item::ClosedContact(_) | Item::Incident(_) | Item::IncidentTracker(_) => false,
             Item::Contact(contact) => contact.ingress != "edge-kyiv",
             Item::Agent(agent) => agent.config.as_ref().is_some_and(|agent| agent.id == "lesia"),
             _ => true,
