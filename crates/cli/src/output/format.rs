@@ -12,7 +12,7 @@ pub enum Output {
     Table,
     /// Machine-readable JSON with stable fields.
     Json,
-    /// Markdown (drill reports only).
+    /// Markdown (drill and incident reports only).
     Markdown,
 }
 
