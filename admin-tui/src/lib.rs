@@ -17,12 +17,12 @@
 //! CLI code with its plans, prompts and outcomes. A separate set of console operations would drift
 //! from the CLI.
 //!
-//! **One data source.** The header, dashboards and lists come from a single snapshot of one node,
+//! **One data source.** The status line, dashboards and lists come from a single snapshot of one node,
 //! shown with its age. The node sorts and filters; only rows near the viewport are transferred, and
 //! only visible rows are drawn. Pages and the audit log are read separately and show their own age.
 //!
 //! **Throttled drawing.** Input, alarms, site states and loss of the leader are drawn immediately,
-//! and new snapshots at most four times a second. The wallboard and lists with running timers are
+//! and new snapshots at most four times a second. The overview and lists with running timers are
 //! drawn less often, to avoid saturating slow links.
 //!
 //! **Layers.** Each module imports only from the rows below it.
@@ -32,12 +32,12 @@
 //! | `session` | the event loop, which performs effects and runs commands |
 //! | `feed`, `terminal` | snapshots from the nodes; terminal output |
 //! | `update` | handles keys, the mouse and other messages (pure) |
-//! | `view` | draws the frame, tabs, wallboard and dialogs (pure) |
+//! | `view` | draws the frame, tabs, overview and dialogs (pure) |
 //! | `keymap` | key bindings |
 //! | `state` | the model, messages and effects |
 //! | `command_line` | parsing and completion at the `:` prompt |
 //! | `data` | dashboard snapshots and history |
-//! | `components` | canvas, theme, lists, charts and text input |
+//! | `components` | canvas, theme, panes, lists, charts and text input |
 
 mod command_line;
 mod components;

@@ -167,10 +167,12 @@ fn elsewhere<'a>(line: impl Iterator<Item = &'a str>) -> Option<&'static str> {
 }
 
 fn view(name: &str) -> Option<View> {
-    // The released name of the view.
-    if name == "cities" {
-        return Some(View::Sites);
-    }
+    // Released names of views.
+    let name = match name {
+        "cities" => "sites",
+        "wallboard" => "overview",
+        name => name,
+    };
     let views = View::MAIN.into_iter().chain([View::WallDisplay, View::Timeline, View::Help]);
     views.into_iter().find(|view| view.name() == name)
 }

@@ -2,17 +2,19 @@
 //!
 //! Names of callers, agents and queues are untrusted, so the canvas strips terminal control
 //! sequences and clips text to its area. Each text starts at a fixed cell, so that wide and
-//! combining characters cannot shift their neighbours.
+//! combining characters cannot shift their neighbours. On a terminal without Unicode, the canvas
+//! also substitutes ASCII for all symbols.
 
 use std::borrow::Cow;
 
 use cli::text::sanitise;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
-use ratatui::style::{Modifier, Style};
+use ratatui::style::{Color, Modifier, Style};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
-use super::theme::{Appearance, Tone};
+use super::rich_text::RichText;
+use super::theme::{Appearance, Ground, Ink, Tone};
 
 /// A line of text and its tone (semantic colour and style).
 pub(crate) type StyledLine<'a> = (Cow<'a, str>, Tone);
@@ -35,29 +37,57 @@ impl<'a> Canvas<'a> {
     /// Returns a canvas clipped to `area`.
     pub(crate) fn clipped(&mut self, area: Rect) -> Canvas<'_> {
         let area = self.area.intersection(area);
+        let area = if area.is_empty() { Rect::ZERO } else { area };
         Canvas { buffer: self.buffer, appearance: self.appearance, area, stale: self.stale }
     }
 
-    fn style(&self, tone: Tone) -> Style {
+    /// Returns a canvas for a region, whose position is relative to this canvas.
+    pub(crate) fn region(&mut self, x: u16, y: u16, width: u16, height: u16) -> Canvas<'_> {
+        self.clipped(Rect { x: self.area.x + x, y: self.area.y + y, width, height })
+    }
+
+    fn style(&self, ink: Ink) -> Style {
         if !self.stale {
-            return self.appearance.theme.style(tone);
+            return self.appearance.style(ink);
         }
         // Stale healthy values lose their colour. Stale problems still stand out, but less than
         // current ones.
-        let tone = if tone == Tone::Good { Tone::Plain } else { tone };
-        self.appearance.theme.style(tone).add_modifier(Modifier::DIM)
+        let tone = if ink.tone == Tone::Good { Tone::Plain } else { ink.tone };
+        self.appearance.style(Ink { tone, is_bold: false }).add_modifier(Modifier::DIM)
+    }
+
+    /// Writes a single-cell drawing symbol at column `x` of row `y`.
+    pub(crate) fn symbol(&mut self, x: u16, y: u16, symbol: char, tone: Tone) {
+        if x < self.area.width && y < self.area.height {
+            let symbol = if self.appearance.unicode { symbol } else { to_ascii(symbol) };
+            let style = self.style(tone.into());
+            self.buffer[(self.area.x + x, self.area.y + y)].set_char(symbol).set_style(style);
+        }
+    }
+
+    /// Returns whether nothing has been drawn at column `x` of row `y`.
+    pub(crate) fn is_blank(&self, x: u16, y: u16) -> bool {
+        let cell = self.buffer.cell((self.area.x + x, self.area.y + y));
+        cell.is_some_and(|cell| cell.symbol() == " ")
     }
 
     /// Writes at most `width` cells of text at column `x` of row `y`. Returns the number of cells
     /// used.
-    pub(crate) fn text(&mut self, x: u16, y: u16, width: u16, text: &str, tone: Tone) -> u16 {
+    pub(crate) fn text(
+        &mut self,
+        x: u16,
+        y: u16,
+        width: u16,
+        text: &str,
+        ink: impl Into<Ink>,
+    ) -> u16 {
         let Rect { x: left, y: top, width: all, height } = self.area;
         let width = width.min(all.saturating_sub(x));
         if width == 0 || y >= height {
             return 0;
         }
         let shown = fit_text(text, usize::from(width), self.appearance);
-        let style = self.style(tone);
+        let style = self.style(ink.into());
         let (end, _) = self.buffer.set_stringn(left + x, top + y, shown, usize::from(width), style);
         end.saturating_sub(left + x)
     }
@@ -81,8 +111,10 @@ impl<'a> Canvas<'a> {
         while seen.as_str().width() > room {
             seen.next();
         }
-        let (before_cursor, rest) = ((seen.as_str(), Tone::Plain), (rest, Tone::Plain));
-        self.draw_spans(0, y, &[(prompt, Tone::Key), before_cursor, (under, Tone::Selected), rest]);
+        let x = self.draw_spans(0, y, &[(prompt, Tone::Key), (seen.as_str(), Tone::Plain)]);
+        let end = self.draw_spans(x, y, &[(under, Tone::Plain)]);
+        self.draw_spans(end, y, &[(rest, Tone::Plain)]);
+        self.region(x, y, end - x, 1).paint(Ground::Solid(Tone::Accent));
     }
 
     /// Writes right-aligned text that ends at column `x + width`.
@@ -101,19 +133,54 @@ impl<'a> Canvas<'a> {
             .fold(x, |x, (text, tone)| x + self.text(x, y, end.saturating_sub(x), text, *tone))
     }
 
-    /// Applies a tone to a whole row, including any text in it.
-    pub(crate) fn paint_row(&mut self, y: u16, tone: Tone) {
-        if y < self.area.height {
-            let row = Rect { y: self.area.y + y, height: 1, ..self.area };
-            let style = self.appearance.theme.style(tone);
-            self.buffer.set_style(row, style);
+    /// Writes `line` from column `x` of row `y`. Returns the column after it.
+    pub(crate) fn put(&mut self, x: u16, y: u16, line: &RichText) -> u16 {
+        line.spans().fold(x, |x, (text, ink)| x + self.text(x, y, u16::MAX, text, ink))
+    }
+
+    /// Writes `line` so that it ends before column `end`.
+    pub(crate) fn put_right(&mut self, end: u16, y: u16, line: &RichText) {
+        self.put(end.saturating_sub(line.width()), y, line);
+    }
+
+    /// Writes `line` in the middle of row `y`.
+    pub(crate) fn put_centred(&mut self, y: u16, line: &RichText) {
+        self.put(self.area.width.saturating_sub(line.width()) / 2, y, line);
+    }
+
+    /// Writes one line per row, from the top.
+    pub(crate) fn put_lines(&mut self, lines: &[RichText]) {
+        for (y, line) in (0..self.area.height).zip(lines) {
+            self.put(0, y, line);
         }
     }
 
-    /// Draws a horizontal rule across the area.
-    pub(crate) fn draw_rule(&mut self, y: u16) {
-        let line = self.appearance.symbols().rule.repeat(usize::from(self.area.width));
-        self.text(0, y, self.area.width, &line, Tone::Dim);
+    /// Writes `text` as a badge filled with the colour of `tone`. Returns the column after it.
+    pub(crate) fn badge(&mut self, x: u16, y: u16, text: &str, tone: Tone) -> u16 {
+        let width = self.text(x, y, u16::MAX, &format!(" {text} "), tone);
+        self.region(x, y, width, 1).paint(Ground::Solid(tone));
+        x + width
+    }
+
+    /// Puts `ground` behind what has been drawn in the area. Cells that have a background keep it.
+    pub(crate) fn paint(&mut self, ground: Ground) {
+        for position in self.area.positions() {
+            let cell = &mut self.buffer[position];
+            if cell.bg == Color::Reset {
+                cell.set_style(self.appearance.ground_style(ground, cell.fg));
+            }
+        }
+    }
+
+    /// Marks `height` rows from `y` as selected, with a bar in the first column.
+    pub(crate) fn select_rows(&mut self, y: u16, height: u16) {
+        (y..y + height).for_each(|y| self.symbol(0, y, '▌', Tone::Accent));
+        self.region(0, y, self.area.width, height).paint(Ground::Selection);
+    }
+
+    /// Fades the area into the background, as behind a dialog.
+    pub(crate) fn fade(&mut self) {
+        self.buffer.set_style(self.area, self.appearance.style(Tone::Frame.into()));
     }
 
     /// Clears the area.
@@ -142,7 +209,7 @@ fn fit_text(text: &str, width: usize, appearance: Appearance) -> String {
         taken < width
     };
     let mut cut: String = text.chars().take_while(fits).collect();
-    cut.push_str(appearance.symbols().ellipsis);
+    cut.push(if appearance.unicode { '…' } else { '~' });
     cut
 }
 
@@ -150,11 +217,28 @@ fn fit_text(text: &str, width: usize, appearance: Appearance) -> String {
 fn to_ascii(c: char) -> char {
     match c {
         _ if c.is_ascii() => c,
-        '→' => '>',
+        '→' | '›' | '»' | '▶' | '▌' => '>',
+        '←' | '≤' | '◀' => '<',
+        '↑' => '^',
+        '↓' | '▼' => 'v',
         '…' => '~',
-        '·' | '–' => '-',
+        '–' | '—' | '─' | '•' => '-',
+        '·' | '╌' => '.',
+        '╎' => ':',
+        '━' | '±' => '=',
+        '│' | '┃' => '|',
+        '╭' | '╮' | '╰' | '╯' | '┌' | '┐' | '└' | '┘' | '┏' | '┓' | '┗' | '┛' => {
+            '+'
+        }
+        '├' | '┤' | '┬' | '┴' | '✓' => '+',
+        '■' | '█' | '▊' | '◈' => '#',
+        '▀' => '"',
+        '▄' => '_',
+        '★' | '◆' => '*',
+        '●' => 'o',
+        '▲' => '!',
+        '✖' => 'X',
         '×' => 'x',
-        '≤' => '<',
         _ => '?',
     }
 }
@@ -166,7 +250,7 @@ mod tests {
 
     fn render(text: &str, width: u16, unicode: bool) -> Vec<String> {
         let mut buffer = Buffer::empty(Rect::new(0, 0, width + 2, 1));
-        let mut canvas = Canvas::new(&mut buffer, Appearance { theme: Theme::Mono, unicode });
+        let mut canvas = Canvas::new(&mut buffer, Appearance::new(Theme::Mono, unicode));
         canvas.text(0, 0, width, text, Tone::Plain);
         canvas.text(width, 0, 1, "|", Tone::Plain);
         buffer.content().iter().map(|cell| cell.symbol().to_owned()).collect()

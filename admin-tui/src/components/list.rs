@@ -1,51 +1,35 @@
-//! The list widget: column layout, scrolling and selection.
+//! The list widget: scrolling and selection.
 //!
 //! Only visible rows are rendered, so 10,000 agents cost no more than 50.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
+use i18n::{localise_static, tr};
+use ratatui::layout::Rect;
+
+use super::bar::Gauge;
 use super::canvas::Canvas;
-use super::theme::Tone;
-
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Column {
-    pub name: &'static str,
-    /// The minimum width, in cells.
-    pub width: u16,
-    /// The maximum width. If above the minimum, the column takes a share of the spare width.
-    pub max_width: u16,
-    /// Whether the column is right-aligned.
-    pub right_aligned: bool,
-    /// The drop order on a narrow terminal: the highest rank goes first, and 0 is never dropped.
-    pub drop_rank: u8,
-}
-
-pub(crate) const fn text(name: &'static str, width: u16, drop_rank: u8) -> Column {
-    Column { name, width, max_width: width, right_aligned: false, drop_rank }
-}
-
-/// Creates a text column that expands into spare width.
-pub(crate) const fn wide(name: &'static str, width: u16, drop_rank: u8) -> Column {
-    Column { name, width, max_width: u16::MAX, right_aligned: false, drop_rank }
-}
-
-pub(crate) const fn number(name: &'static str, width: u16, drop_rank: u8) -> Column {
-    Column { name, width, max_width: width, right_aligned: true, drop_rank }
-}
-
-impl Column {
-    /// Caps the column's width, since wide gaps make rows hard to follow.
-    pub(crate) const fn with_max_width(self, max_width: u16) -> Self {
-        Self { max_width, ..self }
-    }
-}
+use super::columns::{self, Column, GAP, PlacedColumn};
+use super::pane::{Pane, interior};
+use super::rich_text::{RichText, cells, rich};
+use super::theme::{Ground, Tone};
 
 /// The content of a column in one row.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Cell<'a> {
     pub text: Cow<'a, str>,
     pub tone: Tone,
+    pub graphic: Option<Graphic>,
+}
+
+/// What a cell shows besides its text. Filtering and copying use only the text.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Graphic {
+    /// A gauge that fills the cell, except for `text_width` cells on the right.
+    Gauge { gauge: Gauge, text_width: u16 },
+    /// Symbols that replace the text.
+    Symbols(RichText),
 }
 
 /// Creates a table cell with the default style.
@@ -54,12 +38,26 @@ pub(crate) fn cell<'a>(text: impl Into<Cow<'a, str>>) -> Cell<'a> {
 }
 
 pub(crate) fn styled_cell<'a>(text: impl Into<Cow<'a, str>>, tone: Tone) -> Cell<'a> {
-    Cell { text: text.into(), tone }
+    Cell { text: text.into(), tone, graphic: None }
+}
+
+/// Creates a cell with a count, which is dimmed if zero.
+pub(crate) fn count_cell<'a>(count: impl Into<u64>) -> Cell<'a> {
+    let count = count.into();
+    styled_cell(count.to_string(), if count == 0 { Tone::Dim } else { Tone::Plain })
+}
+
+impl Cell<'_> {
+    pub(crate) fn with_gauge(self, gauge: Gauge, text_width: u16) -> Self {
+        Self { graphic: Some(Graphic::Gauge { gauge, text_width }), ..self }
+    }
 }
 
 /// The loaded rows of a list, in display order.
 pub(crate) struct Listing<'a> {
-    pub columns: &'static [Column],
+    pub columns: Vec<Column>,
+    /// A column whose heading depends on the data, and that heading.
+    pub variable_heading: Option<(usize, String)>,
     /// The ids of the loaded rows.
     pub ids: Vec<String>,
     /// The number of rows before the loaded ones.
@@ -82,10 +80,29 @@ impl Listing<'_> {
         !self.columns.is_empty()
     }
 
+    /// Returns the localised heading of a column.
+    pub(crate) fn heading(&self, column: usize) -> &str {
+        match &self.variable_heading {
+            Some((index, heading)) if *index == column => heading,
+            _ => localise_static(self.columns[column].name),
+        }
+    }
+
+    /// Places the columns in a list of `width` cells. No column is narrower than its heading.
+    fn place_columns(&self, width: u16) -> Vec<PlacedColumn> {
+        let widened = self.columns.iter().enumerate().map(|(at, column)| Column {
+            width: column.width.max(cells(self.heading(at))),
+            ..*column
+        });
+        let widened: Vec<_> = widened.collect();
+        columns::place(&widened, width.saturating_sub(2 * MARGIN), self.order.0)
+    }
+
     /// Creates a placeholder for a list that is still loading.
     pub(crate) fn empty(list_state: &ListState) -> Self {
         Self {
-            columns: &[],
+            columns: Vec::new(),
+            variable_heading: None,
             ids: Vec::new(),
             skipped: list_state.selected_index,
             total: 0,
@@ -130,6 +147,15 @@ pub(crate) struct ListState {
 pub(crate) const MARKED_MAX: usize = 200;
 
 impl ListState {
+    /// Returns the state of a list that scrolls by pages of `height` rows to show the `selected`
+    /// row.
+    pub(crate) fn showing(listing: &Listing<'_>, selected: Option<&str>, height: u16) -> Self {
+        let at = listing.ids.iter().position(|id| Some(id.as_str()) == selected).unwrap_or(0);
+        let height = usize::from(height).max(1);
+        let top = (at / height * height).min(listing.total.saturating_sub(height));
+        Self { selected: selected.map(str::to_owned), selected_index: at, top, ..Self::default() }
+    }
+
     /// Tracks the selected row to its new position. Initially selects the first row.
     pub(crate) fn track_selection(&mut self, listing: &Listing<'_>, height: usize) {
         let found =
@@ -159,6 +185,12 @@ impl ListState {
         self.selected.as_ref().is_some_and(|id| listing.ids.contains(id))
     }
 
+    /// Returns the id on screen row `y` of a list at `area`, whose first row holds the headings.
+    pub(crate) fn id_on_row(&self, listing: &Listing<'_>, area: Rect, y: u16) -> Option<String> {
+        let row = y.checked_sub(area.y + 1).filter(|_| y < area.bottom())?;
+        listing.ids.get((self.top + usize::from(row)).checked_sub(listing.skipped)?).cloned()
+    }
+
     fn id_at(&self, listing: &Listing<'_>) -> Option<String> {
         listing.ids.get(self.selected_index.checked_sub(listing.skipped)?).cloned()
     }
@@ -171,119 +203,116 @@ impl ListState {
     }
 }
 
-/// The width of a list's left margin, which holds the selection markers, in cells.
-const LEFT_MARGIN: u16 = 2;
+/// The width of a list's margins, in cells. The left one holds the selection markers.
+const MARGIN: u16 = 1;
+/// The minimum width of a gauge in a cell.
+const GAUGE_WIDTH_MIN: u16 = 3;
 
-/// Returns the number of columns that fit in `width`.
-pub(crate) fn fitting_columns(width: u16, columns: &'static [Column]) -> usize {
-    layout(columns, width.saturating_sub(LEFT_MARGIN), 0).len()
-}
-
-/// Returns the column whose heading is at `x`, or `None` if `x` is outside all columns.
+/// Returns the column whose heading is at `x` in a list of `width` cells, or `None` if `x` is
+/// outside all columns.
 pub(crate) fn column_at(listing: &Listing<'_>, width: u16, x: u16) -> Option<usize> {
-    let x = x.checked_sub(LEFT_MARGIN)?;
-    let columns = layout(listing.columns, width.saturating_sub(LEFT_MARGIN), listing.order.0);
-    let mut placed = columns.into_iter();
+    let x = x.checked_sub(MARGIN)?;
+    let mut placed = listing.place_columns(width).into_iter();
     // The sort indicator shifts a right-aligned heading into the gap before it.
-    placed.find(|(_, start, wide)| x + 1 < start + wide + GAP).map(|(at, ..)| at)
+    placed.find(|column| x + 1 < column.x + column.width + GAP).map(|column| column.index)
 }
 
-/// The gap between columns, in cells.
-const GAP: u16 = 2;
-
-/// Returns the index, start and width of each column that fits. The `sorted` column is always kept;
-/// 0 means none.
-fn layout(columns: &'static [Column], width: u16, sorted: usize) -> Vec<(usize, u16, u16)> {
-    let mut kept: Vec<usize> = (0..columns.len()).collect();
-    let needed = |kept: &[usize]| -> u16 {
-        kept.iter().map(|at| columns[*at].width + GAP).sum::<u16>().saturating_sub(GAP)
+/// Draws a list inside `pane`, whose footer counts the hidden rows.
+pub(crate) fn draw_in_pane(
+    canvas: &mut Canvas<'_>,
+    area: Rect,
+    pane: Pane,
+    listing: &Listing<'_>,
+    list_state: &ListState,
+) {
+    let rows = usize::from(interior(area).height.saturating_sub(1));
+    let hidden = match listing.total.saturating_sub(list_state.top + rows) {
+        0 if list_state.top == 0 => String::new(),
+        0 => format!("↑ {}", tr!("list-count-more", count = list_state.top)),
+        count => format!("↓ {}", tr!("list-count-more", count)),
     };
-    let is_sorted = |at: usize| at == sorted && sorted > 0;
-    while needed(&kept) > width {
-        let goes = kept.iter().copied().filter(|at| columns[*at].drop_rank > 0 && !is_sorted(*at));
-        let Some(goes) = goes.max_by_key(|at| columns[*at].drop_rank) else { break };
-        kept.retain(|at| *at != goes);
-    }
-    let growing =
-        kept.iter().filter(|at| columns[**at].max_width > columns[**at].width).count() as u16;
-    let spare = width.saturating_sub(needed(&kept));
-    let more = spare.checked_div(growing).unwrap_or(0);
-    let mut x = 0;
-    let mut placed = Vec::new();
-    for at in kept {
-        let wide = columns[at].width.saturating_add(more).min(columns[at].max_width);
-        placed.push((at, x, wide));
-        x += wide + GAP;
-    }
-    placed
+    pane.footer(rich(hidden, Tone::Dim)).draw(canvas, area);
+    draw(&mut canvas.clipped(interior(area)), listing, list_state);
 }
 
 /// Draws a list's column headings and visible rows.
 pub(crate) fn draw(canvas: &mut Canvas<'_>, listing: &Listing<'_>, list_state: &ListState) {
-    let symbols = canvas.appearance.symbols();
-    let width = canvas.area.width.saturating_sub(LEFT_MARGIN);
-    let columns = layout(listing.columns, width, listing.order.0);
-    for (at, x, width) in &columns {
-        let column = &listing.columns[*at];
-        let (order, descending) = listing.order;
-        let sorted = if descending { symbols.falling } else { symbols.rising };
-        let sorted = if order == *at && order > 0 { sorted } else { "" };
-        let name = format!("{}{sorted}", i18n::localise_static(column.name));
-        // The sort indicator may extend into the gap between columns.
-        let sign = u16::from(!sorted.is_empty());
-        match column.right_aligned {
-            true => {
-                canvas.draw_text_right(LEFT_MARGIN + x - sign, 0, width + sign, &name, Tone::Title)
-            }
-            false => _ = canvas.text(LEFT_MARGIN + x, 0, width + sign, &name, Tone::Title),
+    let Rect { width, height, .. } = canvas.area;
+    let placed = listing.place_columns(width);
+    for PlacedColumn { index, x, width } in placed.iter().copied() {
+        let (arrow, tone) = match listing.order {
+            (sorted, _) if sorted != index || sorted == 0 => ("", Tone::Dim),
+            (_, true) => ("↓", Tone::Accent),
+            (_, false) => ("↑", Tone::Accent),
+        };
+        let heading = rich(format!("{}{arrow}", listing.heading(index)), tone);
+        match listing.columns[index].right_aligned {
+            true => canvas.put_right(MARGIN + x + width, 0, &heading),
+            false => _ = canvas.put(MARGIN + x, 0, &heading),
         }
     }
     if listing.total == 0 {
-        canvas.text(
-            LEFT_MARGIN,
-            1,
-            canvas.area.width,
-            i18n::localise_static(listing.empty_text),
-            Tone::Dim,
-        );
+        let room = width.saturating_sub(2 * MARGIN);
+        canvas.text(MARGIN, 1, room, localise_static(listing.empty_text), Tone::Dim);
     }
-    let height = usize::from(canvas.area.height.saturating_sub(1));
-    for line in 0..height {
-        let at = list_state.top + line;
-        let y = line as u16 + 1;
-        if at >= listing.total {
-            break;
-        }
+    for (y, at) in (1..height).zip(list_state.top..listing.total) {
         let Some(id) = at.checked_sub(listing.skipped).and_then(|at| listing.ids.get(at)) else {
-            canvas.text(LEFT_MARGIN, y, 1, symbols.ellipsis, Tone::Dim);
+            canvas.symbol(MARGIN, y, '…', Tone::Dim);
             continue;
         };
-        let cells = (listing.row)(at - listing.skipped);
-        for (column, x, width) in &columns {
-            let Some(cell) = cells.get(*column) else { continue };
-            match listing.columns[*column].right_aligned {
-                true => canvas.draw_text_right(LEFT_MARGIN + x, y, *width, &cell.text, cell.tone),
-                false => _ = canvas.text(LEFT_MARGIN + x, y, *width, &cell.text, cell.tone),
+        let row = (listing.row)(at - listing.skipped);
+        for PlacedColumn { index, x, width } in placed.iter().copied() {
+            if let Some(cell) = row.get(index) {
+                let is_right_aligned = listing.columns[index].right_aligned;
+                draw_cell(&mut canvas.region(MARGIN + x, y, width, 1), cell, is_right_aligned);
             }
         }
-        if list_state.marked.contains(id) {
-            canvas.text(0, y, 1, symbols.marked, Tone::Key);
+        let is_selected = list_state.selected.as_ref() == Some(id);
+        let marker = match (is_selected, list_state.marked.contains(id)) {
+            (true, true) => '◈',
+            (true, false) => '▌',
+            (false, true) => '◆',
+            (false, false) => continue,
+        };
+        canvas.symbol(0, y, marker, Tone::Accent);
+        if is_selected {
+            canvas.region(0, y, width, 1).paint(Ground::Selection);
         }
-        if list_state.selected.as_ref() == Some(id) {
-            canvas.paint_row(y, Tone::Selected);
+    }
+}
+
+fn draw_cell(canvas: &mut Canvas<'_>, cell: &Cell<'_>, is_right_aligned: bool) {
+    let width = canvas.area.width;
+    match &cell.graphic {
+        Some(Graphic::Symbols(symbols)) => {
+            canvas.put(0, 0, symbols);
+            return;
         }
+        Some(Graphic::Gauge { gauge, text_width }) => {
+            let room = width.saturating_sub(cells(&cell.text).max(*text_width) + 1);
+            if room >= GAUGE_WIDTH_MIN {
+                canvas.put(0, 0, &gauge.render(room));
+            }
+        }
+        None => {}
+    }
+    match is_right_aligned {
+        true => canvas.draw_text_right(0, 0, width, &cell.text, cell.tone),
+        false => _ = canvas.text(0, 0, width, &cell.text, cell.tone),
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::components::columns::{number, text, wide};
 
     const COLUMNS: &[Column] = &[text("ID", 4, 0), wide("NAME", 6, 2), number("N", 3, 1)];
 
     fn listing(ids: &[&str], skipped: usize, total: usize) -> Listing<'static> {
         Listing {
-            columns: COLUMNS,
+            columns: COLUMNS.to_vec(),
+            variable_heading: None,
             ids: ids.iter().map(|id| (*id).to_owned()).collect(),
             skipped,
             total,
@@ -295,29 +324,11 @@ mod tests {
     }
 
     #[test]
-    fn narrow_list_drops_columns_by_rank() {
-        const DROPPABLE_FIRST: &[Column] = &[text("ID", 4, 1), wide("NAME", 6, 0)];
-        assert_eq!(layout(COLUMNS, 20, 0), [(0, 0, 4), (1, 6, 9), (2, 17, 3)]);
-        assert_eq!(layout(COLUMNS, 12, 0), [(0, 0, 4), (2, 6, 3)]);
-        assert_eq!(layout(COLUMNS, 12, 1), [(0, 0, 4), (1, 6, 6)], "the list is sorted by name");
-        assert_eq!(layout(COLUMNS, 5, 0), [(0, 0, 4)]);
-        assert_eq!(layout(COLUMNS, 0, 0), [(0, 0, 4)]);
-        assert_eq!(layout(DROPPABLE_FIRST, 8, 0), [(1, 0, 8)], "the list is not sorted by ID");
-    }
-
-    #[test]
     fn heading_hit_test_matches_layout() {
-        // The columns begin at 2, 8 and 19.
+        // The columns begin at 1, 7 and 18.
         let listing = listing(&[], 0, 0);
-        let found = [0, 2, 7, 8, 18, 19, 21, 30].map(|x| column_at(&listing, 22, x));
+        let found = [0, 1, 6, 7, 17, 18, 20, 30].map(|x| column_at(&listing, 22, x));
         assert_eq!(found, [None, Some(0), Some(1), Some(1), Some(2), Some(2), Some(2), None]);
-    }
-
-    #[test]
-    fn column_grows_up_to_its_maximum() {
-        const LIMITED: &[Column] = &[wide("NAME", 6, 0).with_max_width(9), number("N", 3, 0)];
-        assert_eq!(layout(LIMITED, 13, 0), [(0, 0, 8), (1, 10, 3)]);
-        assert_eq!(layout(LIMITED, 200, 0), [(0, 0, 9), (1, 11, 3)]);
     }
 
     #[test]

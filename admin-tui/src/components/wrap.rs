@@ -5,7 +5,8 @@ use std::borrow::Cow;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::canvas::StyledLine;
-use super::theme::Tone;
+use super::rich_text::{RichText, rich};
+use super::theme::{Ink, Tone};
 
 /// Wraps a line with a hanging indent. Words wider than the screen continue unindented so that they
 /// can be copied.
@@ -14,11 +15,16 @@ pub(crate) fn wrap_line(line: Cow<'_, str>, width: usize, tone: Tone) -> Vec<Sty
     if line.width() <= width || width <= INDENT.len() * 2 {
         return vec![(line, tone)];
     }
+    wrap(&line, width, INDENT).into_iter().map(|row| (row.into(), tone)).collect()
+}
+
+/// Splits `line` into rows of at most `width` cells, starting all but the first with `indent`.
+pub(crate) fn wrap(line: &str, width: usize, indent: &str) -> Vec<String> {
     let mut all = Vec::new();
     let mut row = String::new();
     for word in line.split_inclusive(' ') {
         if row.width() + word.trim_end().width() > width && !row.trim().is_empty() {
-            all.push(std::mem::replace(&mut row, INDENT.into()));
+            all.push(std::mem::replace(&mut row, indent.into()));
         }
         // Do not carry column padding over to the next row.
         if word == " " && !all.is_empty() && row.trim().is_empty() {
@@ -38,7 +44,13 @@ pub(crate) fn wrap_line(line: Cow<'_, str>, width: usize, tone: Tone) -> Vec<Sty
         }
     }
     all.push(row);
-    all.into_iter().map(|row| (row.trim_end().to_owned().into(), tone)).collect()
+    all.into_iter().map(|row| row.trim_end().to_owned()).collect()
+}
+
+/// Wraps a paragraph without indenting its continuation lines.
+pub(crate) fn wrap_paragraph(text: &str, width: u16, ink: impl Into<Ink>) -> Vec<RichText> {
+    let ink = ink.into();
+    wrap(text, width.into(), "").into_iter().map(|row| rich(row, ink)).collect()
 }
 
 #[cfg(test)]

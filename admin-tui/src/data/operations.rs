@@ -286,7 +286,7 @@ fn drill_operation(drill: &stored::Drill, now_ms: u64) -> Operation {
             false => tr!("console-ends-on-recovery").into(),
         },
         ends_ms: fails.then_some(drill.until_ms),
-        tone: Tone::Critical,
+        tone: Tone::Warning,
         undo: fails.then(|| command_words(&["drill", "abort", &number])),
         details_command: Some(command_words(&["drill", "show", &number])),
     }

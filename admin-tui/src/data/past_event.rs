@@ -11,8 +11,12 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::contact_event::Event as OfContact;
 use proto::stored::v1::event::Event;
 
+use super::queue_problems::BEHIND_ALARM_PREFIX;
 use super::views::View;
 use crate::components::theme::Tone;
+
+/// Configuration writes of one kind within this time share a row.
+const IMPORT_DURATION_MS: u64 = 5_000;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct PastEvent {
@@ -25,38 +29,62 @@ pub(crate) struct PastEvent {
     pub object: Option<View>,
     /// The name of the object that the event concerns, for copying to the clipboard.
     pub name: String,
-    kind: EventCategory,
+    pub kind: EventCategory,
+    /// The operator action that the event belongs to.
+    action: Option<Action>,
+    /// The ids of the action's earlier events, which this row stands for too.
+    pub grouped_ids: Vec<String>,
 }
 
-/// The event categories that affect filtering and wording.
+/// What the commands of one operator action have in common.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Action {
+    id: String,
+    command: &'static str,
+    /// The agent that this command concerns, if it is an agent command.
+    agent: Option<String>,
+}
+
+/// The event categories that affect filtering, wording and symbols.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum EventCategory {
+pub(crate) enum EventCategory {
     /// A site changed to the given state.
     Site(&'static str),
+    AlarmRaised,
     AlarmResolved,
-    /// A sign-in, a sign-out or an audited read.
+    LeaderElected,
+    /// A sign-in, a sign-out, a change of write access or an audited read.
     SignIn,
+    /// An operator's command.
+    Command,
     Other,
 }
 
 impl EventCategory {
     fn of(event: &Event) -> Self {
         use stored::any_command::Command::Duty;
-        use stored::duty_command::Command::{Access, Read, SignIn, SignOut};
+        use stored::duty_command::Command::{Access, Elevate, Read, SignIn, SignOut, StepDown};
         match event {
             Event::Site(changed) => Self::Site(labels::site_state(changed.state.as_ref())),
+            Event::AlarmRaised(_) => Self::AlarmRaised,
             Event::AlarmCleared(_) => Self::AlarmResolved,
+            Event::TermStarted(_) => Self::LeaderElected,
             Event::Audit(stored::AuditRecord {
                 command:
                     Some(stored::AnyCommand {
                         command:
                             Some(Duty(stored::DutyCommand {
-                                command: Some(SignIn(_) | SignOut(_) | Read(_) | Access(_)),
+                                command:
+                                    Some(
+                                        SignIn(_) | SignOut(_) | Read(_) | Access(_) | Elevate(_)
+                                        | StepDown(_),
+                                    ),
                             })),
                     }),
                 refused: None,
                 ..
             }) => Self::SignIn,
+            Event::Audit(_) => Self::Command,
             _ => Self::Other,
         }
     }
@@ -69,6 +97,7 @@ struct EventDescription {
     tone: Tone,
     object: Option<View>,
     name: String,
+    action: Option<Action>,
 }
 
 impl PastEvent {
@@ -90,15 +119,70 @@ impl PastEvent {
         let api::PastEvent { at_ms, index, event } = past;
         let event = event?.event?;
         let kind = EventCategory::of(&event);
-        let EventDescription { actor, description, tone, object, name } =
+        let EventDescription { actor, description, tone, object, name, action } =
             describe_event(index, event)?;
         let id = format!("{index}.{ordinal}");
-        Some(Self { id, at_ms, actor, description, tone, object, name, kind })
+        // Sign-ins and reads would crowd out everything else.
+        (kind != EventCategory::SignIn).then_some(Self {
+            id,
+            at_ms,
+            actor,
+            description,
+            tone,
+            object,
+            name,
+            kind,
+            action,
+            grouped_ids: Vec::new(),
+        })
     }
 
-    /// Returns whether the wallboard omits the event. Sign-ins would crowd out everything else.
-    pub(crate) fn is_minor(&self) -> bool {
-        self.kind == EventCategory::SignIn
+    /// Returns the event as displayed, such as `olena: agent move 6 agents to sales`.
+    pub(crate) fn text(&self) -> String {
+        let (agent, others) =
+            (self.action.as_ref().and_then(|action| action.agent.as_ref()), self.grouped_ids.len());
+        let description = match agent {
+            _ if others == 0 => self.description.clone(),
+            Some(agent) => {
+                let agents = tr!("agent-count", count = others + 1);
+                self.description.replacen(&format!(" {agent}"), &format!(" {agents}"), 1)
+            }
+            None => format!("{} +{others}", self.description),
+        };
+        if self.actor.is_empty() { description } else { format!("{}: {description}", self.actor) }
+    }
+
+    /// Returns whether this event follows `earlier` in a burst of configuration writes, as when a
+    /// script creates objects one by one.
+    fn continues_import(&self, earlier: &Self) -> bool {
+        let commands =
+            [self, earlier].map(|event| event.action.as_ref().map(|action| action.command));
+        commands[0] == commands[1]
+            && commands[0].is_some_and(|command| command.ends_with(" put"))
+            && self.actor == earlier.actor
+            && self.at_ms.saturating_sub(earlier.at_ms) <= IMPORT_DURATION_MS
+    }
+
+    /// Folds the commands of each operator action in `events` into the newest of them.
+    pub(crate) fn group_actions(events: &mut Vec<Self>) {
+        let mut rows: BTreeMap<String, usize> = BTreeMap::new();
+        for event in std::mem::take(events) {
+            let action = event.action.as_ref().map(|action| action.id.clone());
+            match action.map(|id| (*rows.entry(id.clone()).or_insert(events.len()), id)) {
+                Some((row, id)) if row < events.len() => {
+                    let newest = &mut events[row];
+                    newest.grouped_ids.extend(event.grouped_ids.into_iter().chain([event.id]));
+                    (newest.object, newest.name) = (Some(audit_page(&id)), id);
+                }
+                _ => match events.last_mut().filter(|newer| newer.continues_import(&event)) {
+                    Some(newer) => {
+                        newer.grouped_ids.extend(event.grouped_ids.into_iter().chain([event.id]));
+                        rows.retain(|_, row| *row < events.len());
+                    }
+                    None => events.push(event),
+                },
+            }
+        }
     }
 
     /// Rewords and filters the alarm events in `events`, which are ordered newest first.
@@ -128,7 +212,7 @@ impl PastEvent {
                     return true;
                 }
                 EventCategory::AlarmResolved => true,
-                EventCategory::SignIn | EventCategory::Other => false,
+                _ => false,
             };
             match (unreachable_site, state) {
                 (Some(_), Some("suspect" | "lost" | "active")) => return false,
@@ -153,6 +237,11 @@ impl PastEvent {
     }
 }
 
+/// Returns the page with the audit entries of a request or action.
+fn audit_page(id: &str) -> View {
+    View::Page(vec![["audit", "list", "--request", id].map(str::to_owned).to_vec()])
+}
+
 /// Returns whether `text` contains `id` as a whole word.
 fn contains_word(text: &str, id: &str) -> bool {
     text.split(|c: char| !c.is_alphanumeric() && c != '-').any(|word| word == id)
@@ -166,6 +255,7 @@ fn describe_event(index: u64, event: Event) -> Option<EventDescription> {
             tone,
             object,
             name: name.to_owned(),
+            action: None,
         })
     };
     let of_node = |node: u64, description: String, tone| {
@@ -202,7 +292,11 @@ fn describe_event(index: u64, event: Event) -> Option<EventDescription> {
         }
         Event::AlarmRaised(alarm) => {
             let tone = if alarm.critical { Tone::Critical } else { Tone::Warning };
-            let description = localise_received(&alarm.text).into_owned();
+            let description = match alarm.alarm.strip_prefix(BEHIND_ALARM_PREFIX) {
+                // The most frequent alarm needs a form that fits a narrow pane.
+                Some(queue) => format!("{queue}: SL < {}", tr!("console-chart-target")),
+                None => localise_received(&alarm.text).into_owned(),
+            };
             describe(description, tone, View::for_alarm(&alarm.alarm), &alarm.alarm)
         }
         Event::AlarmCleared(id) => {
@@ -236,6 +330,10 @@ fn describe_event(index: u64, event: Event) -> Option<EventDescription> {
         Event::Audit(record) => {
             let entry = api::AuditEntry { index, record: Some(record), ..Default::default() };
             let action = AuditRow::of(entry).ok()?;
+            let agent = action.command.starts_with("agent ").then(|| action.about.clone());
+            let group = action.action_id().filter(|_| action.refused.is_none());
+            let group =
+                group.map(|id| Action { id: id.to_owned(), command: action.command, agent });
             let description = format!("{} {}", action.command, action.subject);
             // An acknowledgement's reason is the handover note.
             let note = action.reason.filter(|_| action.command == "alarm acknowledge");
@@ -247,10 +345,16 @@ fn describe_event(index: u64, event: Event) -> Option<EventDescription> {
                 (None, None) => description,
             };
             let request = action.request.unwrap_or_default();
-            let line = ["audit", "list", "--request", &request].map(str::to_owned).to_vec();
-            let object = (!request.is_empty()).then(|| View::Page(vec![line]));
+            let object = (!request.is_empty()).then(|| audit_page(&request));
             let (actor, name) = (action.principal, request);
-            Some(EventDescription { actor, description, tone: Tone::Plain, object, name })
+            Some(EventDescription {
+                actor,
+                description,
+                tone: Tone::Plain,
+                object,
+                name,
+                action: group,
+            })
         }
         // Configuration changes appear as audit entries; the remaining events are for integrations.
         _ => None,
@@ -298,5 +402,12 @@ fn describe_contact_event(event: stored::ContactEvent) -> Option<EventDescriptio
     // Use `--` because a contact id can look like an option.
     let line = ["contact", "show", "--", &contact].map(str::to_owned).to_vec();
     let object = Some(View::Page(vec![line]));
-    Some(EventDescription { actor, description, tone: Tone::Plain, object, name: contact })
+    Some(EventDescription {
+        actor,
+        description,
+        tone: Tone::Plain,
+        object,
+        name: contact,
+        action: None,
+    })
 }

@@ -1,4 +1,4 @@
-//! Ordering of queues on the wallboard, most troubled first.
+//! Ordering of queues on the overview, most troubled first.
 //!
 //! The order has hysteresis so that the list does not jump with every snapshot: a queue moves up
 //! immediately, but down only after a delay.
@@ -6,16 +6,16 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use cli::commands::{QueueRow, UNSERVED_PREFIX};
+use cli::commands::UNSERVED_PREFIX;
 
-use super::dashboard::Dashboard;
+use super::dashboard::{Dashboard, Queue};
 use super::kpi::wait_tone;
 use crate::components::theme::Tone;
 
-/// How long a queue's state must stay improved before the queue moves down the wallboard's ranking.
+/// How long a queue's state must stay improved before the queue moves down the overview's ranking.
 const RECOVERY_DELAY: Duration = Duration::from_secs(60);
 /// Id prefix of the alarm for a queue that misses its service level target.
-const BEHIND_ALARM_PREFIX: &str = "queue-behind:";
+pub(super) const BEHIND_ALARM_PREFIX: &str = "queue-behind:";
 
 /// A queue's problem, most severe first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -30,7 +30,7 @@ pub(crate) enum QueueProblem {
 }
 
 impl QueueProblem {
-    fn of(dashboard: &Dashboard, queue: &QueueRow) -> Self {
+    fn of(dashboard: &Dashboard, queue: &Queue) -> Self {
         let has_alarm = |kind: &str| {
             let mut alarms = dashboard.alarms.iter();
             alarms.any(|alarm| alarm.id.strip_prefix(kind) == Some(&*queue.id))
@@ -55,7 +55,7 @@ pub(crate) struct QueueProblems(BTreeMap<String, (QueueProblem, Duration)>);
 impl QueueProblems {
     /// Updates the ranking from a new dashboard snapshot.
     pub(crate) fn update(&mut self, dashboard: &Dashboard, now: Duration) {
-        let place = |queue: &QueueRow| {
+        let place = |queue: &Queue| {
             let present = QueueProblem::of(dashboard, queue);
             let previous = self.0.get(&queue.id).copied();
             let previous = previous.filter(|(problem, at)| {
@@ -67,7 +67,7 @@ impl QueueProblems {
     }
 
     /// Returns the problem that `queue` is ranked by in `dashboard`.
-    pub(crate) fn problem_for(&self, dashboard: &Dashboard, queue: &QueueRow) -> QueueProblem {
+    pub(crate) fn problem_for(&self, dashboard: &Dashboard, queue: &Queue) -> QueueProblem {
         let previous = self.0.get(&queue.id).filter(|_| !dashboard.is_historical);
         previous.map_or_else(|| QueueProblem::of(dashboard, queue), |(problem, _)| *problem)
     }

@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use client::{Client, ClientError};
 use proto::api::v1 as api;
@@ -12,6 +13,7 @@ use super::past_event::PastEvent;
 
 /// The maximum number of recent events kept, which is more than fit on a screen.
 const EVENTS_MAX: usize = 100;
+const REFRESH_INTERVAL: Duration = Duration::from_secs(10);
 /// How far back the first query for recent events goes.
 const LOOKBACK_MS: u64 = 24 * 3_600_000;
 /// The overlap between consecutive queries for events, since the node that served the previous one
@@ -30,9 +32,26 @@ pub(crate) struct RecentEvents {
     read_ms: Option<u64>,
     /// Whether the last read failed.
     pub last_read_failed: bool,
+    /// When the next read is due.
+    due: Duration,
+    in_flight: bool,
 }
 
 impl RecentEvents {
+    /// Returns whether a read is due and, if so, marks it as in flight.
+    pub(crate) fn start_if_due(&mut self, now: Duration) -> bool {
+        let is_due = now >= self.due && !self.in_flight;
+        if is_due {
+            (self.due, self.in_flight) = (now + REFRESH_INTERVAL, true);
+        }
+        is_due
+    }
+
+    /// Makes the next read due at once, because something has happened.
+    pub(crate) fn expire(&mut self) {
+        self.due = Duration::ZERO;
+    }
+
     /// Returns the log time at which the next read starts.
     pub(crate) fn next_start_ms(&self, now_ms: u64) -> u64 {
         match self.read_ms {
@@ -48,15 +67,20 @@ impl RecentEvents {
     /// Merges the events up to `to_ms` (newest first), or records a failed read if `events` is
     /// `None`.
     pub(crate) fn merge(&mut self, to_ms: u64, events: Option<Vec<api::PastEvent>>) {
-        self.last_read_failed = events.is_none();
+        (self.last_read_failed, self.in_flight) = (events.is_none(), false);
         let Some(events) = events else { return };
         self.read_ms = Some(to_ms);
-        let known_ids: BTreeSet<_> = self.events.iter().map(|event| event.id.clone()).collect();
+        let known_ids: BTreeSet<_> = self
+            .events
+            .iter()
+            .flat_map(|event| event.grouped_ids.iter().chain([&event.id]))
+            .collect();
         let mut all = PastEvent::convert_all(events);
-        all.retain(|event| !known_ids.contains(&event.id) && !event.is_minor());
+        all.retain(|event| !known_ids.contains(&event.id));
         all.append(&mut self.events);
         all.sort_by_key(|event| Reverse(event.at_ms));
         PastEvent::reword_alarms(&mut all);
+        PastEvent::group_actions(&mut all);
         all.truncate(EVENTS_MAX);
         self.events = all;
     }

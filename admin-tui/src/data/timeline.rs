@@ -10,20 +10,26 @@ use cli::Failure;
 use cli::connection::ClusterConnection;
 use client::ClientError;
 use proto::api::v1 as api;
-use proto::api::v1::get_curve_response::Point;
 use proto::api::v1::watch_request::Kind;
 
 use super::dashboard::Dashboard;
 use super::past_event::PastEvent;
-use super::service_levels::ServiceLevelHistory;
 
 const MINUTE_MS: u64 = 60_000;
 const HOUR_MS: u64 = 60 * MINUTE_MS;
 /// The time spans that the chart can show.
-const CHART_SPANS_MS: [u64; 5] =
-    [30 * MINUTE_MS, 4 * HOUR_MS, 24 * HOUR_MS, 7 * 24 * HOUR_MS, 31 * 24 * HOUR_MS];
-/// The index into `CHART_SPANS_MS` of the span that the timeline shows first.
-const INITIAL_SPAN: usize = 1;
+const CHART_SPANS_MS: [u64; 8] = [
+    5 * MINUTE_MS,
+    15 * MINUTE_MS,
+    30 * MINUTE_MS,
+    HOUR_MS,
+    4 * HOUR_MS,
+    24 * HOUR_MS,
+    7 * 24 * HOUR_MS,
+    31 * 24 * HOUR_MS,
+];
+/// How far the list of major events reaches back, however short the chart is.
+const EVENTS_LOOKBACK_MS_MIN: u64 = 4 * HOUR_MS;
 /// The delay before the timeline retries, after a history request fails or no node has a dashboard
 /// snapshot.
 const RETRY_DELAY: Duration = Duration::from_secs(5);
@@ -55,19 +61,12 @@ impl Window {
     fn step(&self) -> u64 {
         ((self.to_ms - self.from_ms) / u64::from(self.cells.max(1))).max(1)
     }
-
-    /// Returns the chart cell that contains `at_ms`.
-    pub(crate) fn cell(&self, at_ms: u64) -> u16 {
-        let cell = at_ms.saturating_sub(self.from_ms) / self.step();
-        u16::try_from(cell.min(u64::from(self.cells.saturating_sub(1)))).unwrap_or(u16::MAX)
-    }
 }
 
 /// The history fetched for a window.
 #[derive(Debug)]
 pub(crate) struct WindowHistory {
     pub screen: Option<api::Screen>,
-    pub points: Vec<Point>,
     pub events: Vec<api::PastEvent>,
     /// The log index before which older events remain to be fetched, if there are any.
     pub next_before_index: Option<u64>,
@@ -93,9 +92,8 @@ pub(crate) struct Timeline {
     snapshot_retry_at: Duration,
     /// The dashboard snapshot for the selected moment. `None` if no node retained one.
     pub dashboard: Option<Dashboard>,
-    /// Queue service levels leading up to the selected moment.
-    pub service_levels: ServiceLevelHistory,
-    pub points: Vec<Point>,
+    /// The queue that the operator chose for the chart, or `None` for the whole centre.
+    pub queue: Option<String>,
     /// Events, newest first.
     pub events: Vec<PastEvent>,
     /// Log index before which to fetch older events. `None` if no more are needed.
@@ -107,10 +105,10 @@ pub(crate) struct Timeline {
 }
 
 impl Timeline {
-    /// Opens the timeline at the present.
-    pub(crate) fn open(&mut self, now_ms: u64, cells: u32) {
+    /// Opens the timeline at the present, with the longest span that `span_ms` covers.
+    pub(crate) fn open(&mut self, now_ms: u64, span_ms: u64, cells: u32) {
         let show_contact_events = self.window.is_some_and(|window| window.show_contact_events);
-        self.span = INITIAL_SPAN;
+        self.span = CHART_SPANS_MS.iter().rposition(|span| *span <= span_ms).unwrap_or(0);
         let from_ms = now_ms.saturating_sub(CHART_SPANS_MS[self.span]);
         let window = Window { at_ms: now_ms, from_ms, to_ms: now_ms, cells, show_contact_events };
         *self = Self {
@@ -219,18 +217,18 @@ impl Timeline {
         };
         match result {
             Ok(result) => {
-                let WindowHistory { screen, points, events, next_before_index } = *result;
+                let WindowHistory { screen, events, next_before_index } = *result;
                 self.failure = None;
                 if before.is_none() {
                     self.loaded_window = Some(window);
                     self.dashboard =
                         screen.and_then(|screen| Dashboard::historical(screen, now).ok());
-                    self.points = points;
                     self.events.clear();
                     self.pages = 0;
                 }
                 self.events.extend(PastEvent::convert_all(events));
                 PastEvent::reword_alarms(&mut self.events);
+                PastEvent::group_actions(&mut self.events);
                 self.pages += 1;
                 let has_enough = self.events.len() >= LISTED_EVENTS_MAX || self.pages >= PAGES_MAX;
                 self.next_before_index = next_before_index.filter(|_| !has_enough);
@@ -252,29 +250,29 @@ pub(crate) fn read(
     window: Window,
     before: Option<u64>,
 ) -> Result<WindowHistory, Failure> {
-    let Window { at_ms, from_ms, to_ms, cells, show_contact_events } = window;
+    let Window { at_ms, from_ms, to_ms, show_contact_events, .. } = window;
     // Include all events in the selected cell, even those slightly after the moment.
     let until_ms = at_ms.saturating_add(window.step());
     let kinds = match show_contact_events {
         true => vec![Kind::Contact.into()],
         false => [Kind::Cluster, Kind::Alarm, Kind::Audit].map(Into::into).to_vec(),
     };
+    let lookback_ms = if show_contact_events { 0 } else { EVENTS_LOOKBACK_MS_MIN };
     let request = api::ListEventsRequest {
-        from_ms: at_ms.saturating_sub(to_ms - from_ms),
+        from_ms: at_ms.saturating_sub(lookback_ms.max(to_ms - from_ms)),
         to_ms: until_ms,
         kinds,
         size: EVENTS_PAGE_SIZE,
         before,
     };
-    let curve = api::GetCurveRequest { from_ms, to_ms: to_ms + 1, points: cells };
     connection.request(|client| async move {
-        let (screen, points) = match before {
-            None => (client.screen(at_ms).await?, client.curve(curve).await?),
-            Some(_) => (None, Vec::new()),
+        let screen = match before {
+            None => client.screen(at_ms).await?,
+            Some(_) => None,
         };
         let api::ListEventsResponse { events, next: next_before_index, .. } =
             client.events(&request).await?;
-        Ok::<_, ClientError>(WindowHistory { screen, points, events, next_before_index })
+        Ok::<_, ClientError>(WindowHistory { screen, events, next_before_index })
     })
 }
 
@@ -286,17 +284,17 @@ mod tests {
 
     fn opened() -> Timeline {
         let mut timeline = Timeline::default();
-        timeline.open(NOW, 60);
+        timeline.open(NOW, 4 * HOUR_MS, 60);
         timeline
     }
 
+    /// Returns the chart cell of the selected moment.
+    fn cell(window: &Window) -> u64 {
+        (window.at_ms - window.from_ms) / window.step()
+    }
+
     fn nothing(next_before_index: Option<u64>) -> Result<Box<WindowHistory>, Failure> {
-        Ok(Box::new(WindowHistory {
-            screen: None,
-            points: Vec::new(),
-            events: Vec::new(),
-            next_before_index,
-        }))
+        Ok(Box::new(WindowHistory { screen: None, events: Vec::new(), next_before_index }))
     }
 
     #[test]
@@ -307,7 +305,7 @@ mod tests {
         assert_eq!((window.at_ms, window.to_ms), (NOW - HOUR_MS, NOW));
         timeline.step(-60, NOW);
         let window = *timeline.window().unwrap();
-        assert_eq!((window.at_ms, window.cell(window.at_ms)), (NOW - 5 * HOUR_MS, 30));
+        assert_eq!((window.at_ms, cell(&window)), (NOW - 5 * HOUR_MS, 30));
         timeline.step(1_000, NOW);
         let window = *timeline.window().unwrap();
         assert_eq!(
@@ -318,7 +316,7 @@ mod tests {
         timeline.zoom(true, NOW);
         timeline.go_to_cell(30, NOW);
         let window = *timeline.window().unwrap();
-        assert_eq!((window.to_ms - window.from_ms, window.cell(window.at_ms)), (24 * HOUR_MS, 30));
+        assert_eq!((window.to_ms - window.from_ms, cell(&window)), (24 * HOUR_MS, 30));
     }
 
     #[test]

@@ -4,21 +4,23 @@ use cli::audit_log::shell_join;
 use i18n::{localise_static, tr};
 
 use super::failover::{LAST_DRILL, Loss};
+use super::format::capitalise;
 
-/// A wallboard row: its view and its id there. An empty id stands for the overflow line.
-pub(crate) type WallboardRow = (View, String);
+/// A selectable row of the overview: the view that it belongs to, and its id there. An empty id
+/// stands for the whole view. Events belong to the overview itself, and remedies to the help.
+pub(crate) type OverviewRow = (View, String);
 
 /// The option that makes a command only print its plan.
 const DRY_RUN: &str = "--dry-run";
 
 /// Index of the agent state column, the default sort order. Within a state, the longest duration
 /// comes first.
-pub(crate) const BY_STATE: usize = 3;
+pub(crate) const BY_STATE: usize = 4;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum View {
-    Wallboard,
-    /// The wallboard variant for a large, unattended screen.
+    Overview,
+    /// The dashboard for a large, unattended screen.
     WallDisplay,
     Sites,
     Queues,
@@ -29,7 +31,7 @@ pub(crate) enum View {
     Operations,
     Alarms,
     Audit,
-    /// The wallboard at a past moment, with the preceding events.
+    /// The overview at a past moment, with the preceding events.
     Timeline,
     /// The phases of a drill or a failover.
     Failover(Loss),
@@ -43,9 +45,9 @@ pub(crate) enum View {
 }
 
 impl View {
-    /// The views bound to number keys, in order.
+    /// The tabs, which are bound to the number keys in order.
     pub(crate) const MAIN: [Self; 8] = [
-        Self::Wallboard,
+        Self::Overview,
         Self::Sites,
         Self::Queues,
         Self::Agents,
@@ -58,7 +60,7 @@ impl View {
     /// Returns the name that opens the view at the `:` prompt.
     pub(crate) fn name(&self) -> &'static str {
         match self {
-            Self::Wallboard => "wallboard",
+            Self::Overview => "overview",
             Self::WallDisplay => "wall",
             Self::Sites => "sites",
             Self::Queues => "queues",
@@ -91,7 +93,7 @@ impl View {
             Self::Failover(Loss::Drill(number)) => tr!("console-title-drill", drill = number),
             Self::Failover(Loss::Site(site)) => tr!("console-title-site-loss", site),
             Self::Failover(Loss::Drain(site)) => tr!("console-title-drain", site),
-            other => localise_static(other.name()).into(),
+            other => capitalise(localise_static(other.name())),
         }
     }
 
@@ -145,6 +147,6 @@ impl View {
 
     /// Returns whether this is a list with a selectable row.
     pub(crate) fn is_list(&self) -> bool {
-        !matches!(self, Self::Wallboard | Self::WallDisplay) && !self.is_text()
+        !matches!(self, Self::Overview | Self::WallDisplay) && !self.is_text()
     }
 }

@@ -1,7 +1,7 @@
-//! Why the first contact in the worst queue is waiting, for the wallboard.
+//! Why the first contact in the selected queue is waiting.
 //!
-//! Snapshots explain contacts only when they carry a queue's rows. The wallboard requests other
-//! rows, so it reads this separately.
+//! Snapshots explain contacts only when they carry a queue's rows. Other views read this
+//! separately.
 
 use std::time::Duration;
 
@@ -26,16 +26,19 @@ pub(crate) struct WaitReason {
 pub(crate) struct WaitReasons {
     /// When the next read is due.
     due: Duration,
+    /// The queue of the last read.
+    queue: String,
     /// Whether a read is in flight. A hung node may take longer than [`REFRESH_INTERVAL`].
     in_flight: bool,
     reason: Option<WaitReason>,
 }
 
 impl WaitReasons {
-    /// Returns whether a read is due and, if so, marks it as in flight.
-    pub(crate) fn start_if_due(&mut self, now: Duration) -> bool {
-        let is_due = now >= self.due && !self.in_flight;
+    /// Returns whether a read for `queue` is due and, if so, marks it as in flight.
+    pub(crate) fn start_if_due(&mut self, queue: &str, now: Duration) -> bool {
+        let is_due = (now >= self.due || self.queue != queue) && !self.in_flight;
         if is_due {
+            queue.clone_into(&mut self.queue);
             (self.due, self.in_flight) = (now + REFRESH_INTERVAL, true);
         }
         is_due
@@ -77,12 +80,13 @@ mod tests {
     fn read_is_not_repeated_while_in_flight() {
         let mut reasons = WaitReasons::default();
         assert!(
-            reasons.start_if_due(Duration::ZERO) && !reasons.start_if_due(2 * REFRESH_INTERVAL)
+            reasons.start_if_due("a", Duration::ZERO)
+                && !reasons.start_if_due("a", 2 * REFRESH_INTERVAL)
         );
         reasons.store(None);
         assert!(
-            reasons.start_if_due(2 * REFRESH_INTERVAL)
-                && !reasons.start_if_due(2 * REFRESH_INTERVAL)
+            reasons.start_if_due("a", 2 * REFRESH_INTERVAL)
+                && !reasons.start_if_due("a", 2 * REFRESH_INTERVAL)
         );
     }
 }

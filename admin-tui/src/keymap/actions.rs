@@ -54,6 +54,8 @@ pub(crate) enum KeyAction {
     Execute,
     Open,
     Move(CursorMove),
+    /// Scrolls the tables of a text view to the right by this many columns.
+    ScrollSideways(isize),
     Mark,
     /// Marks all rows from the last marked row to the selected one.
     MarkRange,
@@ -110,6 +112,8 @@ pub(crate) enum TimelineMove {
     ZoomIn,
     /// Toggles the list between contact events and higher-level events.
     ToggleContacts,
+    /// Selects the queue this many rows further down for the chart.
+    Queues(isize),
     /// Jumps to the time of the selected row.
     There,
     /// Leaves the timeline and returns to the present.
@@ -155,11 +159,12 @@ impl KeyBinding {
             BindingScope::Anywhere | BindingScope::Demo => true,
             BindingScope::Lists => match self.action {
                 KeyAction::Move(_) => *view != View::WallDisplay,
-                KeyAction::Open => view.is_list() || *view == View::Wallboard,
+                KeyAction::Open => view.is_list() || *view == View::Overview,
                 KeyAction::Copy => {
                     let is_text = matches!(view, View::Page(_) | View::Outcome(_));
-                    view.is_list() || is_text || *view == View::Wallboard
+                    view.is_list() || is_text || *view == View::Overview
                 }
+                KeyAction::ScrollSideways(_) => view.is_text(),
                 KeyAction::Filter => view.is_list() || view.is_text(),
                 _ => view.is_list(),
             },

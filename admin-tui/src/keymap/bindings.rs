@@ -111,14 +111,14 @@ pub(crate) const BINDINGS: &[KeyBinding] = &[
     ),
     binding(
         &[KeyPress::Tab],
-        BindingScope::View("wallboard"),
+        BindingScope::View("overview"),
         KeyAction::Move(CursorMove::HalfScreens(1)),
-        "next list",
-        "Go to the next list on the wallboard.",
+        "next pane",
+        "Go to the next pane of the overview.",
     ),
     binding(
         &[Char('d')],
-        BindingScope::View("wallboard"),
+        BindingScope::View("overview"),
         KeyAction::FirstStep,
         "fix",
         "Prepare the suggested command for the selected alarm.",
@@ -138,7 +138,7 @@ pub(crate) const BINDINGS: &[KeyBinding] = &[
         BindingScope::Drill,
         KeyAction::Report,
         "report",
-        "Show the drill report as the CLI prints it; press y there to copy it.",
+        "Show the drill report; press y there to copy it as Markdown.",
     ),
     binding(
         &[Char('c')],
@@ -204,6 +204,20 @@ pub(crate) const BINDINGS: &[KeyBinding] = &[
         "Reverse the sort order.",
     ),
     binding(
+        &[Char('>')],
+        BindingScope::Lists,
+        KeyAction::ScrollSideways(20),
+        "scroll right",
+        "Scroll a wide table to the right.",
+    ),
+    binding(
+        &[Char('<')],
+        BindingScope::Lists,
+        KeyAction::ScrollSideways(-20),
+        "scroll left",
+        "Scroll a wide table to the left.",
+    ),
+    binding(
         &[Char('j'), KeyPress::Down],
         BindingScope::Lists,
         KeyAction::Move(CursorMove::Rows(1)),
@@ -256,7 +270,7 @@ pub(crate) const BINDINGS: &[KeyBinding] = &[
         &[Char('n'), Char('t')],
         TimelineMove::ReturnToPresent,
         "now",
-        "Return to the live wallboard.",
+        "Return to the live overview.",
     ),
     timeline_binding(
         &[Char('h'), KeyPress::Left],
@@ -269,6 +283,18 @@ pub(crate) const BINDINGS: &[KeyBinding] = &[
         TimelineMove::Cells(1),
         "later",
         "One step later.",
+    ),
+    timeline_binding(
+        &[Char(']')],
+        TimelineMove::Queues(1),
+        "next queue",
+        "Chart the next queue, and finally the whole centre.",
+    ),
+    timeline_binding(
+        &[Char('[')],
+        TimelineMove::Queues(-1),
+        "previous queue",
+        "Chart the previous queue.",
     ),
     timeline_binding(&[Char('H')], TimelineMove::Cells(-10), "jump back", "Ten steps back."),
     timeline_binding(&[Char('L')], TimelineMove::Cells(10), "jump ahead", "Ten steps later."),
@@ -289,7 +315,7 @@ pub(crate) const BINDINGS: &[KeyBinding] = &[
         &[Char('+')],
         TimelineMove::ZoomIn,
         "closer",
-        "Show less: down to 30 minutes.",
+        "Show a shorter period: down to 5 minutes.",
     ),
     // In lists and texts, `/` is shadowed by the filter binding.
     binding(
@@ -347,13 +373,13 @@ pub(crate) const BINDINGS: &[KeyBinding] = &[
         BindingScope::Anywhere,
         KeyAction::Back,
         "back",
-        "Clear the filter, then go back one view at a time to the wallboard.",
+        "Clear the filter, then go back one view at a time to the overview.",
     ),
     binding(
         &[Char('1')],
         BindingScope::Anywhere,
         KeyAction::Go(0),
-        "wallboard",
+        "overview",
         "Centre status and recent events.",
     ),
     binding(
@@ -361,7 +387,7 @@ pub(crate) const BINDINGS: &[KeyBinding] = &[
         BindingScope::Anywhere,
         KeyAction::Go(1),
         "sites",
-        "Sites, with their nodes and agents.",
+        "Sites, their links and where contacts flow.",
     ),
     binding(
         &[Char('3')],
@@ -414,7 +440,7 @@ pub(crate) const BINDINGS: &[KeyBinding] = &[
         BindingScope::Anywhere,
         KeyAction::Timeline,
         "timeline",
-        "Wallboard history and events of the last few hours.",
+        "Show the overview at a past moment, with its events.",
     ),
     binding(
         &[Char('f')],

@@ -11,7 +11,7 @@ use crate::state::demo::DemoChannels;
 /// Arguments of `quorumcall console`.
 #[derive(Clone, Debug, Default, Args)]
 pub struct ConsoleArgs {
-    /// Colour theme. Default: blue and orange, or no colours if NO_COLOR is set.
+    /// Colour theme. Default: for a dark background, or no colours if NO_COLOR is set.
     #[arg(long, value_enum)]
     pub theme: Option<Theme>,
     /// Use ASCII characters only. This is the default if the locale is not UTF-8.
@@ -20,7 +20,10 @@ pub struct ConsoleArgs {
     /// Open the wall display: a static view that is legible from four metres.
     #[arg(long)]
     pub wall: bool,
-    /// Lines of welcome text to show on the wallboard.
+    /// Redraw figures only every 10 seconds, to stay below 1 KB/s. Keys and alarms still redraw at once.
+    #[arg(long)]
+    pub low_bandwidth: bool,
+    /// Lines of welcome text to show on the overview.
     #[arg(skip)]
     pub welcome: Vec<String>,
     /// Set by the demo.
@@ -37,8 +40,23 @@ impl ConsoleArgs {
         let locale = ["LC_ALL", "LC_CTYPE", "LANG"].into_iter().find(|name| is_set(name));
         let locale = locale.and_then(std::env::var_os);
         let unicode = !self.ascii && is_utf8(locale.as_deref().map(OsStr::to_string_lossy));
-        Appearance { theme: self.theme.unwrap_or(by_environment), unicode }
+        let terminal = std::env::var("TERM").unwrap_or_default();
+        let has_256_colours = is_set("COLORTERM") || !is_basic_terminal(&terminal);
+        Appearance {
+            has_256_colours,
+            ..Appearance::new(self.theme.unwrap_or(by_environment), unicode)
+        }
     }
+}
+
+/// Returns whether `TERM` names a terminal with at most 16 colours. Unknown terminals are assumed to
+/// be modern.
+pub(crate) fn is_basic_terminal(name: &str) -> bool {
+    const BASIC: [&str; 7] = ["ansi", "linux", "putty", "rxvt", "screen", "tmux", "xterm"];
+    BASIC.contains(&name)
+        || name.starts_with("vt")
+        || name.ends_with("-color")
+        || name.ends_with("-16color")
 }
 
 /// Returns whether a terminal with this locale supports UTF-8. Defaults to `true`: SSH often sends

@@ -35,7 +35,7 @@ use self::worker::{NullTerminal, PendingPrompts, run_search};
 use crate::components::key::KeyDecoder;
 use crate::components::theme::Appearance;
 use crate::data::views::View;
-use crate::data::{backlog, failover, recent_events, service_levels, timeline, wait_reasons};
+use crate::data::{backlog, failover, recent_events, time_series, timeline, wait_reasons};
 use crate::feed;
 use crate::feed::nodes::Nodes;
 use crate::state::demo::{DemoChannels, DemoFault, DemoState};
@@ -82,9 +82,9 @@ pub(super) fn run(
     };
     let nodes = Nodes::new(client, identity, options);
     let mut terminal = RawTerminal::enter().map_err(terminal_failure)?;
-    let first = if args.wall { View::WallDisplay } else { View::Wallboard };
+    let first = if args.wall { View::WallDisplay } else { View::Overview };
     let mut model = Model::new(appearance, size().map_err(terminal_failure)?, first);
-    model.welcome = args.welcome;
+    (model.welcome, model.is_low_bandwidth) = (args.welcome, args.low_bandwidth);
     if args.demonstration.is_some() {
         model.demo = Some(DemoState::default());
         // Leave the mouse to the terminal, so that the demo's URLs can be clicked and copied.
@@ -220,11 +220,11 @@ async fn run_event_loop(
     // A second key that arrived together with the previous one.
     let mut second = None;
     loop {
-        if frames.next_at(model.view()).is_some_and(|at| at <= started.elapsed()) {
+        if frames.next_at(model).is_some_and(|at| at <= started.elapsed()) {
             terminal.screen.draw(model)?;
             frames.record_draw(started.elapsed());
         }
-        let next_frame = frames.next_at(model.view()).map_or(tick, |at| started + at);
+        let next_frame = frames.next_at(model).map_or(tick, |at| started + at);
         let message = tokio::select! {
             biased;
             Some(key) = ready(second.take()) => Message::Key(key),
@@ -370,16 +370,15 @@ impl EffectExecutor {
                 });
                 Some(Message::AuditLog { number, entries })
             }),
-            Effect::ReadEventRange { number, from_ms, to_ms } => {
+            Effect::ReadEventRange { from_ms, to_ms } => {
                 self.spawn_read(move |client| async move {
                     let events = recent_events::read(&client, from_ms, to_ms).await;
-                    Message::Events { number, to_ms, events }
+                    Message::Events { to_ms, events }
                 })
             }
-            Effect::ReadServiceLevels { from_ms, to_ms } => self.spawn_request(move |options| {
-                let rows = ClusterConnection::open(options)
-                    .and_then(|conversation| service_levels::read(&conversation, from_ms, to_ms));
-                Some(Message::Hours { to_ms, rows: rows.ok() })
+            Effect::ReadSeries { key, range } => self.spawn_read(move |client| async move {
+                let points = time_series::read(&client, key.queue.as_deref(), range).await.ok();
+                Message::Series { key, points }
             }),
             Effect::ReadAgents(text) => self.spawn_read(move |client| async move {
                 Message::Agents(completion::read_agents(&client, &text).await.unwrap_or_default())
@@ -458,7 +457,7 @@ impl EffectExecutor {
         model.elevation.map(|elevated| self.drop_elevation(elevated.number))
     }
 
-    /// Spawns a lightweight query over the snapshot feed's connections. The wallboard queries every
+    /// Spawns a lightweight query over the snapshot feed's connections. The overview queries every
     /// few seconds, and new connections would cost more than the responses.
     fn spawn_read<F>(&self, read: impl FnOnce(Client) -> F)
     where

@@ -13,12 +13,14 @@ use cli::status::Islands;
 use client::ClientError;
 use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use proto::api::v1 as api;
+use proto::api::v1::get_curve_response::Point;
 use proto::stored::v1 as stored;
 
 use super::demo::{DemoFault, Narration};
 use super::model::CommandPrompt;
 use crate::components::key::KeyPress;
 use crate::data::failover::{FailoverProgress, Loss};
+use crate::data::time_series::SeriesKey;
 use crate::data::timeline::{Window, WindowHistory};
 use crate::data::wait_reasons::WaitReason;
 
@@ -83,17 +85,15 @@ pub(crate) enum Message {
         number: u64,
         entries: Result<Vec<AuditRow>, Failure>,
     },
-    /// Events up to log time `to_ms`, newest first, for request `number`.
+    /// Events up to log time `to_ms`, newest first.
     Events {
-        number: u64,
         to_ms: u64,
         events: Result<Vec<api::PastEvent>, ClientError>,
     },
-    /// Queue statistics in 15-minute intervals. `rows` is `None` if the read failed.
-    Hours {
-        /// The log time at which the reported range ends. `None` for the present.
-        to_ms: Option<u64>,
-        rows: Option<Vec<api::ReportRow>>,
+    /// The points of a time series, or `None` if the read failed.
+    Series {
+        key: SeriesKey,
+        points: Option<Vec<Point>>,
     },
     /// Why a queue's first contact is waiting. `None` if the queue is empty or the read failed.
     WaitReason(Option<WaitReason>),
@@ -185,7 +185,6 @@ pub(crate) enum Effect {
     },
     /// Reads the events in a range of log time.
     ReadEventRange {
-        number: u64,
         from_ms: u64,
         to_ms: u64,
     },
@@ -193,10 +192,10 @@ pub(crate) enum Effect {
     ReadAgents(String),
     /// Reads why the queue's first contact is waiting.
     ReadWaitReason(String),
-    /// Reads queue service levels in 15-minute intervals, up to `to_ms` or the present.
-    ReadServiceLevels {
-        from_ms: u64,
-        to_ms: Option<u64>,
+    /// Reads the points of a time series.
+    ReadSeries {
+        key: SeriesKey,
+        range: api::GetCurveRequest,
     },
     /// Reads historical state, or only the events before log index `before`.
     ReadHistory {

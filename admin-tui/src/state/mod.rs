@@ -9,3 +9,4 @@ pub(crate) mod message;
 pub(crate) mod model;
 pub(crate) mod refresh;
 mod tasks;
+pub(crate) mod verdict;

@@ -20,14 +20,14 @@ use crate::data::backlog::BacklogTracker;
 use crate::data::dashboard::Dashboard;
 use crate::data::drill_observations::DrillObservations;
 use crate::data::failover::{FailoverProgress, Loss};
-use crate::data::kpi::{KPI_COUNT, kpis};
 use crate::data::operations::{Operation, operations};
+use crate::data::outage::OutageTracker;
 use crate::data::queue_problems::QueueProblems;
 use crate::data::recent_events::RecentEvents;
 use crate::data::search::SearchResults;
-use crate::data::service_levels::ServiceLevelHistory;
+use crate::data::time_series::{SeriesCache, SeriesKey};
 use crate::data::timeline::Timeline;
-use crate::data::views::{BY_STATE, View, WallboardRow};
+use crate::data::views::{BY_STATE, OverviewRow, View};
 use crate::data::wait_reasons::WaitReasons;
 
 pub(crate) use super::tasks::{CommandPrompt, Notice, Outcome, PromptAnswer, Severity, Task};
@@ -44,14 +44,8 @@ const REFRESH_FACTOR: u32 = 10;
 const REFRESH_INTERVAL_MAX: Duration = Duration::from_secs(30);
 /// How long search results, which are never refreshed, count as current.
 const SEARCH_RESULTS_TTL: Duration = Duration::from_secs(60);
-/// The refresh interval of wallboard and drain events, recent drills, and plans.
+/// The refresh interval of drain events, recent drills, and plans.
 const EVENTS_REFRESH_INTERVAL: Duration = Duration::from_secs(10);
-/// The interval at which KPIs are sampled for trends.
-const SAMPLE_INTERVAL: Duration = Duration::from_secs(10);
-/// The maximum number of KPI samples kept for trends.
-const SAMPLES_MAX: usize = 30;
-/// The smallest change in a KPI that counts as a trend, in percent.
-const TREND_PERCENT_MIN: u64 = 5;
 
 /// A line that the operator is typing.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -87,6 +81,8 @@ pub(crate) struct Page {
     /// The response time of the last request.
     pub latency: Duration,
     pub scroll: usize,
+    /// How many columns tables are scrolled to the right.
+    pub scroll_right: usize,
 }
 
 impl Page {
@@ -114,6 +110,8 @@ pub(crate) struct ElevationGrant {
 
 pub(crate) struct Model {
     pub appearance: Appearance,
+    /// Whether routine frames are rare, to save bandwidth.
+    pub is_low_bandwidth: bool,
     /// The terminal's width and height, in cells.
     pub size: (u16, u16),
     /// The time since the session began.
@@ -133,11 +131,11 @@ pub(crate) struct Model {
     /// The navigation stack, with the open view last. Never empty.
     views: Vec<View>,
     pub(super) list_states: BTreeMap<View, ListState>,
-    /// The wallboard row that the operator moved to, if any.
-    pub wallboard_cursor: Option<WallboardRow>,
+    /// The overview row that the operator moved to, if any.
+    pub overview_cursor: Option<OverviewRow>,
     /// The row and field index last copied to the clipboard.
-    pub copied: Option<(WallboardRow, usize)>,
-    /// The welcome text shown above the wallboard's key hints.
+    pub copied: Option<(OverviewRow, usize)>,
+    /// The welcome text shown above the overview's key hints.
     pub welcome: Vec<String>,
     pub input: Option<InputLine>,
     pub prompts: VecDeque<CommandPrompt>,
@@ -158,7 +156,8 @@ pub(crate) struct Model {
     pub audit_log: Option<Vec<AuditRow>>,
     pub operations: Vec<Operation>,
     pub islands: KnownIslands,
-    pub service_levels: ServiceLevelHistory,
+    pub series: SeriesCache,
+    pub site_outage: OutageTracker,
     pub recent_events: RecentEvents,
     pub wait_reasons: WaitReasons,
     pub queue_problems: QueueProblems,
@@ -176,7 +175,6 @@ pub(crate) struct Model {
     pub history: Vec<String>,
     /// Agent suggestions for the word being typed.
     pub completion: Completion,
-    samples: VecDeque<(Duration, [Option<u64>; KPI_COUNT])>,
     /// The most recent subscription request, which selects the rows that snapshots include.
     pub last_subscription: api::FollowRequest,
     /// Whether the operator tried to quit while commands were running.
@@ -191,6 +189,7 @@ impl Model {
     pub(crate) fn new(appearance: Appearance, size: (u16, u16), view: View) -> Self {
         Self {
             appearance,
+            is_low_bandwidth: false,
             size,
             now: Duration::ZERO,
             last_input_at: Duration::ZERO,
@@ -202,7 +201,7 @@ impl Model {
             outage: None,
             views: vec![view],
             list_states: BTreeMap::new(),
-            wallboard_cursor: None,
+            overview_cursor: None,
             copied: None,
             welcome: Vec::new(),
             input: None,
@@ -219,7 +218,8 @@ impl Model {
             audit_log: None,
             operations: Vec::new(),
             islands: KnownIslands::default(),
-            service_levels: ServiceLevelHistory::default(),
+            series: SeriesCache::default(),
+            site_outage: OutageTracker::default(),
             recent_events: RecentEvents::default(),
             wait_reasons: WaitReasons::default(),
             queue_problems: QueueProblems::default(),
@@ -232,7 +232,6 @@ impl Model {
             elevation_reason: None,
             history: Vec::new(),
             completion: Completion::default(),
-            samples: VecDeque::new(),
             last_subscription: api::FollowRequest::default(),
             quit_requested: false,
             captures_mouse: true,
@@ -249,14 +248,17 @@ impl Model {
 
     /// Stores a new snapshot. A frozen screen holds it back, unless the screen still lacks the
     /// requested rows.
-    pub(crate) fn store_snapshot(&mut self, dashboard: Dashboard) {
+    pub(crate) fn store_snapshot(&mut self, mut dashboard: Dashboard) {
         self.outage = None;
         if self.latest().is_some_and(|before| before.epoch != dashboard.epoch) {
             // In a new epoch the log may be shorter, so new entries can reuse the positions of lost
             // ones. The elevation belongs to the old epoch too.
             (self.audit_log, self.recent_events) = (None, RecentEvents::default());
-            self.elevation = None;
+            (self.series, self.elevation) = (SeriesCache::default(), None);
         }
+        self.series.record(&dashboard);
+        dashboard.active_ms =
+            self.series.get(&SeriesKey::default()).active_ms(dashboard.freshness.now_ms);
         self.backlog.sample(&dashboard);
         self.drill_observations.record(&dashboard);
         let has_its_rows = |shown: &Dashboard| {
@@ -268,17 +270,18 @@ impl Model {
             return;
         }
         self.held_dashboard = None;
-        let sampled = self.samples.back().map(|(at, _)| *at);
-        if sampled.is_none_or(|at| self.now.saturating_sub(at) >= SAMPLE_INTERVAL) {
-            let figures = kpis(&dashboard).map(|figure| figure.value);
-            self.samples.push_back((self.now, figures));
-            if self.samples.len() > SAMPLES_MAX {
-                self.samples.pop_front();
-            }
-        }
+        self.site_outage.on_snapshot(&dashboard);
         self.queue_problems.update(&dashboard, self.now);
         self.dashboard = Some(dashboard);
         self.rebuild_operations();
+    }
+
+    /// Returns the next of the `shown` time series to read, with its request, if one is due.
+    pub(crate) fn request_series(
+        &mut self,
+        shown: &[SeriesKey],
+    ) -> Option<(SeriesKey, api::GetCurveRequest)> {
+        self.series.request_if_due(shown, self.dashboard.as_ref()?, self.now)
     }
 
     /// Stores the recent drills.
@@ -343,21 +346,6 @@ impl Model {
         }
     }
 
-    /// Returns a KPI's trend over the last few minutes: `rises`, `falls`, `steady`, or empty if
-    /// unknown.
-    pub(crate) fn trend(&self, kpi_index: usize, current_value: Option<u64>) -> &'static str {
-        let before = self.samples.front().and_then(|(at, figures)| {
-            let is_long_ago = self.now.saturating_sub(*at) >= SAMPLE_INTERVAL;
-            figures.get(kpi_index).copied().flatten().filter(|_| is_long_ago)
-        });
-        let (Some(before), Some(current_value)) = (before, current_value) else { return "" };
-        match current_value.abs_diff(before) * 100 > before.max(current_value) * TREND_PERCENT_MIN {
-            false => "steady",
-            true if current_value > before => "rises",
-            true => "falls",
-        }
-    }
-
     // -- Navigation. ------------------------------------------------------------------------------
 
     pub(crate) fn view(&self) -> &View {
@@ -402,7 +390,7 @@ impl Model {
     fn on_view_opened(&mut self) {
         self.page = Page::default();
         self.view_opened_at = self.now;
-        if let Some(place) = self.list_states.get_mut(self.views.last().unwrap_or(&View::Wallboard))
+        if let Some(place) = self.list_states.get_mut(self.views.last().unwrap_or(&View::Overview))
         {
             (place.is_new, place.mark_all_pending) = (true, false);
         }
@@ -410,14 +398,20 @@ impl Model {
 
     /// Records a request for the view's content and returns its id.
     pub(crate) fn request_page(&mut self) -> u64 {
+        let number = self.next_request_id();
+        (self.page.requested_at, self.page.in_flight) = (Some(self.now), Some(number));
+        number
+    }
+
+    /// Returns an id that no earlier read request has.
+    pub(crate) fn next_request_id(&mut self) -> u64 {
         self.last_read += 1;
-        (self.page.requested_at, self.page.in_flight) = (Some(self.now), Some(self.last_read));
         self.last_read
     }
 
-    /// Returns the view that Esc leads to, or `None` at the top-level wallboard.
+    /// Returns the view that Esc leads to, or `None` at the top-level overview.
     pub(crate) fn previous_view(&self) -> Option<&View> {
-        let first = || (*self.view() != View::Wallboard).then_some(&View::Wallboard);
+        let first = || (*self.view() != View::Overview).then_some(&View::Overview);
         self.views.iter().rev().nth(1).or_else(first)
     }
 
@@ -463,9 +457,7 @@ impl Model {
     /// Returns the refresh interval of the open view.
     pub(crate) fn refresh_interval(&self) -> Duration {
         let least = match self.view() {
-            View::Wallboard | View::Operations | View::Failover(Loss::Drain(_)) => {
-                EVENTS_REFRESH_INTERVAL
-            }
+            View::Operations | View::Failover(Loss::Drain(_)) => EVENTS_REFRESH_INTERVAL,
             // A preview makes the node copy its state.
             view if view.planned_command().is_some() => EVENTS_REFRESH_INTERVAL,
             _ => REFRESH_INTERVAL,

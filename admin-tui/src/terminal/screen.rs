@@ -9,10 +9,10 @@ use crossterm::terminal::{
 };
 use crossterm::{QueueableCommand, cursor};
 use data_encoding::BASE64;
-use ratatui::backend::{self, CrosstermBackend};
 use ratatui::buffer::{Buffer, CellWidth};
 use ratatui::layout::Rect;
 
+use super::encoder::write_cells;
 use super::frame_diff::diff_cells;
 use crate::components::canvas::Canvas;
 use crate::state::model::Model;
@@ -23,7 +23,7 @@ const DISABLE_MOUSE: &[u8] = b"\x1b[?1006l\x1b[?1000l";
 
 /// A terminal screen that draws to any writer. The session supplies its size.
 pub(crate) struct Screen<W: Write> {
-    out: CrosstermBackend<W>,
+    out: W,
     /// The terminal's current contents.
     shown: Buffer,
     /// A previous frame, reused as the buffer for the next.
@@ -35,11 +35,9 @@ pub(crate) struct Screen<W: Write> {
 impl<W: Write> Screen<W> {
     /// Creates a screen of the given size, without writing anything.
     pub(crate) fn new(out: W, (width, height): (u16, u16)) -> Self {
-        // The theme controls colours; otherwise crossterm could disable them for the whole process.
-        crossterm::style::force_color_output(true);
         let shown = Buffer::empty(Rect::new(0, 0, width, height));
         let spare = Buffer::default();
-        Self { out: CrosstermBackend::new(out), shown, spare, captures_mouse: true }
+        Self { out, shown, spare, captures_mouse: true }
     }
 
     /// Enters the alternate screen and sets the terminal's modes.
@@ -114,7 +112,7 @@ impl<W: Write> Screen<W> {
         // Terminals that support synchronised updates show the frame atomically; others ignore
         // this.
         self.out.queue(BeginSynchronizedUpdate)?;
-        backend::Backend::draw(&mut self.out, changes.into_iter())?;
+        write_cells(&mut self.out, &changes)?;
         self.out.queue(EndSynchronizedUpdate)?;
         Ok(())
     }

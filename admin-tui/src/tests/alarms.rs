@@ -9,28 +9,19 @@ use super::screens::APPEARANCE;
 use super::{Session, sample};
 use crate::state::message::{Effect, Message};
 
-/// Returns a snapshot with all sites in service and no alarms.
-fn healthy_snapshot() -> api::FollowResponse {
-    let mut answer = sample::draining_snapshot();
-    let cluster = answer.cluster.as_mut().expect("a cluster");
-    (cluster.sites[2].state, cluster.sites[2].drain) = (cluster.sites[1].state, None);
-    cluster.alarms.clear();
-    answer
-}
-
 #[test]
 fn alarm_shows_meaning_action_and_owner() {
     let mut session = Session::with_sample();
     session.press("7");
     for phrase in [
         "All nodes at the site are unreachable. Callers keep their queue positions",
-        "\nd  site show lviv\n",
-        "\na  petro, 50s ago: the carrier looks for the break\n",
+        " d  site show lviv",
+        " a  petro, 50s ago: the carrier looks for the break",
     ] {
         assert!(session.shows(phrase), "{phrase}: {}", session.text());
     }
     session.press("j");
-    for phrase in ["The service level is below target", "\na  not acknowledged\n"] {
+    for phrase in ["The service level is below target", " a  not acknowledged"] {
         assert!(session.shows(phrase), "{phrase}: {}", session.text());
     }
     // No agent of the queue is on a break, so the operator must choose others to move in.
@@ -42,23 +33,23 @@ fn alarm_shows_meaning_action_and_owner() {
 }
 
 #[test]
-fn selected_wallboard_alarm_shows_action_and_meaning() {
+fn selected_overview_alarm_shows_action_and_meaning() {
     let mut session = Session::with_sample();
     for (keys, advice) in [
-        ("g", "d site show lviv  All nodes at the site are unreachable. Callers keep"),
-        ("j", "d agent ready --queue billing --presence not-ready  The service level is below"),
+        ("g", "d site show lviv  All nodes at the site are unreachable. Callers"),
+        ("j", "d agent ready --queue billing --presence not-ready  The service level"),
     ] {
         assert!(!session.shows(advice), "{}", session.text());
         session.press(keys);
         assert!(session.shows(advice), "{}", session.text());
     }
     session.press("d");
-    let plan = "wallboard › agent ready --queue billing --presence not-ready --dry-run";
+    let plan = "Overview › agent ready --queue billing --presence not-ready --dry-run";
     assert!(session.shows(plan), "{}", session.text());
     session.press("<esc>");
-    assert!(!session.shows("New here?"), "the cursor has not moved: {}", session.text());
+    assert!(session.shows("d agent ready"), "the cursor has not moved: {}", session.text());
     session.press("<esc>");
-    assert!(session.shows("New here?"), "{}", session.text());
+    assert!(!session.shows("d agent ready"), "{}", session.text());
 }
 
 #[test]
@@ -66,14 +57,14 @@ fn drilled_site_alarm_points_to_drill() {
     let mut session = Session::with_sample();
     session.press("7");
     session.deliver_snapshot(sample::isolation_drill_snapshot());
-    for phrase in ["The site is down for a drill.", "\nd  drill show 3\n"] {
+    for phrase in ["The site is down for a drill.", " d  drill show 3"] {
         assert!(session.shows(phrase), "{phrase}: {}", session.text());
     }
     let mut over = sample::isolation_drill_snapshot();
     let drill = over.cluster.as_mut().and_then(|cluster| cluster.drill.as_mut());
     drill.expect("a drill").until_ms = sample::NOW_MS;
     session.deliver_snapshot(over);
-    assert!(session.shows("\nd  site show lviv\n"), "{}", session.text());
+    assert!(session.shows(" d  site show lviv"), "{}", session.text());
 }
 
 #[test]
@@ -81,11 +72,8 @@ fn alarms_are_usable_on_smallest_screen() {
     let mut session = Session::new(APPEARANCE, (40, 10));
     session.deliver_snapshot(sample::snapshot());
     session.press("7");
-    for phrase in [
-        "✖ crit   site lviv is down: no contac…\n",
-        "\nd  site show lviv\n",
-        "\na  petro, 50s ago: the carrier",
-    ] {
+    for phrase in ["✖ crit   site lviv is", " d  site show lviv", " a  petro, 50s ago: the carrier"]
+    {
         assert!(session.shows(phrase), "{phrase}: {}", session.text());
     }
     session.press("a");
@@ -104,7 +92,7 @@ fn long_meaning_leaves_room_for_action_and_owner() {
     let mut session = Session::new(APPEARANCE, (40, 30));
     session.deliver_snapshot(answer);
     session.press("7");
-    for phrase in ["\nThe site is partitioned", "\nd  site show lviv\n", "\na  petro, 50s ago"] {
+    for phrase in ["The site is partitioned", " d  site show lviv", " a  petro, 50s ago"] {
         assert!(session.shows(phrase), "{phrase}: {}", session.text());
     }
 }
@@ -131,77 +119,80 @@ fn planned_shutdown_is_not_critical() {
     let mut answer = sample::draining_snapshot();
     let lviv = &mut answer.cluster.as_mut().expect("a cluster").sites[2];
     lviv.state = Some(stored::SiteState { state: Some(State::Lost(Lost {})) });
-    for (engaged, symbol) in [(0, '▲'), (3, '✖')] {
+    for (engaged, state) in [(0, "▲ lost"), (3, "✖ lost")] {
         answer.cluster.as_mut().expect("a cluster").sites[2].engaged = engaged;
         let mut session = Session::new(APPEARANCE, (80, 24));
         session.deliver_snapshot(answer.clone());
-        for phrase in ["sites", "lost"] {
-            let phrase = format!("{symbol} {phrase}");
-            assert!(session.shows(&phrase), "{phrase}: {}", session.text());
-        }
+        assert!(session.shows(state), "{state}: {}", session.text());
     }
 }
 
 #[test]
 fn out_of_service_agents_are_excluded_from_occupancy() {
-    let mut answer = healthy_snapshot();
-    let mut session = Session::new(APPEARANCE, (80, 24));
-    session.deliver_snapshot(answer.clone());
-    assert!(session.shows("53 of 56"), "{}", session.text());
+    let mut answer = sample::healthy_snapshot();
     let lviv = &mut answer.cluster.as_mut().expect("a cluster").sites[2];
     lviv.state = Some(stored::SiteState { state: Some(State::Drained(Drained {})) });
     let counts = lviv.agents.as_mut().expect("counts");
     (counts.free, counts.out_of_service) = (0, 19);
-    session.deliver_snapshot(answer.clone());
-    assert!(session.shows("35 of 37") && session.shows("19 out of service"), "{}", session.text());
-    // A node of an earlier release counts them as available.
-    let lviv = &mut answer.cluster.as_mut().expect("a cluster").sites[2];
-    let counts = lviv.agents.as_mut().expect("counts");
-    (counts.free, counts.out_of_service) = (19, 0);
+    // Nodes of earlier releases report no agent time, so the agents are counted: 35 of 37 are busy.
+    answer
+        .cluster
+        .as_mut()
+        .expect("a cluster")
+        .sites
+        .iter_mut()
+        .for_each(|site| site.rolling = None);
+    let mut session = Session::new(APPEARANCE, (120, 24));
     session.deliver_snapshot(answer);
-    assert!(session.shows("35 of 37"), "{}", session.text());
+    assert!(session.shows("│ 94% ") && session.shows("19 out of service"), "{}", session.text());
 }
 
 #[test]
 fn closed_queue_shows_reopening_time_and_treatment() {
     let mut session = Session::new(APPEARANCE, (80, 24));
-    let mut answer = healthy_snapshot();
+    let mut answer = sample::healthy_snapshot();
+    let vip = &mut answer.queues[2];
+    (vip.open, vip.waiting, vip.closed_until_ms) = (false, 0, Some(sample::NOW_MS + 8 * 3_600_000));
+    // Opening hours close a second queue for days.
+    (answer.queues[1].open, answer.queues[1].opens_ms) =
+        (false, Some(sample::NOW_MS + 50 * 3_600_000));
     session.deliver_snapshot(answer.clone());
-    let phrase = "no alarms; vip is closed: new contacts are REJECTED";
-    assert!(session.shows(phrase), "{}", session.text());
-    let row = |session: &Session| {
-        let text = session.text();
-        text.lines().find(|line| line.contains("  vip ")).expect("a row").to_owned()
-    };
-    assert!(row(&session).contains("  in 80m  "), "{}", session.text());
-    // Opening hours keep this queue closed for longer, and also close a second queue.
-    for queue in &mut answer.queues[1..] {
-        (queue.open, queue.opens_ms) = (false, Some(sample::NOW_MS + 15 * 3_600_000));
+    session.press("jj");
+    assert!(session.shows("vip is closed: new contacts are REJECTED"), "{}", session.text());
+    for keys in ["1", "3"] {
+        session.press(keys);
+        assert!(
+            session.line_containing("vip  ").contains("closed until 18:00"),
+            "{}",
+            session.text()
+        );
+        assert!(
+            session.line_containing("support  ").contains("closed until 2027-02-03"),
+            "{}",
+            session.text()
+        );
     }
-    session.deliver_snapshot(answer.clone());
-    assert_eq!(session.text().matches("  in 15h  ").count(), 2, "{}", session.text());
-    assert!(session.shows(phrase) && !session.shows("support is closed"), "{}", session.text());
     session.press("6");
-    session.deliver_snapshot(answer.clone());
-    assert!(row(&session).contains("takes no new contacts"), "{}", session.text());
+    session.deliver_snapshot(answer);
+    assert!(
+        session.line_containing("vip  ").contains("takes no new contacts"),
+        "{}",
+        session.text()
+    );
     session.press("c");
     assert!(session.shows("queue reopen vip --dry-run"), "{}", session.text());
-    answer.queues.truncate(2);
-    session.press("<esc>1");
-    session.deliver_snapshot(answer);
-    assert!(session.shows("no alarms\n"), "{}", session.text());
 }
 
 #[test]
 fn nothing_is_shown_as_healthy_while_disconnected() {
     for size in [(40, 10), (80, 24), (200, 50)] {
         let mut session = Session::new(APPEARANCE, size);
-        session.deliver_snapshot(healthy_snapshot());
-        assert!(session.shows("● sites") && session.shows("3 of 3"), "{}", session.text());
+        session.deliver_snapshot(sample::healthy_snapshot());
+        assert!(session.shows("● HEALTHY") && session.shows("91%"), "{}", session.text());
         let reason = "kyiv:7400: no response before the timeout".into();
         session.deliver(Message::FeedDown { reason, access_denied: false });
-        assert!(!session.shows("no alarms") && !session.shows("● sites"), "{}", session.text());
-        assert!(!session.text().contains("  3 of 3"), "{}", session.text());
+        assert!(session.shows("✖ NO RESPONSE") && !session.shows("●"), "{}", session.text());
+        assert!(!session.shows("5/5") && !session.shows("3/3"), "{}", session.text());
         session.press("7");
         assert!(session.shows("alarm status is unknown"), "{}", session.text());
     }

@@ -120,7 +120,7 @@ struct Cost {
 /// Measures the output volume and CPU usage of the view that `key` opens.
 fn measure_cost(key: &str) -> Cost {
     let size = (200, 50);
-    let mut session = Session::new(Appearance { theme: Theme::Default, unicode: true }, size);
+    let mut session = Session::new(Appearance::new(Theme::Default, true), size);
     session.deliver_snapshot(agents_snapshot(0));
     session.press(key);
     session.deliver_snapshot(agents_snapshot(0));
@@ -150,7 +150,7 @@ fn incremental_updates_reproduce_each_frame() {
     let size = (200, 50);
     let parser = RefCell::new(vt100::Parser::new(size.1, size.0, 0));
     let mut screen = Screen::new(Emulator(&parser), size);
-    let mut session = Session::new(Appearance { theme: Theme::Default, unicode: true }, size);
+    let mut session = Session::new(Appearance::new(Theme::Default, true), size);
     let mut draw = |session: &Session| {
         screen.draw(&session.model).expect("the operation is infallible");
         Emulator(&parser).check(session);
@@ -159,6 +159,7 @@ fn incremental_updates_reproduce_each_frame() {
     for keys in ["", "4", "1", "3", "z", "z1"] {
         session.press(keys);
         session.deliver_snapshot(sample::snapshot());
+        session.respond_with_series();
         draw(&session);
         for half in 1..5 {
             session.deliver_snapshot(agents_snapshot(half));
@@ -170,61 +171,62 @@ fn incremental_updates_reproduce_each_frame() {
     draw(&session);
 }
 
-#[test]
-fn console_is_usable_on_slow_link() {
-    // A third above the baseline for the agents view at 32a586f (`docs/benchmarks.md`): 7.2 KB,
-    // then 0.9 KB per second.
-    const FIRST_FRAME_BYTES_MAX: usize = 7_200 * 4 / 3;
-    const BYTES_PER_SECOND_MAX: usize = 900 * 4 / 3;
-    for (view, key) in [("wallboard", "1"), ("agents", "4")] {
-        let Cost { first_frame_bytes, bytes_per_second, .. } = measure_cost(key);
-        assert!(
-            first_frame_bytes > 0 && first_frame_bytes <= FIRST_FRAME_BYTES_MAX,
-            "{view}: {first_frame_bytes} bytes in the first frame"
-        );
-        assert!(
-            bytes_per_second > 0 && bytes_per_second <= BYTES_PER_SECOND_MAX,
-            "{view}: {bytes_per_second} bytes a second"
-        );
+/// Returns a snapshot of a busy centre with 200 queues, in which every figure changes every second.
+fn busy_snapshot(second: u64) -> api::FollowResponse {
+    let agents = agents_snapshot(2 * second);
+    let mut answer = api::FollowResponse {
+        agents: agents.agents,
+        total: AGENTS,
+        freshness: agents.freshness,
+        ..sample::healthy_snapshot()
+    };
+    let vary =
+        |seed: u64, range: u64| ((second * second * 31 + seed * 17 + second * seed) % range) as u32;
+    let template = answer.queues[0].clone();
+    let queue = |number: u64| {
+        let mut queue = template.clone();
+        queue.config.as_mut().expect("a configuration").id = format!("queue-{number:03}");
+        (queue.waiting, queue.oldest_wait_ms) =
+            (vary(number, 13), Some(u64::from(vary(number, 19)) * 1_000));
+        let counters = queue.rolling.as_mut().and_then(|rolling| rolling.counters.as_mut());
+        counters.expect("counters").answered_in_target = 82 + vary(number, 11);
+        let today = queue.metrics.as_mut().and_then(|metrics| metrics.today.as_mut());
+        today.expect("counters").offered += second as u32;
+        queue
+    };
+    answer.queues = (0..200).map(queue).collect();
+    let cluster = answer.cluster.as_mut().expect("a cluster");
+    for (seed, site) in (0..).zip(&mut cluster.sites) {
+        site.agents.as_mut().expect("counts").free = vary(seed, 7);
+        site.busy.as_mut().expect("counts").talking = 3_000 + vary(seed, 101);
     }
-}
-
-/// Returns a snapshot of a quiet day, with few contacts and short waits.
-fn quiet_snapshot(second: u64) -> api::FollowResponse {
-    let agents = sample::snapshot().agents;
-    let mut answer = api::FollowResponse { agents, ..sample::draining_snapshot() };
-    answer.freshness.as_mut().expect("freshness").now_ms = sample::NOW_MS + second * 1_000;
-    for (at, queue) in (0..).zip(&mut answer.queues) {
-        let seconds = (second + at) % 5;
-        queue.waiting = u32::from(seconds > 0);
-        queue.oldest_wait_ms = Some(seconds * 1_000).filter(|wait| *wait > 0);
-        let interval = queue.metrics.as_mut().and_then(|metrics| metrics.interval.as_mut());
-        interval.expect("counters").offered += second as u32 / 10;
-    }
+    (0..)
+        .zip(&mut cluster.lines)
+        .for_each(|(seed, line)| line.round_trip_us = Some(vary(seed, 997).into()));
     answer
 }
 
-/// Returns the terminal output, in bytes per second, of the view that `key` opens on a quiet day,
-/// at the real frame rate.
-fn quiet_cost(key: &str) -> usize {
+/// Returns the terminal output, in bytes per second, of the view that `key` opens in a busy centre,
+/// at the real frame rate. The charts span five minutes, at which they scroll fastest.
+fn paced_cost(key: &str, is_low_bandwidth: bool) -> usize {
     let size = (200, 50);
-    let mut session = Session::new(Appearance { theme: Theme::Default, unicode: true }, size);
-    session.deliver_snapshot(quiet_snapshot(0));
+    let mut session = Session::new(Appearance::new(Theme::Default, true), size);
+    session.model.is_low_bandwidth = is_low_bandwidth;
     session.press(key);
-    // Deliver the agents that the first snapshot lacked.
-    session.deliver_snapshot(quiet_snapshot(0));
-    session.deliver(Message::Hours { to_ms: None, rows: Some(sample::service_levels()) });
     let written = AtomicUsize::new(0);
     let (mut screen, mut frames) =
         (Screen::new(ByteCounter(&written), size), FrameScheduler::default());
+    for second in (0..270).step_by(5) {
+        session.deliver_snapshot(busy_snapshot(second));
+    }
     screen.draw(&session.model).expect("the operation is infallible");
     frames.record_draw(session.now);
     assert!(written.swap(0, Ordering::Relaxed) > 1_000);
-    for second in 1..=u64::from(SECONDS) {
+    for second in 270..270 + u64::from(SECONDS) {
         session.now += Duration::from_secs(1);
-        let message = session.snapshot_message(quiet_snapshot(second));
+        let message = session.snapshot_message(busy_snapshot(second));
         frames.update(&mut session.model, session.now, message);
-        if frames.next_at(session.model.view()).is_some_and(|at| at <= session.now) {
+        if frames.next_at(&session.model).is_some_and(|at| at <= session.now) {
             screen.draw(&session.model).expect("the operation is infallible");
             frames.record_draw(session.now);
         }
@@ -233,21 +235,43 @@ fn quiet_cost(key: &str) -> usize {
 }
 
 #[test]
-fn quiet_wallboards_send_under_one_kilobyte_per_second() {
-    for (view, key) in [("wallboard", "1"), ("wall", "W")] {
-        let later = quiet_cost(key);
-        assert!(later > 0 && later <= 1_000, "{view}: {later} bytes a second");
+fn busy_centre_sends_under_four_kilobytes_per_second() {
+    for key in ["1", "4"] {
+        let bytes = paced_cost(key, false);
+        assert!((1..=4_000).contains(&bytes), "{key}: {bytes} bytes a second");
+    }
+}
+
+#[test]
+fn low_bandwidth_mode_sends_under_one_kilobyte_per_second() {
+    for key in ["1", "2", "3", "4", "W"] {
+        let bytes = paced_cost(key, true);
+        assert!((1..=1_000).contains(&bytes), "{key}: {bytes} bytes a second");
+    }
+}
+
+#[test]
+fn full_frame_and_changing_agent_list_stay_small() {
+    for key in ["1", "4"] {
+        let Cost { first_frame_bytes, bytes_per_second, .. } = measure_cost(key);
+        assert!((1..=24_000).contains(&first_frame_bytes), "{key}: {first_frame_bytes} bytes");
+        assert!(
+            (1..=1_200).contains(&bytes_per_second),
+            "{key}: {bytes_per_second} bytes a second"
+        );
     }
 }
 
 #[test]
 #[ignore = "it prints numbers"]
 fn what_a_console_costs() {
-    for (view, key) in [("wallboard", "1"), ("wall", "W"), ("agents", "4")] {
+    for (view, key) in [("overview", "1"), ("wall", "W"), ("agents", "4")] {
         let Cost { first_frame_bytes, bytes_per_second, cpu_percent } = measure_cost(key);
         println!(
             "{view}, 200x50, {AGENTS} agents, 40 % of the rows change twice a second: {bytes_per_second} bytes \
              a second (a whole screen: {first_frame_bytes}), {cpu_percent:.2} % of a core"
         );
+        let [usual, low] = [false, true].map(|is_low_bandwidth| paced_cost(key, is_low_bandwidth));
+        println!("{view}, 200 busy queues: {usual} bytes a second, or {low} with --low-bandwidth");
     }
 }

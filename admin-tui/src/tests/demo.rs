@@ -61,8 +61,7 @@ fn k_kills_site_in_demo_only() {
     assert!(!real.shows("Kill the nodes"), "{}", real.text());
 
     let mut session = demo_session();
-    let (first, last) = ("New here?  K: kill a site", "\nK kill a site");
-    assert!(session.shows(first) && session.shows(last), "{}", session.text());
+    assert!(session.shows("\n K kill a site"), "{}", session.text());
     session.press("K");
     assert_eq!(session.fault_count(), 1);
     session.deliver(narration(1, NARRATION, false));
@@ -137,14 +136,17 @@ fn failover_view_opens_automatically_below_narration() {
     session.deliver(narration(1, NARRATION, false));
     let text = session.text();
     let line = |phrase: &str| text.lines().position(|line| line.contains(phrase));
-    assert!(line(NARRATION).is_some() && line(NARRATION) < line("lviv is unreachable"), "{text}");
+    assert!(
+        line("all positions kept").is_some_and(|y| Some(y) < line("lviv is unreachable")),
+        "{text}"
+    );
 
     // The view opens only once, and never while the user is typing.
     session.press("1");
     session.deliver(narration(1, NARRATION, true));
     session.press(":quit");
     session.deliver(narration(2, NARRATION, false));
-    assert_eq!(*session.model.view(), View::Wallboard);
+    assert_eq!(*session.model.view(), View::Overview);
 }
 
 #[test]

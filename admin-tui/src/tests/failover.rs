@@ -82,15 +82,6 @@ impl Session {
         let (number, _) = self.last_failover_request();
         self.deliver(Message::Failover { number, progress: Ok(Box::new(progress)) });
     }
-
-    /// Returns the screen line that contains `needle`.
-    fn line_containing(&self, needle: &str) -> String {
-        let text = self.text();
-        text.lines()
-            .find(|line| line.contains(needle))
-            .unwrap_or_else(|| panic!("{needle}: {text}"))
-            .into()
-    }
 }
 
 #[test]
@@ -103,6 +94,7 @@ fn drill_renders_at_every_size() {
                 session.deliver_snapshot(snapshot_after(after_ms, wait_ms));
             }
             session.press("f");
+            session.respond_with_series();
             session.text()
         });
         assert!(appearance.unicode || text.is_ascii(), "{text}");
@@ -112,7 +104,7 @@ fn drill_renders_at_every_size() {
 
 #[test]
 fn phases_fit_on_smallest_screen() {
-    let appearance = Appearance { theme: Theme::Mono, unicode: true };
+    let appearance = Appearance::new(Theme::Mono, true);
     for language in Language::ALL {
         language.scope(|| {
             for answer in [with_drill(drill()), sample::draining_snapshot()] {
@@ -121,8 +113,8 @@ fn phases_fit_on_smallest_screen() {
                 session.press("f");
                 let text = session.text();
                 // Skip the header, the warning or breadcrumbs, and the state.
-                let list: Vec<_> = text.lines().skip(3).take(6).collect();
-                assert!(list.len() == 6 && !list.concat().contains('…'), "{text}");
+                let list: Vec<_> = text.lines().skip(4).take(5).collect();
+                assert!(list.len() == 5 && !list.concat().contains('…'), "{text}");
             }
         });
     }
@@ -154,15 +146,15 @@ fn drill_phases_update_live() {
     assert!(session.line_containing("lviv is unreachable").contains("520ms"));
     assert!(!session.shows("new leader"), "there was a leader throughout: {}", session.text());
     session.deliver_snapshot(with_drill(drill()));
-    assert!(session.line_containing("first offer elsewhere").contains("560ms  goal: city 800ms"));
-    assert!(session.line_containing("node 1 is leader (kyiv)").contains("no leader for 460ms"));
-    assert!(session.line_containing("lviv marked as lost").contains("3.4s  goal: 6s"));
+    assert!(session.line_containing("first offer elsewhere").contains("■·"));
+    assert!(session.line_containing("kyiv-1 is leader").contains("no leader for 460ms"));
+    assert!(session.line_containing("lviv marked as lost").contains("·    6s"));
     assert!(session.line_containing("failure ended").contains("in 56s"));
 }
 
 #[test]
 fn backlog_clearance_is_shown_even_if_console_opened_later() {
-    let appearance = Appearance { theme: Theme::Mono, unicode: true };
+    let appearance = Appearance::new(Theme::Mono, true);
     let mut session = Session::new(appearance, (120, 30));
     session.deliver_snapshot(snapshot_after(10_000, 15_000));
     session.press("f");
@@ -203,7 +195,7 @@ fn finished_drill_report_can_be_copied() {
         ended,
         vec!["lviv was not back".into()],
     ));
-    assert!(session.shows("with 1 deviation: lviv was not back"), "{}", session.text());
+    assert!(session.shows("with 1 deviation: lviv was"), "{}", session.text());
     assert!(session.line_containing("lviv is in service").contains("never"));
     session.effects.clear();
     session.wait(std::time::Duration::from_secs(4));
@@ -346,7 +338,7 @@ fn planned_failover_has_failover_view() {
         (&View::Failover(loss.clone()), loss)
     );
     // Data from the snapshot appears immediately.
-    assert!(session.shows("lviv is draining; 18 contacts and offers left, 1 waiting"));
+    assert!(session.shows("lviv is draining; 18 contacts and offers"));
     assert!(session.line_containing("no pending offers").contains("in 9m"));
     assert!(session.line_containing("lviv is drained").contains("not yet"));
     assert!(!session.line_containing("leader elsewhere").contains("not yet"));

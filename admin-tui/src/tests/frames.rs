@@ -28,8 +28,8 @@ impl FrameRecorder {
 
     /// Draws all frames that are due up to `ms`.
     fn advance_to(&mut self, ms: u64) {
-        let (now, view) = (Duration::from_millis(ms), self.session.model.view());
-        while let Some(at) = self.frames.next_at(view).filter(|at| *at <= now) {
+        let now = Duration::from_millis(ms);
+        while let Some(at) = self.frames.next_at(&self.session.model).filter(|at| *at <= now) {
             // An immediate frame is scheduled at the previous frame's time, so clamp it to now.
             let at = at.max(self.session.now);
             self.frames.record_draw(at);
@@ -52,7 +52,7 @@ impl FrameRecorder {
 }
 
 #[test]
-fn wallboard_draws_every_third_snapshot_on_arrival() {
+fn overview_draws_every_third_snapshot_on_arrival() {
     let mut watched = FrameRecorder::started();
     for second in 0..10 {
         watched.deliver_snapshot(1_000 * second + 100, sample::snapshot());
@@ -106,7 +106,7 @@ fn alarms_sites_and_keys_draw_immediately_but_numbers_wait() {
 
 #[test]
 fn frequent_snapshots_are_throttled_per_view() {
-    // The wallboard and wall display (which get four snapshots a second from older nodes), agents,
+    // The overview and wall display (which get four snapshots a second from older nodes), agents,
     // and sites.
     for (key, every) in [('1', 2_750), ('W', 1_000), ('4', 1_000), ('2', 250)] {
         let mut watched = FrameRecorder::started();

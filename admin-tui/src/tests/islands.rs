@@ -54,7 +54,7 @@ fn possible_island_is_polled_and_shown_in_every_view() {
     assert_eq!(poll_count(&session), 1, "a request is in flight");
     session.deliver(Message::Islands(Islands { now: vec![island()], past_merges: Vec::new() }));
     assert!(session.shows("12 calls, 5 agents; 31 left to merge"), "{}", session.text());
-    assert!(session.shows("▲ island"), "{}", session.text());
+    assert!(session.shows("ISLAND"), "{}", session.text());
     session.wait(Duration::from_secs(2));
     assert_eq!(poll_count(&session), 2);
 
@@ -62,7 +62,7 @@ fn possible_island_is_polled_and_shown_in_every_view() {
     session.deliver_snapshot(quorum_snapshot());
     let row = |session: &Session, phrase: &str| {
         let text = session.text();
-        text.lines().skip(2).any(|line| line.contains("lviv") && line.contains(phrase))
+        text.lines().skip(4).any(|line| line.contains("lviv") && line.contains(phrase))
     };
     assert!(row(&session, "31 left to merge"), "{}", session.text());
     session.press("c");

@@ -112,22 +112,22 @@ fn read_only_session_shows_plan_and_e_elevates() {
 }
 
 #[test]
-fn every_view_shows_escape_target_down_to_wallboard() {
+fn every_view_shows_escape_target_down_to_overview() {
     let mut session = Session::new(APPEARANCE, (80, 24));
     session.deliver_snapshot(sample::snapshot());
     for (keys, back) in [
-        ("2", "Esc wallboard  ? help"),
-        ("<enter>", "Esc sites  ? help"),
+        ("2", "Esc Overview  ? help"),
+        ("<enter>", "Esc Sites  ? help"),
         ("3/bil<enter>", "Esc all rows  ? help"),
-        ("<esc>", "Esc wallboard  ? help"),
-        ("t", "Esc queues  ? help"),
-        ("1", "q quit  ? help"),
+        ("<esc>", "Esc Overview  ? help"),
+        ("t", "Esc Queues  ? help"),
+        ("1", "? help  q quit"),
     ] {
         session.press(keys);
         assert!(session.shows(back), "{keys}: {}", session.text());
     }
     session.press("2<esc>");
-    assert_eq!(session.model.view(), &View::Wallboard);
+    assert_eq!(session.model.view(), &View::Overview);
     let keys = |session: &Session| session.text().lines().last().map(str::to_owned);
     let before = keys(&session);
     session.press("<esc>");
@@ -181,16 +181,14 @@ fn outcome_view_shows_progress_of_running_command() {
 fn help_starts_with_current_view_and_row() {
     let mut session = Session::with_sample();
     session.press("2j?");
-    let text = session.text();
-    let line = |at: usize| text.lines().nth(at).expect("a line");
-    // Skip the header, the warning line and the breadcrumbs.
-    assert_eq!(line(3), "sites › kyiv", "{text}");
-    assert!(line(4).contains("drain") && line(4).contains("`site drain kyiv`"), "{text}");
+    // The help starts below the status line, the tabs, the alarm and the frame.
+    assert_eq!(session.find("Sites › kyiv"), (2, 4));
+    assert_eq!(session.find("`site drain kyiv`").1, 5);
     session.press("<esc>1?");
-    assert_eq!(session.text().lines().nth(3), Some("wallboard › billing"), "{}", session.text());
+    assert_eq!(session.find("Overview › billing"), (2, 4));
     // Help opened with `:help` also returns to the previous view.
     session.press("4:help<enter>");
-    assert_eq!(session.text().lines().nth(3), Some("agents"), "{}", session.text());
+    assert_eq!(session.find("Agents   "), (2, 4));
     session.press("<esc>");
     assert_eq!(session.model.view(), &View::Agents);
 }
@@ -668,12 +666,16 @@ fn page_awaits_one_response_and_ignores_stale_ones() {
     };
     let requested = |session: &Session| session.effects.iter().filter_map(read).collect::<Vec<_>>();
     session.wait(Duration::from_secs(9));
-    assert_eq!(requested(&session), [1]);
+    assert_eq!(requested(&session).len(), 1);
+    let first = requested(&session)[0];
     session.press("<esc>j<enter>");
-    assert_eq!(requested(&session), [1, 2]);
-    session.deliver(Message::PageText { number: 1, text: "of the first".into() });
+    assert_eq!(requested(&session).len(), 2);
+    session.deliver(Message::PageText { number: first, text: "of the first".into() });
     assert!(session.shows("loading"), "{}", session.text());
-    session.deliver(Message::PageText { number: 2, text: "of the second".into() });
+    session.deliver(Message::PageText {
+        number: requested(&session)[1],
+        text: "of the second".into(),
+    });
     assert!(session.shows("of the second"), "{}", session.text());
 }
 
@@ -706,7 +708,7 @@ fn frozen_screen_holds_data_and_shows_indicator() {
     session.deliver_snapshot(answer);
     assert!(session.shows("FROZEN") && !session.shows("4321"), "{}", session.text());
     let mut answer = sample::snapshot();
-    answer.freshness.as_mut().expect("freshness").leader = None;
+    answer.freshness.as_mut().expect("freshness").age_ms = Some(4_000);
     session.deliver_snapshot(answer);
     assert!(session.shows("NO QUORUM"), "critical warnings are still shown");
     let mut answer = sample::snapshot();
@@ -791,7 +793,7 @@ fn row_is_selected_after_filtering_or_returning() {
     assert_eq!(found.agents.len(), 1);
     session.deliver_snapshot(found.clone());
     session.press("<enter>");
-    assert!(session.shows("agents › agent show ben"), "{}", session.text());
+    assert!(session.shows("Agents › agent show ben"), "{}", session.text());
     // Ben has disappeared in the meantime, so the cursor takes the row in his place.
     session.press("<esc>");
     session.deliver_snapshot(sample::snapshot());
@@ -852,7 +854,7 @@ fn audit_entry_is_found_by_request_id() {
     session.deliver(Message::AuditLog { number: 0, entries: Ok(vec![sample::audit_entry()]) });
     let request = sample::audit_entry().request.clone().expect("a request");
     session.press(&format!("/{request}<enter><enter>"));
-    let title = format!("audit › audit list --request {request}");
+    let title = format!("Audit › audit list --request {request}");
     assert!(session.shows(&title), "{}", session.text());
 }
 

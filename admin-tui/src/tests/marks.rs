@@ -77,7 +77,7 @@ fn range_is_marked_by_key_or_mouse() {
     session.press("M");
     let line = |session: &Session, id: &str| {
         let text = session.text();
-        text.lines().position(|line| line.contains(id)).expect("a row") as u16
+        text.lines().position(|line| line.contains(&format!("{id}  "))).expect("a row") as u16
     };
     let (ben, olha) = (line(&session, "ben"), line(&session, "olha"));
     session.deliver(Message::Mouse(MouseAction::Mark(ben)));

@@ -4,21 +4,24 @@ mod alarms;
 mod cost;
 mod demo;
 mod failover;
+mod frame;
 mod frames;
 mod islands;
 mod keys;
 mod marks;
 mod mouse;
+mod no_quorum;
 mod operations;
 mod operator_tasks;
 mod outcomes;
+mod overview;
 mod plans;
 mod sample;
 mod screens;
 mod search;
 mod timeline;
+mod topology;
 mod wall_display;
-mod wallboard;
 
 use std::time::Duration;
 
@@ -30,9 +33,10 @@ use ratatui::layout::Rect;
 
 use crate::components::canvas::Canvas;
 use crate::components::key::KeyPress;
+use crate::components::rich_text::cells;
 use crate::components::theme::{Appearance, Theme};
 use crate::data::views::View;
-use crate::state::message::{Effect, Message};
+use crate::state::message::{Effect, Message, MouseAction};
 use crate::state::model::Model;
 use crate::update::update;
 use crate::view;
@@ -50,22 +54,32 @@ fn missing_locale_is_treated_as_utf8() {
     }
 }
 
-/// Returns the snapshot name suffix, language, appearance and size of each tested terminal.
-/// Languages other than English require Unicode.
+#[test]
+fn only_known_basic_terminals_get_16_colours() {
+    for (name, is_basic) in
+        [("linux", true), ("vt220", true), ("xterm-256color", false), ("", false)]
+    {
+        assert_eq!(crate::session::args::is_basic_terminal(name), is_basic, "{name}");
+    }
+}
+
+/// The sizes that the design is made for.
+const SIZES: [(u16, u16); 3] = [(80, 24), (120, 36), (200, 50)];
+
+/// Returns the snapshot name suffix, language, appearance and size of each tested terminal: English
+/// at every size, and the other variants at one size each. ASCII goes without colour.
 fn terminals() -> impl Iterator<Item = (String, Language, Appearance, (u16, u16))> {
-    const APPEARANCES: [(&str, Language, bool); 4] = [
-        ("unicode", Language::English, true),
-        ("ascii", Language::English, false),
-        ("uk", Language::Ukrainian, true),
-        ("ru", Language::Russian, true),
+    let english =
+        [(40, 10)].into_iter().chain(SIZES).map(|size| ("unicode", Language::English, size));
+    let others = [
+        ("ascii", Language::English, (120, 36)),
+        ("uk", Language::Ukrainian, (120, 36)),
+        ("ru", Language::Russian, (80, 24)),
     ];
-    let sizes = [(40, 10), (80, 24), (130, 40), (200, 50)].into_iter();
-    sizes.flat_map(|size| {
-        APPEARANCES.map(|(name, language, unicode)| {
-            let theme = if unicode { Theme::Default } else { Theme::Mono };
-            let (width, height) = size;
-            (format!("{width}x{height}-{name}"), language, Appearance { theme, unicode }, size)
-        })
+    english.chain(others).map(|(name, language, size)| {
+        let unicode = name != "ascii";
+        let theme = if unicode { Theme::Default } else { Theme::Mono };
+        (format!("{}x{}-{name}", size.0, size.1), language, Appearance::new(theme, unicode), size)
     })
 }
 
@@ -81,13 +95,13 @@ pub(super) struct Session {
 
 impl Session {
     pub fn new(appearance: Appearance, size: (u16, u16)) -> Self {
-        let model = Model::new(appearance, size, View::Wallboard);
+        let model = Model::new(appearance, size, View::Overview);
         Self { model, now: Duration::ZERO, effects: Vec::new(), keys: 0 }
     }
 
     /// Creates a 120x30 session showing the sample data.
     pub fn with_sample() -> Self {
-        let mut session = Self::new(Appearance { theme: Theme::Default, unicode: true }, (120, 30));
+        let mut session = Self::new(Appearance::new(Theme::Default, true), (120, 30));
         session.deliver_snapshot(sample::snapshot());
         session
     }
@@ -174,6 +188,37 @@ impl Session {
             text.push('\n');
         }
         text
+    }
+
+    /// Answers the session's requests for time series with sample data.
+    pub fn respond_with_series(&mut self) {
+        let is_request = |effect: &Effect| matches!(effect, Effect::ReadSeries { .. });
+        while let Some(at) = self.effects.iter().position(is_request) {
+            if let Effect::ReadSeries { key, range } = self.effects.remove(at) {
+                self.deliver(Message::Series { key, points: Some(sample::series(range)) });
+            }
+        }
+    }
+
+    /// Returns the column and row at which `needle` first appears on screen.
+    pub fn find(&self, needle: &str) -> (u16, u16) {
+        let text = self.text();
+        let found = (0..)
+            .zip(text.lines())
+            .find_map(|(y, line)| Some((cells(&line[..line.find(needle)?]), y)));
+        found.unwrap_or_else(|| panic!("{needle}: {text}"))
+    }
+
+    /// Returns the first screen line that contains `needle`.
+    pub fn line_containing(&self, needle: &str) -> String {
+        self.text().lines().nth(self.find(needle).1.into()).unwrap_or_default().to_owned()
+    }
+
+    /// Clicks the first occurrence of `needle`, a second after the last input.
+    pub fn click(&mut self, needle: &str) {
+        self.wait(Duration::from_secs(1));
+        let (x, y) = self.find(needle);
+        self.deliver(Message::Mouse(MouseAction::Click(x, y)));
     }
 
     /// Returns whether the screen contains `needle`.

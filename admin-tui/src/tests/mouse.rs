@@ -18,15 +18,6 @@ use crate::terminal::screen::Screen;
 use crate::view;
 
 impl Session {
-    /// Clicks the first screen line that starts with `prefix`.
-    fn click(&mut self, prefix: &str) {
-        self.now += Duration::from_secs(1);
-        let text = self.text();
-        let y = text.lines().position(|line| line.trim_start().starts_with(prefix));
-        let y = u16::try_from(y.expect("the line is present")).expect("the line is on the screen");
-        self.deliver(Message::Mouse(MouseAction::Click(4, y)));
-    }
-
     fn turn_wheel(&mut self, rows: isize) {
         self.deliver(Message::Mouse(MouseAction::Wheel(rows)));
     }
@@ -36,7 +27,7 @@ impl Session {
 fn first_click_selects_row_and_second_opens_it() {
     let mut session = Session::with_sample();
     session.press("2");
-    session.click("lviv");
+    session.click("Львів");
     assert_eq!(session.model.selected().as_deref(), Some("lviv"));
     // Clicking a column heading sorts the list.
     session.click("SITE");
@@ -45,16 +36,17 @@ fn first_click_selects_row_and_second_opens_it() {
         (Some("lviv"), 1)
     );
     session.click("SITE");
-    session.click("lviv");
+    session.click("Львів");
     assert_eq!(session.model.breadcrumbs().len(), 2, "the item is open");
     session.press("<esc>");
     session.turn_wheel(-3);
-    assert_eq!(session.model.selected().as_deref(), Some("dnipro"));
+    assert_eq!(session.model.selected().as_deref(), Some("dnipro"), "{}", session.text());
 }
 
 #[test]
 fn clicking_heading_sorts_list() {
-    let mut session = Session::with_sample();
+    let mut session = Session::new(APPEARANCE, (130, 36));
+    session.deliver_snapshot(sample::snapshot());
     let click_heading = |session: &mut Session, name: &str| {
         session.now += Duration::from_secs(1);
         let text = session.text();
@@ -87,7 +79,7 @@ fn clicking_heading_sorts_list() {
         let before = line.split(what).next().expect("a part");
         before.chars().count() + what.len()
     };
-    assert_eq!(end("MISSED", "MISSED"), end("  anna  ", "37"), "{text}");
+    assert_eq!(end("MISSED", "MISSED"), end("anna  ", "37"), "{text}");
     click_heading(&mut session, "MISSED");
     let Some(Rows::Agents(agents)) = &session.model.last_subscription.rows else { panic!() };
     assert_eq!(agents.newer_order(), AgentOrder::LetRing);
@@ -103,8 +95,8 @@ fn lists_sort_by_every_sortable_column() {
     // The unsortable columns of each view.
     for (key, names) in [
         ("2", "LEADER RTT LAG"),
-        ("3", "LAST 8 HOURS"),
-        ("4", ""),
+        ("3", ""),
+        ("4", "HOME "),
         ("5", ""),
         ("6", ""),
         ("7", ""),
@@ -127,25 +119,25 @@ fn lists_sort_by_every_sortable_column() {
 }
 
 #[test]
-fn clicking_wallboard_list_opens_its_view() {
+fn clicking_overview_pane_opens_its_view() {
     let mut session = Session::with_sample();
-    session.click("▲ service level");
-    assert_eq!(*session.model.view(), View::Wallboard);
-    session.click("billing");
+    session.click("Service level");
+    assert_eq!(*session.model.view(), View::Overview);
+    session.click("support");
     assert_eq!(*session.model.view(), View::Queues);
-    assert_eq!(session.model.selected().as_deref(), Some("billing"));
-    let y = session.text().lines().position(|line| line.contains("support")).expect("a row") as u16;
-    session.deliver(Message::Mouse(MouseAction::Click(4, y)));
-    assert_eq!(
-        session.model.selected().as_deref(),
-        Some("billing"),
-        "the clicks form a double click"
-    );
-    // A standard terminal has no room for the agent list.
-    session.press("1");
-    session.deliver(Message::Resized(80, 24));
-    session.click("4 AGENTS");
-    assert_eq!(*session.model.view(), View::Agents);
+    assert_eq!(session.model.selected().as_deref(), Some("support"));
+    let (x, y) = session.find("vip");
+    session.deliver(Message::Mouse(MouseAction::Click(x, y)));
+    assert_eq!(session.model.selected().as_deref(), Some("support"), "a double click");
+    for (needle, view, row) in [
+        ("dnipro-5", View::Sites, Some("dnipro")),
+        ("went down", View::Alarms, Some("site-lost:lviv")),
+        ("28 talking", View::Agents, None),
+    ] {
+        session.press("1");
+        session.click(needle);
+        assert_eq!((session.model.view(), session.model.selected().as_deref()), (&view, row));
+    }
 }
 
 #[test]

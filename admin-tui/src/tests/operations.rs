@@ -77,7 +77,13 @@ fn expired_cordon_shows_no_remaining_time() {
             session.press("6");
             session.deliver_snapshot(answer.clone());
             let text = session.text();
-            assert_eq!(text.matches(tr!("console-drain-expired")).count(), count, "{text}");
+            // The details repeat the selected row.
+            let rows = text.lines().take_while(|line| !line.starts_with('╰'));
+            assert_eq!(
+                rows.filter(|row| row.contains(tr!("console-drain-expired"))).count(),
+                count,
+                "{text}"
+            );
         });
     }
 }
@@ -91,14 +97,13 @@ fn operations_fit_standard_terminal_in_every_language() {
                 session.press("6");
                 session.deliver_snapshot(answer);
                 let text = session.text();
-                // Skip the header, banner, breadcrumbs and column headings.
-                let rows: Vec<_> = text.lines().skip(4).take(count + 1).collect();
-                assert!(rows[count].is_empty(), "{text}");
+                let rows: Vec<_> = text.lines().skip_while(|line| !line.contains('▌')).collect();
+                assert!(rows[count].starts_with('╰'), "{text}");
                 for row in &rows[..count] {
-                    // A node's target role does not fit.
+                    // Only a node's target role may be cut off.
                     let is_node =
                         [5, 6].iter().any(|node| row.contains(&tr!("node-numbered", node)));
-                    assert_eq!(row.contains('…'), is_node, "{text}");
+                    assert!(!row.contains('…') || is_node, "{text}");
                 }
             }
         });

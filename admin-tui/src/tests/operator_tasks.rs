@@ -1,4 +1,4 @@
-//! End-to-end operator tasks from the wallboard, with their keystroke counts. An in-process node
+//! End-to-end operator tasks from the overview, with their keystroke counts. An in-process node
 //! executes the commands.
 
 use std::time::{Duration, Instant};
@@ -321,7 +321,7 @@ fn alarm_is_taken_over_with_colleagues_note() {
     }
     desk.deliver_snapshot();
     let text = desk.session.text();
-    assert!(text.contains(" · taras, ") && text.contains(" ago: the carrier looks"), "{text}");
+    assert!(text.contains("acked by taras: the carrier looks"), "{text}");
 
     desk.press("7");
     let text = desk.session.text();
@@ -335,5 +335,5 @@ fn alarm_is_taken_over_with_colleagues_note() {
     desk.press("1");
     desk.deliver_snapshot();
     let text = desk.session.text();
-    assert!(text.contains(" · olena, ") && text.contains(" ago: found, mended"), "{text}");
+    assert!(text.contains("acked by olena: found, mended"), "{text}");
 }

@@ -90,6 +90,11 @@ fn site(site: &SampleSite, is_lost: bool) -> api::SiteStatus {
             api::AgentCounts { free, busy, not_ready, ..Default::default() },
         ),
     };
+    let at = |site: &str, connected, unreachable| api::AgentsAtSite {
+        site: site.into(),
+        connected,
+        unreachable,
+    };
     api::SiteStatus {
         id: id.into(),
         name: name.into(),
@@ -104,6 +109,17 @@ fn site(site: &SampleSite, is_lost: bool) -> api::SiteStatus {
         available_ms: 1_000,
         busy: Some(api::BusyCounts { talking, ringing, wrapping_up }),
         carried_by: is_lost.then(|| carriers(id)),
+        handled_at: Some(carriers(id)),
+        agents_at: match is_lost {
+            true => vec![at("dnipro", 4, 0), at("kyiv", 7, 0), at(id, 0, agents.unreachable)],
+            false => vec![at(id, free + busy + not_ready, 0)],
+        },
+        rolling: Some(api::RollingCounters {
+            window_ms: 900_000,
+            handling_ms: 870_000,
+            available_ms: 130_000,
+            ..Default::default()
+        }),
         ..api::SiteStatus::default()
     }
 }
@@ -234,6 +250,11 @@ fn queue(id: &str, name: &str, (waiting, oldest): (u32, u64), in_target: u32) ->
             interval: Some(counters(100, in_target)),
             previous: Some(counters(120, 100)),
             today: Some(counters(4_800, 4_000)),
+        }),
+        rolling: Some(api::RollingCounters {
+            window_ms: 900_000,
+            counters: Some(counters(100, in_target)),
+            ..Default::default()
         }),
         expected_head_of_line_ms: Some(40_000),
         expected_queue_length_ms: Some(55_000),
@@ -458,6 +479,33 @@ pub(super) fn snapshot() -> api::FollowResponse {
     api::FollowResponse { agents: agents(), contacts, ..base_snapshot(Some("lviv")) }
 }
 
+/// Returns a response with all sites in service, all queues open and on target, and no alarms.
+pub(super) fn healthy_snapshot() -> api::FollowResponse {
+    let mut answer = base_snapshot(None);
+    answer.cluster.as_mut().expect("a cluster").alarms.clear();
+    for (queue, (waiting, in_target)) in
+        answer.queues.iter_mut().zip([((3, 12), 86), ((0, 0), 95), ((1, 4), 92)])
+    {
+        let (config, agents) = (queue.config.take(), queue.agents);
+        *queue = api::QueueStatus { config, agents, ..self::queue("", "", waiting, in_target) };
+    }
+    answer
+}
+
+/// Returns the response of a node in kyiv that has reached no other site for 38 seconds.
+pub(super) fn no_quorum_snapshot() -> api::FollowResponse {
+    let mut answer = healthy_snapshot();
+    let freshness = answer.freshness.as_mut().expect("freshness");
+    (freshness.leader, freshness.age_ms) = (None, Some(38_000));
+    let cluster = answer.cluster.as_mut().expect("a cluster");
+    for node in cluster.nodes.iter_mut().filter(|node| node.site != "kyiv") {
+        node.heard_ms = Some(38_000);
+    }
+    cluster.lines.retain(|line| line.from == "kyiv");
+    cluster.lines.iter_mut().for_each(|line| line.round_trip_us = None);
+    answer
+}
+
 /// Returns a response in which lviv is draining and no site is lost.
 pub(super) fn draining_snapshot() -> api::FollowResponse {
     use stored::site_state::{Draining, State};
@@ -512,23 +560,34 @@ pub(super) fn loss_progress() -> FailoverProgress {
     }
 }
 
-/// Returns recent service levels, in which one queue deteriorates and another is idle for a while.
-pub(super) fn service_levels() -> Vec<api::ReportRow> {
-    const QUARTER_MS: u64 = 900_000;
-    let row = |queue: &str, back: u64, in_target: u32| api::ReportRow {
-        from_ms: NOW_MS / QUARTER_MS * QUARTER_MS - back * QUARTER_MS,
-        id: queue.into(),
-        contacts: Some(stored::QueueCounters {
-            offered: 100,
-            answered: 100,
-            answered_in_target: in_target,
-            ..stored::QueueCounters::default()
-        }),
-        ..api::ReportRow::default()
+/// Returns the nodes' points for `range`. Twenty minutes ago, dnipro was lost, traffic peaked and the
+/// service level dipped.
+pub(super) fn series(range: api::GetCurveRequest) -> Vec<Point> {
+    let step_ms = (range.to_ms - range.from_ms) / u64::from(range.points);
+    let mut arrived = 0.0;
+    let point = |at: u64| {
+        let at_ms = range.from_ms + at * step_ms;
+        let minutes_ago = NOW_MS.saturating_sub(at_ms) as f64 / 60_000.0;
+        let dip = (1.0 - (minutes_ago - 18.0).abs() / 12.0).max(0.0);
+        let decline = (1.0 - minutes_ago / 4.0).max(0.0);
+        let ripple = (at_ms / 60_000 * 7 % 5) as f64;
+        arrived += (30.0 + 20.0 * dip + ripple) * step_ms as f64 / 60_000.0;
+        Point {
+            at_ms,
+            waiting: (2.0 + ripple + 24.0 * dip + 8.0 * decline) as u64,
+            rolling_offered: 1_000,
+            rolling_answered_in_target: (920.0 - 200.0 * dip - 155.0 * decline) as u64,
+            rolling_abandoned: (15.0 + 30.0 * dip + 15.0 * decline) as u64,
+            rolling_handling_ms: (800.0 + 150.0 * dip) as u64,
+            rolling_available_ms: 130,
+            longest_wait_ms: ((8.0 + 60.0 * dip + 70.0 * decline) * 1_000.0) as u64,
+            arrived_today: Some(arrived as u64),
+            sites: 3,
+            sites_in_service: if (16.0..20.1).contains(&minutes_ago) { 2 } else { 3 },
+            ..Point::default()
+        }
     };
-    let billing = (2..16).map(|back| row("billing", back, 70 + back as u32 * 2));
-    let support = (2..16).filter(|back| *back > 6).map(|back| row("support", back, 80));
-    billing.chain(support).collect()
+    (0..range.points.into()).map(point).collect()
 }
 
 /// Returns recent events, newest first: a brief loss of dnipro and the ongoing loss of lviv.
@@ -575,18 +634,11 @@ pub(super) fn history() -> WindowHistory {
         freshness: Some(freshness),
         cluster: Some(cluster),
         queues,
-        ..Default::default()
-    };
-    let point = |back: u64| Point {
-        at_ms: NOW_MS - back * 240_000,
-        waiting: if back == 5 { 31 } else { 11 },
-        offered: 100,
-        answered_in_target: if back > 5 { 90 } else { 50 + 4 * back },
-        busy: 45,
-        free: 12,
-        sites: 3,
-        sites_in_service: if matches!(back, 0 | 5) { 2 } else { 3 },
-        ..Point::default()
+        wait_reasons: vec![api::QueueWaitReason {
+            queue: "billing".into(),
+            stage: "queued".into(),
+            excluded: exclusions(),
+        }],
     };
     let event = |index: u64, event| api::PastEvent {
         at_ms: AT_MS - 1_000 * (48_000 - index),
@@ -603,7 +655,6 @@ pub(super) fn history() -> WindowHistory {
     };
     WindowHistory {
         screen: Some(screen),
-        points: (0..60).rev().map(point).collect(),
         events: vec![
             event(48_000, Event::AlarmRaised(raised)),
             event(47_998, Event::Site(SiteChanged { site: "dnipro".into(), state: Some(lost) })),

@@ -1,4 +1,4 @@
-//! Keyboard-only searches from the wallboard. An in-process node serves the session's requests
+//! Keyboard-only searches from the overview. An in-process node serves the session's requests
 //! through the CLI code.
 
 use std::ffi::OsString;
@@ -102,7 +102,8 @@ fn caller_is_found_by_four_digits_in_seven_keys() {
     session.press("/0138<enter>");
     session.serve_requests(&node);
     let text = session.text();
-    let rows: Vec<_> = text.lines().filter(|line| line.contains("+380")).collect();
+    let rows: Vec<_> =
+        text.lines().filter(|line| line.contains("voice ") && line.contains("+380")).collect();
     // The number that ends with the digits comes first.
     assert!(rows.len() == 2 && rows[0].contains("+380441230138"), "{text}");
     assert!(rows[0].contains("2026-12-21 10:42") && rows[0].contains("Шевченко"), "{text}");
@@ -147,7 +148,7 @@ fn site_is_found_by_name_and_opened() {
     session.press("/Львів<enter>");
     session.serve_requests(&node);
     let text = session.text();
-    assert!(text.lines().any(|line| line.contains("  site ") && line.contains("Львів")), "{text}");
+    assert!(text.lines().any(|line| line.contains("▌site ") && line.contains("Львів")), "{text}");
     session.press("<enter>");
     assert_eq!(session.model.view(), &View::for_object("site", "lviv"));
 }

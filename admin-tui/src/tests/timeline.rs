@@ -1,4 +1,4 @@
-//! Tests for the timeline view: the historical wallboard and its events.
+//! Tests for the timeline view: the historical overview and its events.
 
 use std::time::Duration;
 
@@ -25,6 +25,7 @@ impl Session {
     fn respond_with_history(&mut self) -> Window {
         let (number, window) = self.last_history_request();
         self.deliver(Message::History { number, history: Ok(Box::new(sample::history())) });
+        self.respond_with_series();
         window
     }
 }
@@ -35,8 +36,12 @@ fn timeline_renders_at_every_size() {
         let text = language.scope(|| {
             let mut session = Session::new(appearance, size);
             session.deliver_snapshot(sample::snapshot());
-            session.press("thhhhh");
+            session.respond_with_series();
+            session.deliver(super::screens::events_message());
+            session.press("t");
             session.respond_with_history();
+            // Jump to the first event.
+            session.press(" ");
             session.respond_with_history();
             session.text()
         });
@@ -59,58 +64,40 @@ fn past_is_clearly_labelled_and_one_key_returns() {
     session.wait(Duration::from_secs(2));
     assert!(session.shows("HISTORY: "));
     session.press("n");
-    assert_eq!(session.model.breadcrumbs(), [View::Wallboard]);
+    assert_eq!(session.model.breadcrumbs(), [View::Overview]);
     assert!(!session.shows("HISTORY") && !session.shows("dnipro is lost"), "{}", session.text());
 }
 
 #[test]
-fn timeline_shows_agents_by_state() {
-    // Bars accompany the numbers if there is room.
-    for (size, bar) in [((80, 24), ""), ((130, 40), " █")] {
-        let mut session = Session::with_sample();
-        session.deliver(Message::Resized(size.0, size.1));
-        session.press("t");
-        session.respond_with_history();
-        let text = session.text();
-        let bars = text.lines().find(|line| line.starts_with('4')).expect("bars");
-        for expected in ["28 talking", "4 ringing", "4 wrap-up", "3 not ready", "18 unreachable"] {
-            assert!(bars.contains(&format!("{expected}{bar}")), "{text}");
-        }
-    }
-}
-
-#[test]
-fn timeline_shows_which_sites_absorbed_lost_site_load() {
-    for size in [(80, 24), (130, 40), (200, 50)] {
-        let mut session = Session::with_sample();
-        session.deliver(Message::Resized(size.0, size.1));
-        session.press("t");
-        session.respond_with_history();
-        let expected =
-            "contacts via dnipro: 14 handled at dnipro, 3 at kyiv, 2 at lviv, 12 waiting";
-        assert!(session.shows(expected), "{}", session.text());
-    }
-}
-
-#[test]
-fn queue_time_series_end_at_selected_moment() {
+fn past_overview_shows_agents_flows_and_wait_reason_of_that_moment() {
     let mut session = Session::with_sample();
+    session.deliver(Message::Resized(200, 50));
     session.press("t");
     session.respond_with_history();
-    let request = session.effects.iter().rev().find_map(|effect| match effect {
-        Effect::ReadServiceLevels { from_ms, to_ms: Some(to_ms) } => Some((*from_ms, *to_ms)),
-        _ => None,
-    });
-    let (from_ms, to_ms) = request.expect("a query for the preceding hours");
-    assert_eq!((sample::NOW_MS - to_ms, to_ms - from_ms), (1_200_000, 8 * 3_600_000));
-    let cells = |session: &Session| {
-        let text = session.text();
-        let line = text.lines().find(|line| line.contains("billing") && line.contains("80/20"));
-        line.expect("a row").chars().filter(|c| ('▁'..='█').contains(c)).count()
+    for expected in [
+        "18 unreachable",
+        "contacts via dnipro: 14 handled at dnipro, 3 at kyiv, 2 at lviv, 12 waiting",
+        "billing wait reason: ",
+    ] {
+        assert!(session.shows(expected), "{expected}: {}", session.text());
+    }
+}
+
+#[test]
+fn brackets_chart_each_queue_over_the_shown_period() {
+    let mut session = Session::with_sample();
+    session.respond_with_series();
+    session.press("t");
+    let window = session.respond_with_history();
+    session.press("]");
+    let is_queue_series = |effect: &Effect| {
+        matches!(effect, Effect::ReadSeries { key, range }
+            if key.queue.as_deref() == Some("billing") && range.from_ms == window.from_ms)
     };
-    assert_eq!(cells(&session), 2, "only the dashboard snapshot's own data is shown");
-    session.deliver(Message::Hours { to_ms: Some(to_ms), rows: Some(sample::service_levels()) });
-    assert!(cells(&session) > 10, "{}", session.text());
+    assert!(session.effects.iter().any(is_queue_series), "{:?}", session.effects);
+    assert!(session.shows(" · billing "), "{}", session.text());
+    session.press("[");
+    assert!(!session.shows(" · billing "), "the centre is charted again: {}", session.text());
 }
 
 #[test]
@@ -168,9 +155,9 @@ fn timeline_lists_alarm_acknowledgement_with_note() {
     let event = api::PastEvent { at_ms: sample::NOW_MS, index: 48_000, event };
     let past = WindowHistory { events: vec![event], ..sample::history() };
     session.deliver(Message::History { number, history: Ok(Box::new(past)) });
-    let text = session.text();
-    let row = text.lines().find(|line| line.contains("petro")).expect("a row");
-    assert!(row.ends_with(" site-lost:dnipro: the carrier looks for the break"), "{text}");
+    let text = session.model.timeline.events[0].text();
+    assert_eq!(text, "petro: alarm acknowledge site-lost:dnipro: the carrier looks for the break");
+    assert!(session.shows("» petro: alarm acknowledge"), "{}", session.text());
 }
 
 #[test]
@@ -179,10 +166,10 @@ fn clicking_chart_jumps_to_that_moment() {
     session.press("t");
     let window = session.respond_with_history();
     session.now += Duration::from_secs(1);
-    // The first cell is to the right of the series labels.
-    session.deliver(Message::Mouse(MouseAction::Click(9, 3)));
+    let (x, y) = session.find("100% ┤");
+    session.deliver(Message::Mouse(MouseAction::Click(x + 6, y)));
     let clicked = session.respond_with_history();
-    assert!(clicked.at_ms - window.from_ms < 300_000, "{clicked:?}");
+    assert!(clicked.at_ms - window.from_ms < 10_000, "{clicked:?}");
 }
 
 #[test]

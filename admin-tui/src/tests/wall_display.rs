@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
-use i18n::Language;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 
 use super::screens::APPEARANCE;
 use super::{Session, sample};
+use crate::data::time_series::SeriesKey;
 use crate::data::views::View;
 use crate::state::message::{Effect, Message};
 
@@ -35,7 +35,7 @@ fn positions(session: &Session, texts: &[&str]) -> Vec<(usize, usize)> {
 
 #[test]
 fn wall_layout_is_stable() {
-    let texts = ["● dnipro", "● kyiv", " lviv", "billing  ", "support  ", "vip  "];
+    let texts = ["╭ Alarms", "╭ billing", "╭ support", "╭ vip"];
     for size in [(80, 24), (130, 40), (200, 50)] {
         let mut calm = sample::draining_snapshot();
         calm.cluster.as_mut().expect("a cluster").alarms.clear();
@@ -58,13 +58,9 @@ fn wall_layout_is_stable() {
 }
 
 #[test]
-fn adjacent_numbers_are_separated() {
-    let session = wall_display_session((80, 24), sample::snapshot());
-    assert!(session.shows("vip  opens in 80m  "), "{}", session.text());
-    Language::Russian.scope(|| {
-        let session = wall_display_session((40, 10), sample::snapshot());
-        assert!(session.shows(" 10 1мин 20с "), "{}", session.text());
-    });
+fn closed_queue_shows_when_it_opens() {
+    let session = wall_display_session((120, 36), sample::snapshot());
+    assert!(session.line_containing("╭ vip").contains("closed until 11:20"), "{}", session.text());
 }
 
 #[test]
@@ -72,7 +68,7 @@ fn wall_uses_large_digits_only_when_all_queues_fit() {
     let mut answer = sample::snapshot();
     answer.queues[1].waiting = 7;
     let session = wall_display_session((200, 50), answer.clone());
-    assert!(session.shows("██████") && session.shows("8h ago"), "{}", session.text());
+    assert!(session.shows("██████") && session.shows("100% ┤"), "{}", session.text());
     // With too many queues for large digits, each gets a single line.
     let one = answer.queues[1].clone();
     answer.queues = (10..30)
@@ -90,14 +86,16 @@ fn wall_uses_large_digits_only_when_all_queues_fit() {
 #[test]
 fn wall_requests_statistics_without_rows_and_exits_on_escape() {
     let mut session = wall_display_session((200, 50), sample::snapshot());
-    let reads = |effect: &Effect| matches!(effect, Effect::ReadServiceLevels { to_ms: None, .. });
+    let key = SeriesKey::default();
+    session.deliver(Message::Series { key, points: None });
+    let reads =
+        |effect: &Effect| matches!(effect, Effect::ReadSeries { key, .. } if key.queue.is_some());
     assert!(session.effects.iter().any(reads), "{:?}", session.effects);
-    session.deliver(Message::Hours { to_ms: None, rows: Some(sample::service_levels()) });
     let looked_at = &session.model.last_subscription;
     assert!(looked_at.rows.is_none() && looked_at.patient, "{looked_at:?}");
-    assert!(session.shows("up to 1s old") && session.shows("Esc wallboard"), "{}", session.text());
+    assert!(session.shows("Esc Overview"), "{}", session.text());
     session.press("<esc>");
-    assert_eq!(*session.model.view(), View::Wallboard);
+    assert_eq!(*session.model.view(), View::Overview);
 }
 
 #[test]

@@ -27,7 +27,7 @@ pub(super) fn on_narration(model: &mut Model, narration: Narration, effects: &mu
         // Clear the notice that announced this failure.
         model.notice = None;
         if !is_busy {
-            go(model, View::Wallboard, effects);
+            go(model, View::Overview, effects);
             open(model, View::Failover(Loss::Site(site)), effects);
         }
     }
@@ -47,10 +47,10 @@ pub(super) fn inject_fault(model: &mut Model, fault: DemoFault, effects: &mut Ve
     }
 }
 
-/// Suggests killing a site once the wallboard has been quiet for a while.
+/// Suggests killing a site once the overview has been quiet for a while.
 pub(super) fn suggest_fault(model: &mut Model) {
     let is_free = model.notice.is_none() && model.input.is_none() && model.prompts.is_empty();
-    let is_first = *model.view() == View::Wallboard && out_of_service_site(model).is_none();
+    let is_first = *model.view() == View::Overview && out_of_service_site(model).is_none();
     let now = model.now;
     let Some(spectacle) = &mut model.demo else { return };
     let is_due =

@@ -14,7 +14,7 @@ use crate::view;
 /// Starts the recommended command for the selected alarm, with the usual plan and confirmation.
 pub(super) fn prepare(model: &mut Model, effects: &mut Vec<Effect>) {
     let alarm = match model.view() {
-        View::Wallboard => view::selected_alarm(model),
+        View::Overview => view::selected_alarm(model),
         _ => model.selected(),
     };
     let Some(alarm) = alarm else { return reject_without_row(model) };

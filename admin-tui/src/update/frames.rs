@@ -4,34 +4,13 @@
 use std::time::Duration;
 
 use super::update;
-use crate::data::views::View;
 use crate::state::message::{Effect, Message};
 use crate::state::model::Model;
+use crate::state::refresh::FramePace;
+use crate::state::verdict::Verdict;
 
-/// Returns the interval between routine frames. Lists with a running timer in every row would
-/// otherwise saturate a slow link.
-fn frame_interval(view: &View) -> Duration {
-    match view {
-        // Applies only when no snapshot arrives; see `snapshot_redraw_delay`.
-        View::Wallboard => Duration::from_millis(3_500),
-        View::WallDisplay => Duration::from_millis(1_250),
-        View::Agents => Duration::from_secs(1),
-        _ => Duration::from_millis(250),
-    }
-}
-
-/// Returns the time since the last frame after which a new snapshot is drawn immediately, or `None`
-/// to wait for the next routine frame.
-///
-/// Snapshots arrive every second, so the wallboard draws every third and the wall display draws
-/// each, while it is still fresh.
-fn snapshot_redraw_delay(view: &View) -> Option<Duration> {
-    match view {
-        View::Wallboard => Some(Duration::from_millis(2_750)),
-        View::WallDisplay => Some(Duration::from_millis(900)),
-        _ => None,
-    }
-}
+/// For this long after input, data that the input may have requested is drawn on arrival.
+const RESPONSE_WINDOW: Duration = Duration::from_secs(2);
 
 /// Schedules the frames of a console session. It reads no clock: times are passed in, relative to
 /// the start of the session.
@@ -54,10 +33,10 @@ enum NextFrame {
 
 impl FrameScheduler {
     /// Returns when the next frame is due, or `None` if nothing has changed.
-    pub(crate) fn next_at(&self, view: &View) -> Option<Duration> {
+    pub(crate) fn next_at(&self, model: &Model) -> Option<Duration> {
         match self.next {
             NextFrame::AfterChange => None,
-            NextFrame::Throttled => Some(self.last_drawn + frame_interval(view)),
+            NextFrame::Throttled => Some(self.last_drawn + FramePace::of(model).interval),
             NextFrame::Immediate => Some(self.last_drawn),
         }
     }
@@ -91,20 +70,25 @@ impl FrameScheduler {
             | Message::Resized(..)
             | Message::Prompt(_)
             | Message::TaskFinished { .. }
-            | Message::PageText { .. }
             | Message::Found { .. }
-            | Message::Failover { .. }
-            | Message::Drills { .. }
             | Message::History { .. }
+            | Message::Series { points: Some(_), .. }
             | Message::Agents(_)
             | Message::Elevated(_)
             | Message::Narration(_)
             | Message::Notice(_) => true,
-            Message::Tick => false,
-            Message::Snapshot { .. } if model.dashboard().is_some() => {
-                snapshot_redraw_delay(model.view())
-                    .is_some_and(|after| now.saturating_sub(self.last_drawn) >= after)
+            // These are also polled, which must not set the pace on a slow link.
+            Message::PageText { .. } | Message::Failover { .. } | Message::Drills { .. }
+                if !model.is_low_bandwidth
+                    || model.page.received_at.is_none() && model.page.failover.is_none() =>
+            {
+                true
             }
+            Message::WaitReason(_) => now.saturating_sub(model.last_input_at) < RESPONSE_WINDOW,
+            Message::Tick => false,
+            Message::Snapshot { .. } if model.dashboard().is_some() => FramePace::of(model)
+                .snapshot_delay
+                .is_some_and(|after| now.saturating_sub(self.last_drawn) >= after),
             _ => model.dashboard().is_none(),
         }
     }
@@ -117,9 +101,11 @@ struct UrgentState {
     alarms: Vec<(String, bool)>,
     /// Each site's state, and whether it is unreachable.
     sites: Vec<(&'static str, bool)>,
-    /// Flags for the leader, staleness, connectivity, and the data that loads after the first
-    /// snapshot.
-    flags: [bool; 6],
+    verdict: Option<Verdict>,
+    /// The time of the newest event, unless bandwidth is short.
+    event_ms: Option<u64>,
+    /// Whether the data that loads after the first snapshot has arrived.
+    loaded: [bool; 2],
 }
 
 impl UrgentState {
@@ -130,12 +116,15 @@ impl UrgentState {
         Self {
             alarms: alarms.map(|alarm| (alarm.id.clone(), alarm.critical)).collect(),
             sites: sites.map(|site| (site.state, site.silent)).collect(),
-            flags: [
-                dashboard.is_some_and(|dashboard| dashboard.freshness.leader.is_some()),
-                dashboard.is_some_and(|dashboard| dashboard.is_stale(model.now)),
-                model.outage.is_none(),
+            verdict: model.latest().map(|dashboard| Verdict::of(model, dashboard)),
+            event_ms: model
+                .recent_events
+                .events
+                .first()
+                .map(|event| event.at_ms)
+                .filter(|_| !model.is_low_bandwidth),
+            loaded: [
                 dashboard.is_some_and(|dashboard| model.has_rows(dashboard)),
-                model.wait_reasons.reason().is_some(),
                 model.recent_events.is_loaded(),
             ],
         }

@@ -17,6 +17,7 @@ use crate::components::key::KeyPress;
 use crate::components::layout;
 use crate::components::text_input::TextInput;
 use crate::data::failover::{LAST_DRILL, Loss};
+use crate::data::outage::current_outage;
 use crate::data::views::View;
 use crate::keymap::actions::{self, FilledTemplate, KeyAction};
 use crate::state::completion;
@@ -123,7 +124,7 @@ fn on_answer_key(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
         }
         (PromptAnswer::Text(typing) | PromptAnswer::Secret(typing), key) => _ = typing.on_key(key),
     }
-    question.scroll = question.scroll.min(view::scroll_max(model.size, &question));
+    question.scroll = question.scroll.min(view::scroll_max(model, &question));
     model.prompts.push_front(question);
 }
 
@@ -362,6 +363,10 @@ fn on_shortcut(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
         KeyAction::ShowOutcome => show_outcome(model, effects),
         KeyAction::Open => open_selected(model, effects),
         KeyAction::Move(step) => move_cursor(model, step),
+        KeyAction::ScrollSideways(columns) => {
+            let scrolled = model.page.scroll_right.saturating_add_signed(columns);
+            model.page.scroll_right = scrolled.min(view::page_overflow(model));
+        }
         KeyAction::Mark => marks::toggle_mark(model),
         KeyAction::MarkRange => marks::mark_range(model),
         KeyAction::MarkAll => marks::mark_all(model),
@@ -388,7 +393,7 @@ fn on_shortcut(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
         KeyAction::Timeline => open_timeline(model, effects),
         KeyAction::MoveTimeline(travel) => navigate_timeline(model, travel, effects),
         KeyAction::Failover => {
-            let loss = view::current_outage(model).unwrap_or(Loss::Drill(LAST_DRILL));
+            let loss = model.latest().and_then(current_outage).unwrap_or(Loss::Drill(LAST_DRILL));
             open(model, View::Failover(loss), effects);
         }
         KeyAction::Report => {

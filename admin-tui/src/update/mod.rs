@@ -27,6 +27,7 @@ use crate::components::list::ListState;
 use crate::data::dashboard::Dashboard;
 use crate::data::failover::{FailoverProgress, Loss};
 use crate::data::search::SearchResults;
+use crate::data::time_series::SeriesKey;
 use crate::data::views::View;
 use crate::state::demo::{current_narration, is_outdated};
 use crate::state::message::{Effect, Message, RequestRecord};
@@ -70,9 +71,10 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
                     model.store_snapshot(dashboard);
                     let is_news =
                         before.is_some() && before != model.latest().map(Dashboard::site_states);
-                    if is_news && *model.view() == View::Wallboard {
-                        // Refresh the event list on the next tick.
-                        model.page.requested_at = None;
+                    if is_news {
+                        model.recent_events.expire();
+                        read_recent_events(model, &mut effects);
+                        read_outage(model, &mut effects);
                     }
                 }
                 Err(failure) => model.on_feed_lost(failure.why, false),
@@ -84,7 +86,10 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
         }
         Message::Prompt(prompt) => model.prompts.push_back(prompt),
         Message::TaskProgress { task, text: words } => model.add_task_message(task, words),
-        Message::TaskFinished { task, text, failure } => model.finish_task(task, text, failure),
+        Message::TaskFinished { task, text, failure } => {
+            model.finish_task(task, text, failure);
+            model.recent_events.expire();
+        }
         Message::PageText { number, text } => {
             if model.page.complete_request(number) {
                 model.page.lines = text.lines().map(str::to_owned).collect();
@@ -110,6 +115,7 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
             }
         }
         Message::Failover { number, progress } => {
+            model.site_outage.on_response(number, progress.as_deref().ok());
             if model.page.complete_request(number) {
                 match progress {
                     // The events do not yet include the loss being narrated.
@@ -120,6 +126,7 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
                         if let Some(drill) = &progress.drill {
                             model.replace_view(View::Failover(Loss::Drill(drill.id)));
                         }
+                        model.site_outage.update(&progress);
                         model.page.failover = Some(*progress);
                     }
                     Err(failure) => model.page.lines = vec![failure.why],
@@ -150,23 +157,8 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
                 Err(_) => {}
             }
         }
-        Message::Events { number, to_ms, events } => {
-            model.page.complete_request(number);
-            model.recent_events.merge(to_ms, events.ok());
-        }
-        Message::Hours { to_ms, rows } => {
-            let hours = if to_ms.is_some() {
-                &mut model.timeline.service_levels
-            } else {
-                &mut model.service_levels
-            };
-            match rows {
-                // The operator may have selected another moment since.
-                Some(_) if to_ms.is_some_and(|to_ms| !hours.covers(to_ms)) => {}
-                Some(rows) => hours.store(rows),
-                None => hours.schedule_retry(now),
-            }
-        }
+        Message::Events { to_ms, events } => model.recent_events.merge(to_ms, events.ok()),
+        Message::Series { key, points } => model.series.store(&key, points, now),
         Message::WaitReason(reason) => model.wait_reasons.store(reason),
         Message::Agents(agents) => {
             model.completion.store(agents);
@@ -175,13 +167,16 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
         }
         Message::History { number, history } => {
             model.timeline.on_response(number, history, now);
+            if let Some(past) = &mut model.timeline.dashboard {
+                past.active_ms =
+                    model.series.get(&SeriesKey::default()).active_ms(past.freshness.now_ms);
+            }
             if *model.view() == View::Timeline {
                 // The list was replaced. If the selected row is gone, the cursor keeps its
                 // position.
                 model.set_list_state(ListState { is_new: true, ..model.list_state() });
             }
             read_history(model, &mut effects);
-            read_service_levels(model, &mut effects);
         }
         Message::BacklogCleared { moment_ms, cleared_ms } => {
             model.backlog.store(moment_ms, cleared_ms)
@@ -224,6 +219,7 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
     if model.last_subscription != requested {
         effects.push(Effect::Subscribe(model.last_subscription.clone()));
     }
+    read_for_selection(model, &mut effects);
     effects
 }
 
@@ -287,8 +283,8 @@ fn on_tick(model: &mut Model, effects: &mut Vec<Effect>) {
 
 /// Requests data that snapshots do not include, if it is due and no request is in flight.
 pub(super) fn read_view(model: &mut Model, effects: &mut Vec<Effect>) {
-    read_service_levels(model, effects);
-    read_wait_reason(model, effects);
+    read_recent_events(model, effects);
+    read_outage(model, effects);
     read_history(model, effects);
     read_backlog_cleared(model, effects);
     if !model.frozen {
@@ -316,13 +312,6 @@ pub(super) fn read_view(model: &mut Model, effects: &mut Vec<Effect>) {
                 effects.push(Effect::ReadFailoverTimeline { number, loss, now_ms });
             }
         }
-        View::Wallboard if model.dashboard().is_none() || !view::has_events(model.size) => {}
-        View::Wallboard => {
-            // The range includes the current instant.
-            let (number, to_ms) = (model.request_page(), model.now_ms() + 1);
-            let from_ms = model.recent_events.next_start_ms(to_ms);
-            effects.push(Effect::ReadEventRange { number, from_ms, to_ms });
-        }
         View::Operations => {
             // The audit log groups agent moves begun by one action into one operation.
             read_audit_log(model, effects);
@@ -340,45 +329,52 @@ fn read_audit_log(model: &mut Model, effects: &mut Vec<Effect>) {
     effects.push(Effect::ReadAuditLog { number, from_ms: last.map(|entry| entry.at_ms) });
 }
 
-/// Requests the service levels leading up to the displayed snapshot, if the view shows them.
-fn read_service_levels(model: &mut Model, effects: &mut Vec<Effect>) {
-    if model.frozen {
-        return;
-    }
-    let (now, now_ms) = (model.now, model.dashboard().map(|dashboard| dashboard.now_ms(model.now)));
-    let (hours, until_ms, to_ms) = match model.view() {
-        View::Wallboard | View::WallDisplay | View::Queues => {
-            (&mut model.service_levels, now_ms, None)
-        }
-        View::Timeline if model.timeline.is_loaded() => {
-            let past =
-                model.timeline.dashboard.as_ref().map(|dashboard| dashboard.freshness.now_ms);
-            (&mut model.timeline.service_levels, past, past)
-        }
-        _ => return,
-    };
-    let from_ms = until_ms.and_then(|until_ms| hours.request_if_due(now, until_ms));
-    effects.extend(from_ms.map(|from_ms| Effect::ReadServiceLevels { from_ms, to_ms }));
-}
-
-/// Requests the reason why contacts are waiting in the worst queue, if the view shows it.
-fn read_wait_reason(model: &mut Model, effects: &mut Vec<Effect>) {
-    if *model.view() != View::Wallboard || model.frozen || !view::has_lists(model) {
-        return;
-    }
-    let queue = model.dashboard().and_then(|dashboard| view::worst_queue(model, dashboard));
-    if let Some(queue) = queue.filter(|queue| view::has_waiting(queue)).map(|row| row.id.clone())
-        && model.wait_reasons.start_if_due(model.now)
+/// Requests the time series and the wait reason that the screen shows, which depend on the cursor.
+fn read_for_selection(model: &mut Model, effects: &mut Vec<Effect>) {
+    let Some(dashboard) = model.dashboard() else { return };
+    let shown = view::shown_series(model);
+    let explained =
+        view::selected_queue(model, dashboard).filter(|queue| queue.total_waiting() > 0);
+    let explained = explained.map(|queue| queue.id.clone());
+    if let Some(queue) = explained.filter(|_| !model.frozen)
+        && model.wait_reasons.start_if_due(&queue, model.now)
     {
         effects.push(Effect::ReadWaitReason(queue));
+    }
+    let request = model.request_series(&shown);
+    effects.extend(request.map(|(key, range)| Effect::ReadSeries { key, range }));
+}
+
+/// Requests the phases of the current site outage, if the view shows them beside other panes.
+fn read_outage(model: &mut Model, effects: &mut Vec<Effect>) {
+    if matches!(model.view(), View::Overview | View::Sites) && !model.frozen {
+        let Some(loss) = model.site_outage.due_loss(model.now) else { return };
+        let (number, now_ms) = (model.next_request_id(), model.now_ms());
+        model.site_outage.on_request(number, model.now);
+        effects.push(Effect::ReadFailoverTimeline { number, loss, now_ms });
+    }
+}
+
+/// Requests the recent events, which most views show beside their own content.
+fn read_recent_events(model: &mut Model, effects: &mut Vec<Effect>) {
+    let is_shown = model.dashboard().is_some() && !layout::is_compact(model.size);
+    if is_shown && !model.frozen && model.recent_events.start_if_due(model.now) {
+        // The range includes the current instant.
+        let to_ms = model.now_ms() + 1;
+        let from_ms = model.recent_events.next_start_ms(to_ms);
+        effects.push(Effect::ReadEventRange { from_ms, to_ms });
     }
 }
 
 /// Requests when the backlog of the displayed site loss was cleared, if that preceded the first
 /// snapshot.
 fn read_backlog_cleared(model: &mut Model, effects: &mut Vec<Effect>) {
-    let View::Failover(Loss::Drill(_) | Loss::Site(_)) = model.view() else { return };
-    let progress = model.page.failover.as_ref().filter(|progress| progress.lost_ms.is_some());
+    let progress = match model.view() {
+        View::Failover(_) => model.page.failover.as_ref(),
+        View::Overview | View::Sites => model.site_outage.progress(),
+        _ => None,
+    };
+    let progress = progress.filter(|progress| progress.lost_ms.is_some());
     let Some(moment_ms) = progress.map(|progress| progress.began_ms) else { return };
     let until_ms = model.backlog.query_if_due(moment_ms, model.now);
     effects.extend(until_ms.map(|until_ms| Effect::ReadBacklogCleared { moment_ms, until_ms }));
@@ -387,7 +383,8 @@ fn read_backlog_cleared(model: &mut Model, effects: &mut Vec<Effect>) {
 /// Requests the history for the selected moment, unless already loaded.
 pub(super) fn read_history(model: &mut Model, effects: &mut Vec<Effect>) {
     if *model.view() == View::Timeline {
-        model.timeline.set_width(view::chart_width(model.size));
+        let cells = view::chart_width(model);
+        model.timeline.set_width(cells);
         let requested = model.timeline.request_if_due(model.now);
         let read = |(number, window, before)| Effect::ReadHistory { number, window, before };
         effects.extend(requested.map(read));

@@ -42,18 +42,24 @@ pub(super) fn on_mouse(model: &mut Model, action: MouseAction, effects: &mut Vec
                 marks::mark_range(model);
             }
         }
+        MouseAction::Click(x, view::TAB_BAR_ROW) => {
+            if let Some(tab) = view::tab_at(model, x) {
+                go(model, tab, effects);
+            }
+        }
         // The second click of a double click was meant for the previous view.
         MouseAction::Click(..)
             if model.now.saturating_sub(model.view_opened_at) < DOUBLE_CLICK_WINDOW => {}
-        MouseAction::Click(x, y) if *model.view() == View::Wallboard => {
+        MouseAction::Click(x, y) if *model.view() == View::Overview => {
             match view::list_at(model, x, y) {
                 // Events have no list of their own, so open the object that the event concerns.
-                Some((View::Wallboard, row)) => {
-                    let object = row.and_then(|id| view::detail_view(model, &View::Wallboard, &id));
+                Some((View::Overview, row)) => {
+                    let object = row.and_then(|id| view::detail_view(model, &View::Overview, &id));
                     if let Some(object) = object {
                         open(model, object, effects);
                     }
                 }
+                Some((View::Help, row)) => model.overview_cursor = row.map(|id| (View::Help, id)),
                 Some((view, selected)) => {
                     go(model, view, effects);
                     model.set_list_state(ListState {
@@ -66,13 +72,16 @@ pub(super) fn on_mouse(model: &mut Model, action: MouseAction, effects: &mut Vec
             }
         }
         MouseAction::Click(x, y) if *model.view() == View::Timeline => {
-            match view::cell_at(model.size, x, y) {
+            match view::cell_at(model, x, y) {
                 Some(cell) => {
                     let now_ms = model.now_ms();
                     model.timeline.go_to_cell(cell, now_ms);
                     read_history(model, effects);
                 }
-                None => click_row(model, (x, y), effects),
+                None => match view::list_at(model, x, y) {
+                    Some((View::Queues, queue)) => model.timeline.queue = queue,
+                    _ => click_row(model, (x, y), effects),
+                },
             }
         }
         MouseAction::Click(x, y) => click_row(model, (x, y), effects),
@@ -83,6 +92,7 @@ pub(super) fn on_mouse(model: &mut Model, action: MouseAction, effects: &mut Vec
 /// column.
 fn click_row(model: &mut Model, (x, y): (u16, u16), effects: &mut Vec<Effect>) {
     let area = view::list_area(model);
+    let Some(x) = x.checked_sub(area.x).filter(|x| *x < area.width) else { return };
     if y == area.y {
         let listing = view::listing(model, model.view(), &model.list_state());
         let column = listing.and_then(|listing| column_at(&listing, area.width, x));

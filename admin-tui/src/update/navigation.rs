@@ -5,7 +5,8 @@ use i18n::tr;
 use super::subscription::node_sorted_columns;
 use super::{read_history, read_view};
 use crate::components::list::ListState;
-use crate::data::views::{View, WallboardRow};
+use crate::data::time_series::SeriesKey;
+use crate::data::views::{OverviewRow, View};
 use crate::keymap::actions::{CursorMove, TimelineMove};
 use crate::state::message::Effect;
 use crate::state::model::Model;
@@ -39,17 +40,17 @@ pub(super) fn go_back(model: &mut Model, effects: &mut Vec<Effect>) {
     model.set_list_state(place);
 }
 
-/// Returns to the previous view, or to the wallboard if there is none.
+/// Returns to the previous view, or to the overview if there is none.
 pub(super) fn close_view(model: &mut Model, effects: &mut Vec<Effect>) {
     if model.breadcrumbs().len() > 1 {
         unfreeze(model);
         model.pop_view();
         read_view(model, effects);
-    } else if *model.view() != View::Wallboard {
-        go(model, View::Wallboard, effects);
+    } else if *model.view() != View::Overview {
+        go(model, View::Overview, effects);
     } else {
         // Reset the cursor to the queue that most needs attention.
-        model.wallboard_cursor = None;
+        model.overview_cursor = None;
     }
 }
 
@@ -64,19 +65,21 @@ pub(super) fn open_selected(model: &mut Model, effects: &mut Vec<Effect>) {
     }
 }
 
-/// Returns the row under the cursor, including on the wallboard.
-pub(super) fn row_under_cursor(model: &Model) -> Option<WallboardRow> {
+/// Returns the row under the cursor, including on the overview.
+pub(super) fn row_under_cursor(model: &Model) -> Option<OverviewRow> {
     match model.view() {
-        View::Wallboard => view::selected_row(model),
+        View::Overview => view::selected_row(model),
         list => model.selected().map(|id| (list.clone(), id)),
     }
 }
 
 pub(super) fn move_cursor(model: &mut Model, step: CursorMove) {
-    if *model.view() == View::Wallboard {
-        return move_wallboard_cursor(model, step);
+    if *model.view() == View::Overview {
+        return move_overview_cursor(model, step);
     }
-    let height = usize::from(view::list_area(model).height).saturating_sub(1).max(1);
+    // A list has a line of headings, and a text view has none.
+    let headings = usize::from(model.view().is_list());
+    let height = usize::from(view::list_area(model).height).saturating_sub(headings).max(1);
     let half = isize::try_from(height / 2).unwrap_or(1).max(1);
     let rows = match step {
         CursorMove::Rows(rows) => rows,
@@ -95,8 +98,8 @@ pub(super) fn move_cursor(model: &mut Model, step: CursorMove) {
     model.set_list_state(place);
 }
 
-/// Moves the cursor through the wallboard's lists.
-fn move_wallboard_cursor(model: &mut Model, step: CursorMove) {
+/// Moves the cursor through the overview's panes.
+fn move_overview_cursor(model: &mut Model, step: CursorMove) {
     let spots = view::selectable_rows(model);
     let Some(last) = spots.len().checked_sub(1) else { return };
     let chosen = view::selected_row(model);
@@ -106,7 +109,7 @@ fn move_wallboard_cursor(model: &mut Model, step: CursorMove) {
         CursorMove::Rows(rows) => at.saturating_add_signed(rows).min(last),
         CursorMove::First => 0,
         CursorMove::Last => last,
-        // Go to the next list, wrapping around.
+        // Go to the next pane, wrapping around.
         CursorMove::HalfScreens(1..) => {
             let next = spots[at..].iter().position(|(list, _)| *list != spots[at].0);
             next.map_or(0, |rows| at + rows)
@@ -116,7 +119,7 @@ fn move_wallboard_cursor(model: &mut Model, step: CursorMove) {
             first_beside(before).unwrap_or(0)
         }
     };
-    model.wallboard_cursor = spots.get(to).cloned();
+    model.overview_cursor = spots.get(to).cloned();
 }
 
 /// Sorts the open list by the next sortable column or, if `reverse` is set, reverses the order.
@@ -147,8 +150,13 @@ fn sortable_columns(model: &Model, list_state: &ListState) -> &'static [usize] {
 
 /// Opens the timeline at the current time.
 pub(super) fn open_timeline(model: &mut Model, effects: &mut Vec<Effect>) {
-    let (now_ms, cells) = (model.now_ms(), view::chart_width(model.size));
-    model.timeline.open(now_ms, cells);
+    let now_ms = model.now_ms();
+    let span_ms = model.series.get(&SeriesKey::default()).live_span_ms(now_ms);
+    // The chart's width is set once the view is open.
+    model.timeline.open(now_ms, span_ms, 1);
+    if let Some((View::Queues, queue)) = &model.overview_cursor {
+        model.timeline.queue = Some(queue.clone());
+    }
     open(model, View::Timeline, effects);
 }
 
@@ -163,6 +171,7 @@ pub(super) fn navigate_timeline(
         TimelineMove::ZoomOut => model.timeline.zoom(true, now_ms),
         TimelineMove::ZoomIn => model.timeline.zoom(false, now_ms),
         TimelineMove::ToggleContacts => model.timeline.toggle_contact_events(),
+        TimelineMove::Queues(step) => model.timeline.queue = view::adjacent_queue(model, step),
         TimelineMove::There => {
             let at_ms = model.selected().and_then(|id| view::moment(model, &id));
             match at_ms {
@@ -170,7 +179,7 @@ pub(super) fn navigate_timeline(
                 None => return reject_without_row(model),
             }
         }
-        TimelineMove::ReturnToPresent => return go(model, View::Wallboard, effects),
+        TimelineMove::ReturnToPresent => return go(model, View::Overview, effects),
     }
     read_history(model, effects);
 }

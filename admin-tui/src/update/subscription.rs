@@ -3,7 +3,7 @@
 use acd::board::AgentActivity;
 use acd::ids::{QueueId, SiteId};
 use acd::limits::LABEL_BYTES_MAX;
-use cli::status::{SiteRow, state_keywords};
+use cli::status::state_keywords;
 use cli::text::labels;
 use i18n::{SearchTerm, localise_static, tr};
 use proto::api::v1 as api;
@@ -12,6 +12,7 @@ use proto::stored::v1::Channel;
 
 use crate::components::layout;
 use crate::components::list::{ListState, MARKED_MAX};
+use crate::data::dashboard::Site;
 use crate::data::views::View;
 use crate::state::columns::{AGENT_COLUMNS, CONTACT_COLUMNS};
 use crate::state::model::Model;
@@ -30,11 +31,6 @@ impl Model {
             if place.mark_all_pending { (0, MARKED_MAX as u32) } else { (skip, size) };
         let rows = match self.view() {
             View::Agents => Some(Rows::Agents(agent_window(&place, skip, size))),
-            View::Wallboard if view::has_agents(self.size) => Some(Rows::Agents(AgentWindow {
-                order: api::AgentOrder::Presence.into(),
-                size: height.min(1_000) as u32,
-                ..AgentWindow::default()
-            })),
             View::Operations => {
                 let moved = AgentWindow { moved: true, size: 1_000, ..AgentWindow::default() };
                 Some(Rows::Agents(moved))
@@ -49,7 +45,8 @@ impl Model {
             _ => None,
         };
         // These views are drawn at most once a second, and urgent changes still arrive immediately.
-        let patient = matches!(self.view(), View::Wallboard | View::WallDisplay);
+        let patient = self.is_low_bandwidth && rows.is_none()
+            || matches!(self.view(), View::Overview | View::WallDisplay);
         let mut wanted = api::FollowRequest { rows, tag: self.last_subscription.tag, patient };
         // Until new rows arrive, the console may show other rows of the same list, but not rows of
         // a different list.
@@ -186,7 +183,7 @@ fn agent_window(list_state: &ListState, skip: u64, size: u32) -> AgentWindow {
 fn contact_window(
     queue: &str,
     list_state: &ListState,
-    sites: &[SiteRow],
+    sites: &[Site],
     skip: u64,
     size: u32,
 ) -> ContactWindow {

@@ -1,6 +1,6 @@
 //! Which key bindings apply to the rows on screen.
 
-use super::wallboard::selected_alarm;
+use super::overview::selected_alarm;
 use crate::keymap::actions::{BindingScope, KeyAction, KeyBinding};
 use crate::state::model::Model;
 
@@ -9,8 +9,8 @@ impl KeyBinding {
     pub(crate) fn is_available(&self, model: &Model) -> bool {
         match (self.on, self.action) {
             (BindingScope::Demo, _) => model.demo.is_some(),
-            // The wallboard has other rows besides alarms.
-            (BindingScope::View("wallboard"), KeyAction::FirstStep) => {
+            // The overview has other rows besides alarms.
+            (BindingScope::View("overview"), KeyAction::FirstStep) => {
                 selected_alarm(model).is_some()
             }
             _ => true,

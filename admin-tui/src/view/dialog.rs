@@ -1,128 +1,154 @@
 //! The confirmation dialog, which shows a command's plan and its prompt.
 
-use std::borrow::Cow;
-
 use cli::audit_log::shell_line;
 use i18n::{localise_static, tr};
-use ratatui::layout::Rect;
+use ratatui::layout::{Margin, Rect};
 
+use super::banner::FrameAreas;
 use crate::components::canvas::Canvas;
-use crate::components::theme::Tone;
-use crate::components::wrap::wrap_line;
+use crate::components::pane::{Border, Pane};
+use crate::components::rich_text::{RichText, cells, key_hint, rich};
+use crate::components::theme::{Ground, Tone};
+use crate::components::wrap::{wrap, wrap_paragraph};
 use crate::state::model::{CommandPrompt, Model, PromptAnswer};
 
-/// The dialog's lines other than the plan and prompt: the command, a separator, the input and the
-/// key hints.
-const CHROME_LINES: u16 = 4;
+/// The minimum and maximum width of the dialog's text. Plans are made for 80 columns.
+const TEXT_WIDTH_MIN: u16 = 56;
+const TEXT_WIDTH_MAX: u16 = 100;
 
-/// The dialog's wrapped text.
-struct DialogContents<'a> {
-    plan: Vec<Cow<'a, str>>,
-    question: Vec<Cow<'a, str>>,
-    /// Number of plan lines visible at once.
+/// The dialog's wrapped text and its position.
+struct Dialog {
+    plan: Vec<String>,
+    question: Vec<RichText>,
+    /// The number of plan lines visible at once.
     plan_height: u16,
+    /// The cells between the frame and the text, horizontally and vertically.
+    padding: Margin,
+    area: Rect,
 }
 
-impl<'a> DialogContents<'a> {
-    fn new((width, height): (u16, u16), question: &'a CommandPrompt) -> Self {
-        let fitting = |text: &'a str| -> Vec<Cow<'a, str>> {
-            let wrap = |line| wrap_line(Cow::Borrowed(line), usize::from(width - 1), Tone::Plain);
-            text.lines().flat_map(wrap).map(|(line, _)| line).collect()
-        };
-        let (plan, mut question) = (fitting(&question.text), fitting(&question.question));
-        // Keep the cluster name and banner visible.
-        let plan_height = usize::from(height - 2 - CHROME_LINES);
-        // Keep at least one line of the plan visible.
-        if question.len() >= plan_height {
-            question.truncate(plan_height - 1);
-            if let Some(last) = question.last_mut() {
-                *last = format!("{last} …").into();
-            }
+impl Dialog {
+    fn new(model: &Model, prompt: &CommandPrompt) -> Self {
+        // Keep the status line and the banner visible.
+        let banner = FrameAreas::of(model).banner;
+        let top = if banner.is_empty() { 1 } else { banner.bottom() };
+        let (width, height) = (model.size.0, model.size.1 - top);
+        let widest =
+            prompt.text.lines().chain(prompt.question.lines()).map(cells).max().unwrap_or(0);
+        let wanted = widest.max(cells(&title(model, prompt))).clamp(TEXT_WIDTH_MIN, TEXT_WIDTH_MAX);
+        let side = (width.saturating_sub(wanted + 2) / 2).clamp((width < 80).into(), 2);
+        let text_width = wanted.min(width - 2 - 2 * side);
+        let plan: Vec<_> = prompt
+            .text
+            .trim_end()
+            .lines()
+            .flat_map(|line| wrap(line, text_width.into(), "    "))
+            .collect();
+        let mut question: Vec<_> = prompt
+            .question
+            .lines()
+            .flat_map(|line| wrap_paragraph(line, text_width, Tone::Title))
+            .collect();
+        // The frame and the input take three rows, and at least one line of the plan stays visible.
+        let room = usize::from(height - 3);
+        if question.len() >= room {
+            question.truncate(room - 1);
+            let last = question.pop().unwrap_or_default();
+            question.push(last.and(" …", Tone::Title));
         }
-        let plan_height = plan.len().min(plan_height - question.len()) as u16;
-        Self { plan, question, plan_height }
+        let plan_height = plan.len().min(room - question.len()) as u16;
+        let text_height = plan_height + question.len() as u16 + 1;
+        let padding = Margin::new(side, (text_height + 5 <= height).into());
+        let size = (
+            text_width + 2 + 2 * side,
+            text_height + 2 + padding.vertical * (2 + u16::from(plan_height > 0)),
+        );
+        let area = Rect::new((width - size.0) / 2, top + (height - size.1) / 2, size.0, size.1);
+        Self { plan, question, plan_height, padding, area }
     }
+}
+
+/// Returns the command line that is prompting.
+fn title(model: &Model, prompt: &CommandPrompt) -> String {
+    let task = model.tasks().iter().find(|task| task.number == prompt.task);
+    task.map(|task| shell_line(&task.line)).unwrap_or_default()
 }
 
 /// Returns the maximum scroll offset of the plan.
-pub(crate) fn scroll_max(size: (u16, u16), prompt: &CommandPrompt) -> usize {
-    let DialogContents { plan, plan_height, .. } = DialogContents::new(size, prompt);
+pub(crate) fn scroll_max(model: &Model, prompt: &CommandPrompt) -> usize {
+    let Dialog { plan, plan_height, .. } = Dialog::new(model, prompt);
     plan.len() - usize::from(plan_height)
 }
 
-pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, question: &CommandPrompt) {
-    let Rect { x, y, width, height } = canvas.area;
-    let DialogContents { plan, question: prompt_lines, plan_height } =
-        DialogContents::new((width, height), question);
-    let tall = plan_height + prompt_lines.len() as u16 + CHROME_LINES;
-    let area = Rect { x, y: y + height - tall, width, height: tall };
-    let mut window = canvas.clipped(area);
-    window.clear();
-    window.stale = false;
-    let line = model.tasks().iter().find(|task| task.number == question.task);
-    let title = line.map_or_else(String::new, |task| format!(" {}", shell_line(&task.line)));
-    window.text(0, 0, width, &title, Tone::Banner);
-    window.paint_row(0, Tone::Banner);
-    let from = question.scroll.min(plan.len() - usize::from(plan_height));
-    for (at, line) in (1..=plan_height).zip(&plan[from..]) {
-        // The first word of a precondition says whether it holds.
-        let tone = match line.trim_start().split("  ").next() {
-            Some(word) if word == localise_static("NO") => Tone::Critical,
-            Some(word) if word == localise_static("ok") => Tone::Good,
-            _ => Tone::Plain,
-        };
-        window.text(1, at, width - 1, line, tone);
-    }
+/// Returns a plan's line, with the verdict of a precondition in its colour.
+pub(super) fn plan_line(line: &str) -> Option<RichText> {
+    let (verdict, rest) = line.trim_start().split_once("  ")?;
+    let tone = [("NO", Tone::Critical), ("ok", Tone::Good)]
+        .into_iter()
+        .find(|(word, _)| localise_static(word) == verdict)?
+        .1;
+    Some(rich(&line[..line.len() - rest.len()], tone.bold()).and(rest, Tone::Plain))
+}
+
+pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, prompt: &CommandPrompt) {
+    let Dialog { plan, question, plan_height, padding, area } = Dialog::new(model, prompt);
+    let from = prompt.scroll.min(plan.len() - usize::from(plan_height));
     let below = plan.len() - from - usize::from(plan_height);
-    window.draw_rule(plan_height + 1);
-    if below > 0 || from > 0 {
-        let more = tr!("console-dialog-scroll", from, below);
-        let more = format!(" {more} ");
-        window.draw_text_right(0, plan_height + 1, width, &more, Tone::Key);
-    }
-    for (at, line) in (plan_height + 2..).zip(&prompt_lines) {
-        window.text(1, at, width - 1, line, Tone::Title);
-    }
-    let mut field =
-        window.clipped(Rect { x: x + 1, y: y + height - 2, width: width - 1, height: 1 });
-    let is_text = match &question.answer {
-        PromptAnswer::YesOrNo => {
-            let (message, tone) = match question.non_latin_pressed {
-                true => (tr!("console-dialog-latin-layout"), Tone::Warning),
-                false => (tr!("console-dialog-default-no"), Tone::Plain),
-            };
-            field.text(0, 0, width, message, tone);
-            false
-        }
-        PromptAnswer::Text(typing) => {
-            field.draw_input_line(0, "> ", typing.before_cursor(), typing.text());
-            true
-        }
-        PromptAnswer::Secret(typing) => {
-            let hidden = |text: &str| "*".repeat(text.chars().count());
-            field.draw_input_line(0, "> ", &hidden(typing.before_cursor()), &hidden(typing.text()));
-            true
-        }
-    };
-    let surplus = match &question.answer {
-        PromptAnswer::Text(typing) => typing.excess_bytes(),
+    let surplus = match &prompt.answer {
+        PromptAnswer::Text(input) => input.excess_bytes(),
         PromptAnswer::YesOrNo | PromptAnswer::Secret(_) => 0,
     };
-    if surplus > 0 {
-        let message = tr!("console-dialog-too-long", surplus);
-        window.text(1, tall - 1, width - 1, &message, Tone::Warning);
-        return;
-    }
-    let keys = match is_text {
-        true => [("Enter", tr!("console-dialog-continue")), ("Esc", tr!("console-dialog-cancel"))],
-        false => [("y", tr!("word-yes")), ("Enter", tr!("word-no"))],
+    let keys = match &prompt.answer {
+        _ if surplus > 0 => rich(tr!("console-dialog-too-long", surplus), Tone::Warning),
+        PromptAnswer::YesOrNo => RichText::join(
+            [key_hint("y", tr!("word-yes")), key_hint("Enter", tr!("word-no"))],
+            "   ",
+        ),
+        _ => RichText::join(
+            [
+                key_hint("Enter", tr!("console-dialog-continue")),
+                key_hint("Esc", tr!("console-dialog-cancel")),
+            ],
+            "   ",
+        ),
     };
-    let mut x = 1;
-    for (key, label) in keys {
-        x = window.draw_spans(
-            x,
-            tall - 1,
-            &[(key, Tone::Key), (" ", Tone::Dim), (label, Tone::Dim)],
-        ) + 3;
+    let hidden = match (from, below) {
+        (0, 0) => String::new(),
+        _ if area.width < 76 => format!("↑{from} ↓{below}"),
+        _ => tr!("console-dialog-scroll", from, below),
+    };
+    canvas.clipped(area.outer(Margin::new(1, 0))).clear();
+    let pane = Pane::new(title(model, prompt)).frame(Tone::Accent, Border::Thick);
+    pane.note(keys).footer(rich(hidden, Tone::Key)).draw(canvas, area);
+    let canvas =
+        &mut canvas.clipped(area.inner(Margin::new(1 + padding.horizontal, 1 + padding.vertical)));
+    let visible = plan[from..].iter().take(plan_height.into());
+    let mut lines: Vec<_> =
+        visible.map(|line| plan_line(line).unwrap_or_else(|| rich(line, Tone::Plain))).collect();
+    lines.extend((plan_height > 0 && padding.vertical > 0).then(RichText::default));
+    lines.extend(question);
+    canvas.put_lines(&lines);
+    let width = canvas.area.width;
+    draw_answer(&mut canvas.region(0, lines.len() as u16, width, 1), prompt);
+}
+
+fn draw_answer(field: &mut Canvas<'_>, prompt: &CommandPrompt) {
+    match &prompt.answer {
+        PromptAnswer::YesOrNo => {
+            let hint = match prompt.non_latin_pressed {
+                true => rich(tr!("console-dialog-latin-layout"), Tone::Warning),
+                false => rich(tr!("console-dialog-default-no"), Tone::Dim),
+            };
+            field.put(0, 0, &hint);
+            return;
+        }
+        PromptAnswer::Text(input) => {
+            field.draw_input_line(0, "> ", input.before_cursor(), input.text())
+        }
+        PromptAnswer::Secret(input) => {
+            let hidden = |text: &str| "*".repeat(text.chars().count());
+            field.draw_input_line(0, "> ", &hidden(input.before_cursor()), &hidden(input.text()));
+        }
     }
+    field.paint(Ground::Selection);
 }

@@ -3,7 +3,7 @@
 
 use i18n::{localise_static, tr};
 
-use super::{display_name, wallboard};
+use super::{display_name, overview};
 use crate::command_line::partial_command::commands;
 use crate::components::canvas::StyledLine;
 use crate::components::key::KeyPress;
@@ -20,11 +20,9 @@ fn general_notes() -> [&'static str; 3] {
 
 /// Returns the view from which help was opened, and its selected row.
 fn origin_view(model: &Model) -> (View, Option<String>) {
-    let view = model.previous_view().cloned().unwrap_or(View::Wallboard);
+    let view = model.previous_view().cloned().unwrap_or(View::Overview);
     let row = match &view {
-        View::Wallboard => {
-            model.wallboard_cursor.clone().or_else(|| wallboard::selected_row(model))
-        }
+        View::Overview => model.overview_cursor.clone().or_else(|| overview::selected_row(model)),
         // Rows in these views are moments and phases, not objects.
         View::Timeline | View::Failover(_) => None,
         list => model.list_state_for(list).selected.map(|id| (list.clone(), id)),
@@ -40,7 +38,7 @@ fn binding_line(
 ) -> StyledLine<'static> {
     let keys: Vec<_> = keys.map(KeyPress::name).collect();
     let (name, help) = (action.name(), action.help_text(row));
-    (format!("  {:<14} {name:<13} {help}", keys.join(" ")).into(), Tone::Plain)
+    (format!("  {:<14} {name:<14} {help}", keys.join(" ")).into(), Tone::Plain)
 }
 
 pub(super) fn lines(model: &Model) -> Vec<StyledLine<'static>> {
@@ -50,7 +48,7 @@ pub(super) fn lines(model: &Model) -> Vec<StyledLine<'static>> {
         .filter(is_available)
         .partition(|action| action.on == BindingScope::Anywhere);
     let title = match &row {
-        Some(row) => format!("{} {} {row}", view.title(), model.appearance.symbols().breadcrumb),
+        Some(row) => format!("{} › {row}", view.title()),
         None => view.title(),
     };
     let heading = |title: &str| -> StyledLine<'static> { (title.to_owned().into(), Tone::Title) };
@@ -61,6 +59,7 @@ pub(super) fn lines(model: &Model) -> Vec<StyledLine<'static>> {
     all.push(heading(tr!("console-help-global")));
     all.extend(everywhere.into_iter().map(|it| binding_line(it, it.keys_in(&view), None)));
     all.extend(general_notes().map(|line| (line.into(), Tone::Plain)));
+    all.extend(model.welcome.iter().map(|line| (line.clone().into(), Tone::Plain)));
     let mut last = String::new();
     for action in BINDINGS.iter().filter(is_available).filter(|action| !action.applies_to(&view)) {
         let title = match action.on {

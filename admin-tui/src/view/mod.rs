@@ -1,39 +1,43 @@
 //! Rendering of all views. Nothing here mutates the model.
 
 mod availability;
+mod banner;
 mod dialog;
 mod frame;
+mod heading;
 mod help;
+mod list_view;
+mod overview;
 mod page;
+mod panes;
 mod tabs;
-mod timeline;
+mod topology;
 mod wall_display;
-mod wallboard;
 
 use cli::audit_log::shell_join;
 use ratatui::layout::Rect;
 
 use self::tabs::{
-    agents, alarm_details, alarms, audit, contacts, failover, nodes, operations, queues,
-    search_results, sites,
+    agents, alarms, audit, contacts, events, failover, nodes, operations, queues, search_results,
+    sites,
 };
-use crate::components::layout::body_area;
 use crate::components::list::{ListState, Listing};
+use crate::data::dashboard::{Dashboard, Queue};
 use crate::data::failover::Loss;
 use crate::data::search::SearchResults;
-use crate::data::views::{View, WallboardRow};
+use crate::data::time_series::SeriesKey;
+use crate::data::views::{OverviewRow, View};
 use crate::state::model::Model;
 
 pub(crate) use self::dialog::scroll_max;
-pub(crate) use self::frame::draw;
-pub(crate) use self::page::{page_line_count, page_text};
-pub(super) use self::tabs::contacts::reasons;
-pub(crate) use self::tabs::failover::{current_outage, phases_text, report_view};
-pub(crate) use self::tabs::queues::{has_waiting, worst as worst_queue};
-pub(crate) use self::timeline::{cell_at, chart_width, moment};
-pub(crate) use self::wallboard::{
-    has_agents, has_events, has_lists, list_at, selectable_rows, selected_alarm, selected_row,
+pub(crate) use self::frame::{TAB_BAR_ROW, draw, tab_at};
+pub(crate) use self::overview::{
+    adjacent_queue, cell_at, chart_width, list_at, selectable_rows, selected_alarm, selected_row,
 };
+pub(crate) use self::page::{page_line_count, page_overflow, page_text};
+pub(super) use self::tabs::contacts::reasons;
+pub(crate) use self::tabs::events::moment;
+pub(crate) use self::tabs::failover::{phases_text, report_view};
 
 /// Returns a view's list, or `None` if the view is not a list or no snapshot has arrived.
 pub(crate) fn listing<'a>(
@@ -48,26 +52,26 @@ pub(crate) fn listing<'a>(
     }
     Some(match view {
         View::Sites => sites::listing(model, dashboard, list_state),
-        View::Queues => queues::listing(model, dashboard, list_state, model.size.0),
+        View::Queues => queues::listing(model, dashboard, list_state),
         View::Contacts(_) => contacts::listing(model, dashboard, list_state),
         View::Agents => agents::listing(model, dashboard, list_state),
         View::Nodes => nodes::listing(dashboard, list_state),
         View::Operations => operations::listing(model, list_state),
         View::Alarms => alarms::listing(model, dashboard, list_state),
         View::Audit => match &model.audit_log {
-            Some(entries) => audit::listing(entries, list_state),
+            Some(entries) => audit::listing(entries, list_state, model.size.0),
             None => Listing::empty(list_state),
         },
-        View::Timeline => timeline::listing(model, list_state),
+        View::Timeline => events::listing(model, list_state),
         View::Found(line) => match model.search.as_ref().filter(|it| it.line == *line) {
             Some(SearchResults { found: Some(found), .. }) => {
-                search_results::listing(found, list_state)
+                search_results::listing(found, list_state, model.size.0)
             }
             Some(_) => Listing { empty_text: "no data from nodes", ..Listing::empty(list_state) },
             None => Listing::empty(list_state),
         },
         View::Failover(_) => failover::listing(model, dashboard, list_state),
-        View::Wallboard | View::WallDisplay => return None,
+        View::Overview | View::WallDisplay => return None,
         View::Help | View::Page(_) | View::Outcome(_) => return None,
     })
 }
@@ -84,11 +88,35 @@ impl Model {
 /// Returns the screen area of the list, including its headings.
 pub(crate) fn list_area(model: &Model) -> Rect {
     match model.view() {
-        View::Timeline => timeline::list_area(model.size),
-        View::Failover(_) => failover::list_area(model.size),
-        View::Alarms => alarm_details::list_area(model.size),
-        _ => body_area(model.size),
+        View::Timeline => overview::event_list_area(model),
+        view if view.is_text() => page::text_area(model),
+        _ => list_view::list_area(model),
     }
+}
+
+/// Returns the queue whose live wait reason the open view shows.
+pub(crate) fn selected_queue<'a>(model: &Model, dashboard: &'a Dashboard) -> Option<&'a Queue> {
+    match model.view() {
+        View::Overview => overview::highlighted_queue(model, dashboard),
+        _ => list_view::detailed_queue(model, dashboard),
+    }
+}
+
+/// Returns the time series that the open view shows: the centre's, and those of its charted queues.
+pub(crate) fn shown_series(model: &Model) -> Vec<SeriesKey> {
+    let queues: Vec<String> = match (model.view(), model.dashboard()) {
+        (View::Overview | View::Timeline, _) => {
+            overview::charted_queue(model).into_iter().collect()
+        }
+        (View::WallDisplay, Some(dashboard)) => wall_display::charted_queues(model, dashboard),
+        (_, Some(dashboard)) => list_view::detailed_queue(model, dashboard)
+            .map(|queue| queue.id.clone())
+            .into_iter()
+            .collect(),
+        (_, None) => Vec::new(),
+    };
+    let subjects = [None].into_iter().chain(queues.iter().map(|queue| Some(queue.as_str())));
+    subjects.map(|queue| panes::chart::series_key(model, queue)).collect()
 }
 
 /// Returns the view opened by row `id` of `view`.
@@ -116,10 +144,9 @@ pub(crate) fn detail_view(model: &Model, view: &View, id: &str) -> Option<View> 
             let entry = model.audit_log.iter().flatten().find(|entry| audit::id(entry) == id)?;
             page(&["audit", "list", "--request", audit::request_id(entry)?])
         }
-        View::Timeline => timeline::object(model, id)?,
+        View::Timeline | View::Overview => events::find(model, id)?.object.clone()?,
         View::Found(_) => search_results::object(model, id)?,
         View::Failover(_) => failover::related_view(model, id)?,
-        View::Wallboard => wallboard::object(model, id)?,
         View::WallDisplay | View::Help | View::Page(_) | View::Outcome(_) => return None,
     })
 }
@@ -136,23 +163,24 @@ fn display_name(model: &Model, view: &View, id: &str) -> Option<String> {
             let entry = model.audit_log.iter().flatten().find(|entry| audit::id(entry) == id)?;
             Some(audit::request_id(entry).unwrap_or(&entry.subject).to_owned())
         }
-        View::Timeline => timeline::name(model, id).filter(|name| !name.is_empty()),
+        View::Timeline | View::Overview => {
+            Some(events::find(model, id)?.name.clone()).filter(|name| !name.is_empty())
+        }
         View::Found(_) => search_results::name(model, id),
-        View::Wallboard => wallboard::name(model, id).filter(|name| !name.is_empty()),
         View::Failover(_) => failover::name(model, id),
         _ => None,
     }
 }
 
 /// Returns a row's name followed by its alphanumeric fields, stripped of symbols. Never empty.
-pub(crate) fn fields(model: &Model, (list, id): &WallboardRow) -> Vec<String> {
+pub(crate) fn fields(model: &Model, (list, id): &OverviewRow) -> Vec<String> {
     let mut fields = vec![display_name(model, list, id).unwrap_or_else(|| id.clone())];
-    // Wallboard panels show the unfiltered rows of their views.
+    // The overview's panes show the unfiltered rows of their views.
     let place = if list == model.view() { model.list_state() } else { ListState::default() };
     let Some(listing) = listing(model, list, &place) else { return fields };
     let at = listing.ids.iter().position(|other| other == id);
     for cell in at.map(listing.row).into_iter().flatten() {
-        let text = model.appearance.without_symbol(&cell.text, cell.tone);
+        let text = cell.text.trim_start_matches(['●', '▲', '✖', '○', '★']).trim();
         let says_something = text.contains(char::is_alphanumeric);
         if says_something && !fields.iter().any(|field| field == text) {
             fields.push(text.to_owned());

@@ -3,31 +3,126 @@
 use cli::audit_log::shell_line;
 use cli::text::sanitise;
 use i18n::{SearchTerm, localise_static, tr};
+use ratatui::layout::{Margin, Rect};
 
+use super::banner::body_area;
+use super::dialog::plan_line;
+use super::heading::{position, title};
 use super::help;
+use super::panes::{CONTEXT_HEIGHT_MIN, draw_context};
 use super::tabs::local_list::NO_MATCH;
 use crate::components::canvas::{Canvas, StyledLine};
+use crate::components::layout::{is_compact, take_top};
+use crate::components::markdown::{self, ReportLine};
+use crate::components::pane::{Pane, content};
+use crate::components::rich_text::{RichText, cells, key_hint, rich};
 use crate::components::theme::Tone;
 use crate::components::wrap::wrap_line;
+use crate::data::dashboard::Dashboard;
 use crate::data::views::View;
 use crate::state::model::{Model, Outcome, Task};
 
-/// Returns the displayed text, wrapped to the screen width.
-fn wrapped_lines(model: &Model) -> Vec<StyledLine<'_>> {
-    let width = usize::from(model.size.0);
-    let mut all = text(model);
-    let place = model.list_state();
-    if !place.filter.is_empty() {
-        let wanted: Vec<_> = place.filter.split_whitespace().map(SearchTerm::new).collect();
-        all.retain(|(line, _)| {
-            let text = i18n::fold(line);
-            is_table_header(line) || wanted.iter().all(|word| word.occurs_in(&text))
+/// The minimum height of a page's pane above other panes.
+const PANE_HEIGHT_MIN: u16 = 8;
+
+/// A line of a page, before wrapping.
+enum PageLine {
+    Text(String, Tone),
+    TableHeader(String),
+    /// A table row, which scrolls sideways instead of wrapping.
+    TableRow(String),
+}
+
+/// Returns the page's lines, with reports laid out and tables recognised.
+fn page_lines(model: &Model) -> Vec<PageLine> {
+    let source = text(model);
+    if markdown::is_report(source.iter().map(|(line, _)| &**line)) {
+        let source: Vec<&str> = source.iter().map(|(line, _)| &**line).collect();
+        let line = |line| match line {
+            ReportLine::Heading(text) => PageLine::Text(text, Tone::Key),
+            ReportLine::Paragraph(text) => {
+                let tone = tone(&text);
+                PageLine::Text(text, tone)
+            }
+            ReportLine::TableHeader(text) => PageLine::TableHeader(text),
+            ReportLine::TableRow(text) => PageLine::TableRow(text),
+        };
+        return markdown::lay_out(&source).into_iter().map(line).collect();
+    }
+    let mut is_in_table = false;
+    let line = |(line, tone): StyledLine<'_>| {
+        is_in_table = is_table_header(&line) || is_in_table && line.contains("  ");
+        match is_in_table {
+            true if is_table_header(&line) => PageLine::TableHeader(line.into()),
+            true => PageLine::TableRow(line.into()),
+            false => PageLine::Text(line.into(), tone),
+        }
+    };
+    source.into_iter().map(line).collect()
+}
+
+/// Returns the displayed rows: filtered, with text wrapped and tables scrolled.
+fn rows(model: &Model) -> Vec<RichText> {
+    let (width, filter) = (text_area(model).width, model.list_state().filter);
+    let mut lines = page_lines(model);
+    if !filter.is_empty() {
+        let wanted: Vec<_> = filter.split_whitespace().map(SearchTerm::new).collect();
+        lines.retain(|line| match line {
+            PageLine::TableHeader(_) => true,
+            PageLine::Text(text, _) | PageLine::TableRow(text) => {
+                let text = i18n::fold(text);
+                wanted.iter().all(|word| word.occurs_in(&text))
+            }
         });
-        if all.is_empty() {
-            all.push((localise_static(NO_MATCH).into(), Tone::Dim));
+        if lines.is_empty() {
+            lines.push(PageLine::Text(localise_static(NO_MATCH).into(), Tone::Dim));
         }
     }
-    all.into_iter().flat_map(|(line, tone)| wrap_line(line, width, tone)).collect()
+    let scrolled = |text: &str| text.chars().skip(model.page.scroll_right).collect::<String>();
+    let label_tone = if *model.view() == View::Help { Tone::Accent } else { Tone::Dim };
+    let to_rows = |line: PageLine| match line {
+        PageLine::TableHeader(text) => vec![rich(scrolled(&text), Tone::Dim)],
+        PageLine::TableRow(text) => vec![rich(scrolled(&text), Tone::Plain)],
+        PageLine::Text(text, tone) => {
+            let rows = wrap_line(text.into(), width.into(), tone).into_iter().enumerate();
+            let row = |(at, (row, tone)): (usize, StyledLine<'_>)| {
+                let labelled = || plan_line(&row).or_else(|| labelled_line(&row, label_tone));
+                (at == 0 && tone == Tone::Plain)
+                    .then(labelled)
+                    .flatten()
+                    .unwrap_or_else(|| rich(&*row, tone))
+            };
+            rows.map(row).collect()
+        }
+    };
+    lines.into_iter().flat_map(to_rows).collect()
+}
+
+/// Sets off the label of a line such as `state  active`. Returns `None` if the line has no label.
+fn labelled_line(line: &str, tone: Tone) -> Option<RichText> {
+    let (_, value) = line.trim_start().split_once("  ")?;
+    Some(rich(&line[..line.len() - value.len()], tone).and(value, Tone::Plain))
+}
+
+/// Returns the screen area that a page's text may fill.
+pub(super) fn text_area(model: &Model) -> Rect {
+    let area = body_area(model);
+    if is_compact(model.size) { area.inner(Margin::new(1, 0)) } else { content(area) }
+}
+
+/// Returns by how many columns the page's widest table exceeds the screen.
+pub(crate) fn page_overflow(model: &Model) -> usize {
+    let width = |line: &PageLine| match line {
+        PageLine::TableHeader(text) | PageLine::TableRow(text) => cells(text),
+        PageLine::Text(..) => 0,
+    };
+    page_lines(model)
+        .iter()
+        .map(width)
+        .max()
+        .unwrap_or(0)
+        .saturating_sub(text_area(model).width)
+        .into()
 }
 
 /// Returns whether a line is a table header, that is, several upper-case words.
@@ -64,7 +159,7 @@ pub(crate) fn page_text(model: &Model) -> Option<String> {
 
 /// Returns the number of lines in the open text view after wrapping.
 pub(crate) fn page_line_count(model: &Model) -> usize {
-    wrapped_lines(model).len()
+    rows(model).len()
 }
 
 /// Returns the tone that highlights CLI warnings and errors.
@@ -98,21 +193,33 @@ fn task_lines(task: &Task) -> Vec<StyledLine<'_>> {
     all
 }
 
-pub(crate) fn draw(canvas: &mut Canvas<'_>, model: &Model) {
-    let lines = wrapped_lines(model);
-    let (width, height) = (canvas.area.width, usize::from(canvas.area.height));
-    let from = model.page.scroll.min(lines.len().saturating_sub(1));
-    let left = lines.get(from..).unwrap_or_default();
-    // Reserve the last line for the overflow hint.
-    let shown = if left.len() > height { height.saturating_sub(1) } else { left.len() };
-    for (y, (line, tone)) in (0..).zip(&left[..shown]) {
-        canvas.text(0, y, width, line, *tone);
+pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard) {
+    let (rows, area) = (rows(model), text_area(model));
+    let visible = &rows[model.page.scroll.min(rows.len().saturating_sub(area.height.into()))..];
+    let more = |below: usize| {
+        rich(if below > 0 { tr!("console-more-lines", below) } else { String::new() }, Tone::Key)
+    };
+    if is_compact(model.size) {
+        // Reserve the last row for the overflow hint.
+        let height = usize::from(area.height);
+        let shown = if visible.len() > height { height - 1 } else { visible.len() };
+        let canvas = &mut canvas.clipped(area);
+        canvas.put_lines(&visible[..shown]);
+        return canvas.put_right(area.width, area.height - 1, &more(visible.len() - shown));
     }
-    let below = left.len() - shown;
-    if below > 0 {
-        let more = format!(" {} ", tr!("console-more-lines", below));
-        canvas.draw_text_right(0, canvas.area.height - 1, width, &more, Tone::Key);
+    let mut frame = canvas.area;
+    let needed = (rows.len().min(1_000) as u16 + 2).max(PANE_HEIGHT_MIN);
+    if frame.height >= needed + CONTEXT_HEIGHT_MIN {
+        let mut rest = frame;
+        frame = take_top(&mut rest, needed);
+        draw_context(canvas, rest, model, dashboard);
     }
+    let sideways = (page_overflow(model) > 0).then(|| key_hint("< >", tr!("console-hint-scroll")));
+    let pane = Pane::titled(title(model)).summary(position(model)).focused(true);
+    let pane = pane
+        .note(sideways.unwrap_or_default())
+        .footer(more(visible.len().saturating_sub(area.height.into())));
+    pane.draw(canvas, frame).put_lines(visible);
 }
 
 #[cfg(test)]

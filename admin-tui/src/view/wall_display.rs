@@ -1,292 +1,249 @@
 //! The wall display: unattended, with a fixed layout that is legible from four metres.
 //!
-//! ```text
-//! alarms, in reserved lines
-//! centre KPIs, three of them large if there is room
-//! ● dnipro        ● kyiv         ✖ lviv lost
-//! queues by id: waiting contacts, service level and its chart for recent hours
-//! ```
+//! KPI tiles and the alarms are at the top. Below, each queue has a tile with its waiting contacts,
+//! its service level and a chart, or a single row if there are too many queues.
 
-use std::iter::repeat_n;
-
-use cli::commands::QueueRow;
-use cli::output::duration;
 use i18n::{localise_static, tr};
 use ratatui::layout::Rect;
-use unicode_width::UnicodeWidthStr;
 
+use super::banner::body_area;
+use super::panes::{chart, kpis};
 use super::tabs::local_list::elapsed_text;
-use super::tabs::{queues, sites};
-use super::wallboard;
+use super::tabs::{alarms, queues};
+use super::topology;
+use crate::components::big_text::block_digits;
 use crate::components::canvas::Canvas;
-use crate::components::digits::{DigitSize, render_digits};
-use crate::components::graph::{chart, sparkline};
+use crate::components::layout::{TWO_COLUMN_WIDTH_MIN, grid, is_compact, take_right, take_top};
+use crate::components::pane::{Border, Pane, content};
+use crate::components::rich_text::{RichText, cells, rich};
 use crate::components::theme::Tone;
-use crate::data::dashboard::Dashboard;
-use crate::data::kpi::{Kpi, level_tone, wait_tone};
-use crate::data::service_levels::INTERVAL_COUNT;
+use crate::components::tile::{SHORT_TILE_HEIGHT, TALL_TILE_HEIGHT};
+use crate::data::dashboard::{Dashboard, Queue};
+use crate::data::format::whole_percent;
+use crate::data::kpi::{level_tone, wait_tone};
+use crate::data::views::View;
 use crate::state::model::Model;
 
-/// Minimum width and height for large KPIs.
-const LARGE_KPI_SIZE_MIN: (u16, u16) = (100, 30);
-/// Minimum width for showing KPIs.
-const KPI_WIDTH_MIN: u16 = 72;
-/// The indices of the KPIs that the wall display draws in large digits: service level, waiting
-/// contacts and occupancy.
-const LARGE_KPIS: [usize; 3] = [0, 2, 4];
-/// Cells reserved for a site's state after its id.
-const STATE_WIDTH: usize = 14;
-/// Minimum width and height of a queue tile.
-const TILE_SIZE_MIN: (u16, u16) = (26, 6);
-/// Minimum width and height of a queue tile with large digits.
-const LARGE_TILE_SIZE_MIN: (u16, u16) = (50, 14);
-/// Width of a single-line queue entry.
-const ROW_WIDTH: u16 = 38;
-/// The minimum height of a multi-line service level chart, in lines.
-const CHART_HEIGHT_MIN: u16 = 4;
-const CHART_HEIGHT_MAX: u16 = 20;
-const QUARTER_MS: u64 = acd::limits::INTERVAL.0;
+/// The minimum view height for large KPIs.
+const TALL_HEIGHT_MIN: u16 = 28;
+/// The minimum width and height of a queue tile.
+const TILE_SIZE_MIN: (u16, u16) = (30, 6);
+/// The minimum content size of a queue tile with double-size digits.
+const LARGE_DIGITS_SIZE_MIN: (u16, u16) = (48, 6);
+/// The minimum size of a queue tile's chart.
+const CHART_SIZE_MIN: (u16, u16) = (30, 6);
+/// The maximum number of queue tiles with charts, which bounds the load on the nodes.
+const CHARTS_MAX: usize = 12;
+/// The width of a single-row queue entry.
+const ROW_WIDTH: u16 = 36;
+
+/// Returns the areas of the KPIs, the alarms and the queues.
+fn areas(model: &Model) -> [Rect; 3] {
+    let mut area = body_area(model);
+    let (kpis, alarms) = match area.height >= TALL_HEIGHT_MIN && area.width >= TWO_COLUMN_WIDTH_MIN
+    {
+        _ if is_compact(model.size) => (1, 1),
+        true => (TALL_TILE_HEIGHT, if area.height >= 40 { 5 } else { 4 }),
+        false => (SHORT_TILE_HEIGHT, 4),
+    };
+    [take_top(&mut area, kpis), take_top(&mut area, alarms), area]
+}
+
+/// Returns the area of each queue's tile, or `None` if they do not all fit.
+fn tiles(area: Rect, count: usize) -> Option<Vec<Rect>> {
+    let count = u16::try_from(count).ok().filter(|count| *count > 0)?;
+    let shapes = (1..=count.min(area.width / TILE_SIZE_MIN.0))
+        .map(|columns| (columns, count.div_ceil(columns)));
+    let fitting = shapes.filter(|(_, rows)| area.height / rows >= TILE_SIZE_MIN.1);
+    // Prefer few empty places, and then tiles about five times as wide as high.
+    let distortion =
+        |(columns, rows): &(u16, u16)| (area.width / columns).abs_diff(area.height / rows * 5);
+    let (columns, rows) =
+        fitting.min_by_key(|shape| (shape.0 * shape.1 - count) * 20 + distortion(shape))?;
+    Some(grid(area, columns, rows).collect())
+}
+
+/// Returns the ids of the queues that have charts.
+pub(super) fn charted_queues(model: &Model, dashboard: &Dashboard) -> Vec<String> {
+    let [.., area] = areas(model);
+    let tiles = tiles(area, dashboard.queues.len()).unwrap_or_default();
+    let charted = dashboard
+        .queues
+        .iter()
+        .zip(tiles)
+        .filter(|(_, tile)| !tile_parts(*tile, dashboard).1.is_empty());
+    charted.map(|(queue, _)| queue.id.clone()).collect()
+}
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard) {
-    let area = canvas.area;
-    let is_roomy = area.width >= LARGE_KPI_SIZE_MIN.0 && area.height >= LARGE_KPI_SIZE_MIN.1;
-    let below = |y: u16| Rect { y: area.y + y, height: area.height.saturating_sub(y), ..area };
-    let alarms: u16 = if area.height >= LARGE_KPI_SIZE_MIN.1 { 3 } else { 2 };
-    wallboard::draw_alarms(canvas, model, dashboard, 0, alarms.into());
-    let mut y = alarms;
-    if area.width >= KPI_WIDTH_MIN {
-        let figures = wallboard::displayed_kpis(model, dashboard);
-        y += match is_roomy {
-            true => draw_large_kpis(&mut canvas.clipped(below(y)), &figures),
-            false => {
-                wallboard::draw_kpis(&mut canvas.clipped(below(y)), model, dashboard, &figures)
-            }
-        };
-    }
-    y += draw_sites(&mut canvas.clipped(below(y)), dashboard);
-    y += u16::from(area.height >= TILE_SIZE_MIN.1 * 2);
-    draw_queues(&mut canvas.clipped(below(y)), model, dashboard);
-}
-
-/// Draws three KPIs in large digits, with the remaining KPIs beside them. Returns the number of
-/// lines used.
-fn draw_large_kpis(canvas: &mut Canvas<'_>, kpis: &[Kpi]) -> u16 {
-    let Rect { x, y, width, .. } = canvas.area;
-    let wide = width / (LARGE_KPIS.len() as u16 + 1);
-    let height = 1 + DigitSize::Small.lines();
-    let part = |at: u16, line: u16, height: u16| Rect {
-        x: x + at * wide,
-        y: y + line,
-        width: wide.saturating_sub(2),
-        height,
-    };
-    let (large, others): (Vec<_>, Vec<_>) =
-        kpis.iter().enumerate().partition(|(at, _)| LARGE_KPIS.contains(at));
-    for (place, (at, figure)) in (0..).zip(large) {
-        // All but the waiting count are per-mille ratios.
-        let is_share = at != LARGE_KPIS[1];
-        let number = figure.value.map(|value| if is_share { value / 10 } else { value });
-        let number = BigNumber { name: figure.name, number, unit: if is_share { "%" } else { "" } };
-        draw_number(&mut canvas.clipped(part(place, 0, height)), &number, figure.tone);
-    }
-    for (line, (_, figure)) in (0..).zip(others) {
-        wallboard::draw_kpi(
-            &mut canvas.clipped(part(LARGE_KPIS.len() as u16, line, 1)),
-            figure,
-            "",
+    let [kpi_area, alarm_area, area] = areas(model);
+    if is_compact(model.size) {
+        canvas.clipped(kpi_area).put(1, 0, &kpis::summary_line(model, dashboard));
+        draw_alarms(canvas.clipped(alarm_area).region(1, 0, area.width - 2, 1), model, dashboard);
+        return draw_rows(
+            &mut canvas.clipped(area).region(1, 0, area.width - 1, area.height),
+            model,
+            dashboard,
         );
     }
-    height + 1
-}
-
-struct BigNumber {
-    name: &'static str,
-    /// The value to display, or `None` if there is no data.
-    number: Option<u64>,
-    unit: &'static str,
-}
-
-/// Draws a number below its label and status symbol.
-fn draw_number(canvas: &mut Canvas<'_>, number: &BigNumber, tone: Tone) {
-    let Rect { width, height, .. } = canvas.area;
-    let BigNumber { name, number, unit } = *number;
-    let symbol = canvas.appearance.symbol(tone);
-    canvas.draw_spans(0, 0, &[(symbol, tone), (" ", Tone::Plain), (name, Tone::Plain)]);
-    let size = if height > DigitSize::Large.lines() { DigitSize::Large } else { DigitSize::Small };
-    let lines = render_digits(canvas.appearance, number, size);
-    if let Some(number) = number
-        && lines.iter().any(|line| line.width() > usize::from(width))
-    {
-        // Too wide for block digits; fall back to plain text.
-        canvas.text(0, 2, width, &number.to_string(), tone);
-        return;
-    }
-    for (y, line) in (1..).zip(&lines) {
-        canvas.text(0, y, width, line, glyph_tone(tone));
-    }
-    let end = lines[0].width() as u16 + 1;
-    canvas.text(end, size.lines(), width, unit, glyph_tone(tone));
-}
-
-/// Returns the tone for large glyphs, whose shape the critical tone's background would obscure.
-fn glyph_tone(tone: Tone) -> Tone {
-    if tone == Tone::Critical { Tone::Warning } else { tone }
-}
-
-/// Draws all sites by id, with status symbols. Returns the number of lines used.
-fn draw_sites(canvas: &mut Canvas<'_>, dashboard: &Dashboard) -> u16 {
-    let longest = dashboard.sites.iter().map(|site| site.id.width()).max().unwrap_or(0);
-    let Rect { x, y, width, .. } = canvas.area;
-    let wide = (longest + STATE_WIDTH) as u16;
-    let across = (width / wide).max(1);
-    for (at, site) in (0..).zip(&dashboard.sites) {
-        let tone = sites::tone(site);
-        let (x, y) = (x + at % across * wide, y + at / across);
-        let state = if tone == Tone::Good { "" } else { site.short_state() };
-        let label = format!("{} {} {state}", canvas.appearance.symbol(tone), site.id);
-        let area = Rect { x, y, width: wide - 1, height: 1 };
-        canvas.clipped(area).text(0, 0, wide - 1, label.trim_end(), tone);
-    }
-    (dashboard.sites.len() as u16).div_ceil(across)
-}
-
-/// Draws the queues by id: as tiles if all fit, otherwise one per line.
-fn draw_queues(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard) {
-    let Rect { x, y, width, height } = canvas.area;
-    let count = dashboard.queues.len() as u16;
-    // Use as few rows as possible and balance the queues across them.
-    let down = count.div_ceil((width / TILE_SIZE_MIN.0).max(1)).max(1);
-    let across = count.div_ceil(down).max(1);
-    let (wide, tall) = (width / across, height / down);
-    if width >= TILE_SIZE_MIN.0 && tall >= TILE_SIZE_MIN.1 {
-        for (at, queue) in (0..).zip(&dashboard.queues) {
-            let (x, y) = (x + at % across * wide, y + at / across * tall);
-            let gap = u16::from(down > 1 && tall > TILE_SIZE_MIN.1);
-            let area = Rect { x, y, width: wide - 2, height: tall - gap };
-            draw_queue_tile(&mut canvas.clipped(area), model, dashboard, queue);
+    kpis::draw(canvas, kpi_area, model, dashboard);
+    let pane = Pane::new(View::Alarms.title()).footer(topology::status_strip(model, dashboard));
+    draw_alarms(pane.draw(canvas, alarm_area), model, dashboard);
+    match tiles(area, dashboard.queues.len()) {
+        Some(tiles) => dashboard
+            .queues
+            .iter()
+            .zip(tiles)
+            .for_each(|(queue, tile)| draw_tile(canvas, tile, model, dashboard, queue)),
+        None => {
+            draw_rows(&mut Pane::new(View::Queues.title()).draw(canvas, area), model, dashboard)
         }
-        return;
     }
-    let across = (width / ROW_WIDTH).max(1);
-    let wide = width / across;
-    let all = usize::from(across * height);
-    let has_rest = dashboard.queues.len() > all;
-    let shown = if has_rest { all.saturating_sub(1) } else { dashboard.queues.len() };
+}
+
+/// Draws the open alarms, worst first. The tab bar counts them all.
+fn draw_alarms(mut canvas: Canvas<'_>, model: &Model, dashboard: &Dashboard) {
+    let (open, Rect { width, height, .. }) = (dashboard.open_alarms(), canvas.area);
+    for (y, alarm) in (0..height).zip(&open) {
+        alarms::draw_line(&mut canvas.region(0, y, width, 1), model, dashboard, alarm);
+    }
+    if open.is_empty() {
+        let status = match model.is_state_unknown(dashboard) {
+            true => rich(tr!("alarm-status-unknown"), Tone::Warning),
+            false => rich("● ", Tone::Good).and(tr!("alarms-none"), Tone::Dim),
+        };
+        canvas.put(0, 0, &status);
+    }
+}
+
+/// Returns the tones of a queue's waiting contacts and of its service level.
+fn tones(queue: &Queue) -> (Tone, Tone) {
+    let wait = wait_tone(queue.oldest_wait_ms.unwrap_or(0), queue.target.within_ms);
+    let waiting = if queue.unserved > 0 { Tone::Critical } else { wait };
+    (waiting, level_tone(queue.recent.service_level().negative, queue.target.percent))
+}
+
+/// Draws the queues one per row, in as many columns as fit.
+fn draw_rows(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard) {
+    let Rect { width, height, .. } = canvas.area;
+    let columns = (width / ROW_WIDTH).max(1);
+    let places = usize::from(columns * height);
+    let count = dashboard.queues.len();
+    let (shown, width) =
+        (if count > places { places.saturating_sub(1) } else { count }, width / columns);
     for (at, queue) in (0..).zip(&dashboard.queues[..shown]) {
-        let (x, y) = (x + at / height * wide, y + at % height);
-        let area = Rect { x, y, width: wide.saturating_sub(2), height: 1 };
-        draw_row(&mut canvas.clipped(area), model, queue);
+        let row = &mut canvas.region(at / height * width, at % height, width.saturating_sub(2), 1);
+        let (end, (waiting, level)) = (row.area.width, tones(queue));
+        let longest =
+            queue.oldest_wait_ms.map(|wait| elapsed_text(model, wait)).unwrap_or_default();
+        row.text(0, 0, end.saturating_sub(23), &queue.id, Tone::Title);
+        row.put_right(
+            end.saturating_sub(17),
+            0,
+            &rich(waiting.flag(&queue.total_waiting().to_string()), waiting),
+        );
+        row.put_right(end.saturating_sub(7), 0, &rich(longest, Tone::Dim));
+        row.put_right(
+            end,
+            0,
+            &rich(level.flag(&whole_percent(queue.recent.service_level().negative)), level),
+        );
     }
-    if has_rest {
-        let label = tr!("list-count-more", count = dashboard.queues.len() - shown);
-        canvas.text((across - 1) * wide, height.saturating_sub(1), wide, &label, Tone::Dim);
-    }
-}
-
-/// Returns the current service level in percent, with its tone.
-fn service_level_percent(queue: &QueueRow) -> (Option<u64>, Tone) {
-    let level = queues::current_service_level(queue);
-    (level.per_mille().map(|level| level / 10), level_tone(level, queue.target.percent))
-}
-
-/// Returns the colour tone for a queue's count of waiting contacts.
-fn waiting_tone(queue: &QueueRow) -> Tone {
-    match wait_tone(queue.oldest_wait_ms.unwrap_or(0), queue.target.within_ms) {
-        _ if queue.unserved > 0 => Tone::Critical,
-        Tone::Plain => Tone::Good,
-        tone => tone,
+    if shown < count {
+        let more = rich(tr!("list-count-more", count = count - shown), Tone::Dim);
+        canvas.put((columns - 1) * width, height.saturating_sub(1), &more);
     }
 }
 
-/// Draws a queue on a single line.
-fn draw_row(canvas: &mut Canvas<'_>, model: &Model, queue: &QueueRow) {
-    let width = canvas.area.width;
-    let (waits, (level, level_tone)) = (waiting_tone(queue), service_level_percent(queue));
-    let symbol = canvas.appearance.symbol(waits);
-    let right = |end: u16| width.saturating_sub(end);
-    canvas.text(0, 0, 1, symbol, waits);
-    canvas.text(2, 0, right(25), &queue.id, Tone::Title);
-    canvas.draw_text_right(right(23), 0, 5, &queue.total_waiting().to_string(), waits);
-    let oldest = queue.oldest_wait_ms.map(|wait| elapsed_text(model, wait)).unwrap_or_default();
-    canvas.draw_text_right(right(17), 0, 8, &oldest, Tone::Plain);
-    let level = level.map(|level| format!("{} {level} %", canvas.appearance.symbol(level_tone)));
-    canvas.draw_text_right(right(8), 0, 8, &level.unwrap_or_default(), level_tone);
+/// Returns the areas of a tile's numbers and of its chart, and the scale of the digits.
+fn tile_parts(tile: Rect, dashboard: &Dashboard) -> (Rect, Rect, u16) {
+    let mut area = content(tile);
+    let is_large = area.width >= LARGE_DIGITS_SIZE_MIN.0 && area.height >= LARGE_DIGITS_SIZE_MIN.1;
+    // Smaller digits are better than no chart.
+    let is_large = is_large && !(10..12).contains(&area.height);
+    let (scale, width, height) =
+        if is_large { (2, LARGE_DIGITS_SIZE_MIN.0, LARGE_DIGITS_SIZE_MIN.1) } else { (1, 26, 4) };
+    if dashboard.queues.len() > CHARTS_MAX {
+        (area, Rect::ZERO, scale)
+    } else if area.height >= height + CHART_SIZE_MIN.1 {
+        let gap = u16::from(area.height > height + CHART_SIZE_MIN.1 + 2);
+        (take_top(&mut area, height + gap), area, scale)
+    } else if area.width >= width + CHART_SIZE_MIN.0 {
+        let chart_width = area.width - width;
+        let chart = take_right(&mut area, chart_width);
+        (area, chart, scale)
+    } else {
+        (area, Rect::ZERO, scale)
+    }
 }
 
-/// Draws a queue tile with block digits and a chart.
-fn draw_queue_tile(
+fn draw_tile(
     canvas: &mut Canvas<'_>,
+    tile: Rect,
     model: &Model,
     dashboard: &Dashboard,
-    queue: &QueueRow,
+    queue: &Queue,
 ) {
-    let Rect { x, y, width, height } = canvas.area;
-    let is_roomy = width >= LARGE_TILE_SIZE_MIN.0 && height >= LARGE_TILE_SIZE_MIN.1;
-    let size = if is_roomy { DigitSize::Large } else { DigitSize::Small };
-    let oldest = queue.oldest_wait_ms.map(|wait| elapsed_text(model, wait)).unwrap_or_default();
-    let waits = waiting_tone(queue);
-    canvas.draw_text_right(0, 0, width, &oldest, glyph_tone(waits));
-    let closed = match queue.reopens_at() {
-        _ if queue.open => String::new(),
-        None => format!("  {}", tr!("state-closed")),
-        Some(_) => {
-            let when = queues::state(queue, dashboard.now_ms(model.now));
-            format!("  {}", tr!("console-wall-opens", when))
-        }
+    let (waiting_tone, level_tone) = tones(queue);
+    let summary = match queue.oldest_wait_ms {
+        _ if !queue.open => rich(queues::state(queue, dashboard.freshness.now_ms), Tone::Warning),
+        Some(wait) => rich(
+            tr!("console-wall-longest", wait = elapsed_text(model, wait)),
+            waiting_tone.problem_or(Tone::Dim),
+        ),
+        None => RichText::default(),
     };
-    // The name is truncated first if space is short.
-    let room = width.saturating_sub(oldest.width() as u16 + 2);
-    canvas.clipped(Rect { x, y, width: room, height: 1 }).draw_spans(
-        0,
-        0,
-        &[
-            (&queue.id, Tone::Title),
-            (&closed, Tone::Warning),
-            ("  ", Tone::Dim),
-            (&queue.name, Tone::Dim),
-        ],
+    let worst = if waiting_tone == Tone::Critical {
+        waiting_tone
+    } else {
+        level_tone.problem_or(waiting_tone)
+    };
+    Pane::new(&queue.id)
+        .summary(summary)
+        .frame(worst.problem_or(Tone::Frame), Border::Rounded)
+        .draw(canvas, tile);
+    let (mut numbers, chart_area, scale) = tile_parts(tile, dashboard);
+    let level_width = numbers.width * 5 / 9;
+    let level_area = take_right(&mut numbers, level_width);
+    let level = queue.recent.service_level().negative.per_mille().map(|tenths| tenths / 10);
+    let waiting = Some(queue.total_waiting().into());
+    draw_number(
+        &mut canvas.clipped(numbers),
+        localise_static("WAITING"),
+        waiting,
+        "",
+        waiting_tone,
+        scale,
     );
-    let half = width / 2;
-    let part = |x: u16, width: u16| Rect { x, y: y + 1, width, height: 1 + size.lines() };
-    let number = Some(u64::from(queue.total_waiting()));
-    let waiting = BigNumber { name: localise_static("WAITING"), number, unit: "" };
-    draw_number(&mut canvas.clipped(part(x, half - 1)), &waiting, waits);
-    let (number, tone) = service_level_percent(queue);
-    let level = BigNumber { name: localise_static("SL NOW"), number, unit: "%" };
-    draw_number(&mut canvas.clipped(part(x + half, width - half)), &level, tone);
-    let above = 2 + size.lines();
-    let area = Rect { y: y + above, height: height.saturating_sub(above), ..canvas.area };
-    draw_chart(&mut canvas.clipped(area), model, dashboard, queue, glyph_tone(tone));
+    draw_number(
+        &mut canvas.clipped(level_area),
+        &queues::level_heading(dashboard),
+        level,
+        "%",
+        level_tone,
+        scale,
+    );
+    if !chart_area.is_empty() {
+        chart::build(chart_area, model, dashboard, Some(&queue.id))
+            .draw(&mut canvas.clipped(chart_area));
+    }
 }
 
-/// Draws the service level of recent hours, with a target line.
-fn draw_chart(
+/// Draws a number in block digits below its label, at the largest scale up to `scale` that fits.
+fn draw_number(
     canvas: &mut Canvas<'_>,
-    model: &Model,
-    dashboard: &Dashboard,
-    queue: &QueueRow,
+    label: &str,
+    number: Option<u64>,
+    unit: &str,
     tone: Tone,
+    scale: u16,
 ) {
-    let Rect { width, height, .. } = canvas.area;
-    let quarters = width.min(INTERVAL_COUNT);
-    let levels = queues::service_level_history(model, dashboard).levels(
-        queue,
-        dashboard.freshness.now_ms,
-        quarters,
-    );
-    if height < CHART_HEIGHT_MIN {
-        canvas.text(0, 0, width, &sparkline(canvas.appearance, levels), tone);
-        return;
+    canvas.put(0, 0, &rich(tone.flag(label), tone.problem_or(Tone::Dim)));
+    let mut sizes = (1..=scale).rev().map(|scale| block_digits(number, scale.into()));
+    let rows = sizes.find(|rows| cells(&rows[0]) < canvas.area.width);
+    let rows = rows.unwrap_or_else(|| vec![number.unwrap_or(0).to_string()]);
+    for (y, row) in (1..).zip(&rows) {
+        canvas.put(0, y, &rich(row, tone));
     }
-    let cells = usize::from(width / quarters.max(1));
-    let levels: Vec<_> = levels.into_iter().flat_map(|level| repeat_n(level, cells)).collect();
-    // Reserve a blank line and the time axis.
-    let lines = (height - 2).min(CHART_HEIGHT_MAX);
-    let target = u64::from(queue.target.percent) * 10;
-    for (y, line) in (1..).zip(chart(canvas.appearance, &levels, target, lines.into())) {
-        canvas.text(0, y, width, &line, tone);
-    }
-    let span = duration(u64::from(quarters) * QUARTER_MS);
-    canvas.text(0, lines + 1, width, &tr!("time-ago", duration = span), Tone::Dim);
-    canvas.draw_text_right(0, lines + 1, levels.len() as u16, tr!("console-time-now"), Tone::Dim);
+    canvas.put(cells(&rows[0]) + 1, rows.len() as u16, &rich(unit, tone.bold()));
 }

@@ -96,7 +96,7 @@ fn bootstrapped_cluster_survives_node_replacement_and_site_loss() {
     world.must_run(&lead);
     // The operator's identity dates from the single-node cluster and lists only that node.
     let console = Pane::open(&world.identity);
-    console.wait_for_text(&["node 1 kyiv"]);
+    console.wait_for_text(&["via kyiv-1"]);
     world.kill("kyiv");
     console.wait_for_text(&["kyiv went down"]);
     world.wait_for_status("somebody leads", |status| {

@@ -347,12 +347,15 @@ fn interactive_demo_covers_call_site_loss_and_partition() {
     let expected = [&["demo"][..], &LIGHT_LOAD, &["--data"]].concat();
     let expected: Vec<_> = expected.into_iter().map(Path::new).chain([&*directory]).collect();
     let mut pane = Pane::run(&expected);
-    let hints = ["New here?", "K: kill a site", "Wallboard: http://"];
+    let hints = ["K kill a site", "Wallboard: http://"];
     let screen = pane.wait_for_text(&hints);
-    pane.wait_for_text(&["read-only", "service level"]);
+    pane.wait_for_text(&["read-only", "Service level"]);
     pane.wait_until("a line of customers", |text| {
-        let after = text.split_once(" waiting ").map_or("", |(_, after)| after);
-        let count = after.split_whitespace().next().and_then(|count| count.parse::<usize>().ok());
+        // The chart's legend has the count on the line below its name.
+        let mut legend = text.lines().skip_while(|line| !line.contains(" waiting  ││"));
+        let reading =
+            legend.nth(1).and_then(|line| line.split("││").next()?.split_whitespace().last());
+        let count = reading.and_then(|count| count.parse::<usize>().ok());
         count >= Some(10)
     });
     let (_, address) =

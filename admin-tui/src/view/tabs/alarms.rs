@@ -1,7 +1,6 @@
 //! The alarm list, with guidance for the selected alarm below it.
 
 use std::borrow::Cow;
-use std::cmp::Reverse;
 
 use cli::commands::{UNSERVED_PREFIX, acknowledged_text, unserved_message};
 use cli::output::duration;
@@ -10,8 +9,10 @@ use proto::stored::v1 as stored;
 use unicode_width::UnicodeWidthStr;
 
 use super::local_list::{EXTRA_WIDTH, ListSpec, SortKey, elapsed_text};
-use super::queues;
-use crate::components::list::{Column, ListState, Listing, cell, number, styled_cell, text, wide};
+use crate::components::canvas::Canvas;
+use crate::components::columns::{Column, number, text, wide};
+use crate::components::list::{ListState, Listing, cell, styled_cell};
+use crate::components::rich_text::{cells, rich};
 use crate::components::theme::Tone;
 use crate::data::dashboard::Dashboard;
 use crate::state::model::Model;
@@ -20,8 +21,8 @@ const fn columns(more: u16) -> [Column; 5] {
     [
         text("ALARM", 24, 3),
         text("", 7 + more * 3, 0),
-        wide("DETAIL", 40, 0),
-        number("SINCE", 7 + more, 1),
+        wide("DETAIL", 20, 0),
+        number("SINCE", 7 + more, 0),
         text("ACKED BY", 18 + more * 2, 2),
     ]
 }
@@ -45,21 +46,8 @@ const SPEC: ListSpec<stored::Alarm> = ListSpec {
     },
 };
 
-/// Returns all alarms: critical first, then newest first, with shelved alarms last.
-pub(crate) fn alarms_by_severity(dashboard: &Dashboard) -> Vec<&stored::Alarm> {
-    let mut alarms: Vec<_> = dashboard.alarms.iter().collect();
-    alarms.sort_by_key(|alarm| {
-        (alarm.shelved_until_ms.is_some(), !alarm.critical, Reverse(alarm.since_ms))
-    });
-    alarms
-}
-
 /// Returns an alarm's text, shortened to `width` cells if possible.
-pub(super) fn alarm_text<'a>(
-    dashboard: &Dashboard,
-    alarm: &'a stored::Alarm,
-    width: u16,
-) -> Cow<'a, str> {
+fn alarm_text<'a>(dashboard: &Dashboard, alarm: &'a stored::Alarm, width: u16) -> Cow<'a, str> {
     let with_number = service_level_text(dashboard, alarm, width)
         .or_else(|| unserved_text(dashboard, alarm, width));
     with_number.map_or_else(|| localise_received(&alarm.text), Cow::Owned)
@@ -67,7 +55,7 @@ pub(super) fn alarm_text<'a>(
 
 /// Returns an alarm's text, adding the age of a site loss if it fits in `width`. For views without
 /// an age column.
-pub(crate) fn text_with_age<'a>(
+fn text_with_age<'a>(
     model: &Model,
     dashboard: &Dashboard,
     alarm: &'a stored::Alarm,
@@ -101,7 +89,7 @@ fn service_level_text(dashboard: &Dashboard, alarm: &stored::Alarm, width: u16) 
     let queue = alarm.id.strip_prefix("queue-behind:")?;
     let row = dashboard.queues.iter().find(|row| row.id == queue)?;
     let target = row.target.percent;
-    let level = queues::current_service_level(row).per_mille()? / 10;
+    let level = row.recent.service_level().negative.per_mille()? / 10;
     let within = duration(row.target.within_ms);
     let message = tr!("console-alarm-service-level", queue, level, within, target);
     Some(match message.width() <= usize::from(width) {
@@ -126,20 +114,32 @@ fn unserved_text(dashboard: &Dashboard, alarm: &stored::Alarm, width: u16) -> Op
     })
 }
 
-/// Returns who acknowledged an alarm, how long ago, and their handover note, formatted for
-/// concatenation. Missing parts are empty.
-pub(crate) fn acknowledgement_parts(
+/// Draws an open alarm on one line, with its owner and as much of the handover note as fits.
+pub(crate) fn draw_line(
+    canvas: &mut Canvas<'_>,
     model: &Model,
     dashboard: &Dashboard,
     alarm: &stored::Alarm,
-) -> [String; 3] {
-    let who = alarm.acknowledged_by.as_ref().map(|by| format!(" · {by}"));
-    let since = alarm.acknowledged_since_ms.map(|since| {
-        let time = elapsed_text(model, dashboard.now_ms(model.now).saturating_sub(since));
-        tr!("alarm-acknowledged-by", who = "", time)
-    });
-    let note = alarm.note.as_ref().map(|note| format!(": {note}"));
-    [who, since, note].map(Option::unwrap_or_default)
+) {
+    let width = canvas.area.width;
+    let tone = if alarm.critical { Tone::Critical } else { Tone::Warning };
+    let text = tone.flag(&text_with_age(model, dashboard, alarm, width.saturating_sub(2)));
+    let mut owners = Vec::new();
+    if let Some(by) = &alarm.acknowledged_by {
+        let acknowledged = tr!("console-alarm-acked-by", by);
+        owners.extend(alarm.note.as_ref().map(|note| format!("{acknowledged}: {note}")));
+        owners.extend([acknowledged, by.clone()]);
+    }
+    let fitting = owners.iter().find(|owner| cells(&text) + cells(owner) + 2 <= width);
+    let owner = rich(fitting.or(owners.last()).cloned().unwrap_or_default(), Tone::Dim);
+    let room = if owner.is_empty() { width } else { width.saturating_sub(owner.width() + 2) };
+    // The subject stands out, and the consequence follows in plain text.
+    let line = match text.split_once(": ") {
+        Some((subject, rest)) => rich(format!("{subject}: "), tone.bold()).and(rest, Tone::Plain),
+        None => rich(text, tone.bold()),
+    };
+    canvas.region(0, 0, room, 1).put(0, 0, &line);
+    canvas.put_right(width, 0, &owner);
 }
 
 pub(crate) fn listing<'a>(
@@ -148,16 +148,15 @@ pub(crate) fn listing<'a>(
     place: &ListState,
 ) -> Listing<'a> {
     let now_ms = dashboard.now_ms(model.now).saturating_add(dashboard.freshness.frozen_ms());
-    let appearance = model.appearance;
     // Approximate width of the column.
     let width = model.size.0 / 2;
-    let mut listing = SPEC.build_listing(alarms_by_severity(dashboard), place, move |alarm| {
+    let mut listing = SPEC.build_listing(dashboard.alarms_by_severity(), place, move |alarm| {
         let tone = match (alarm.shelved_until_ms, alarm.critical) {
             (Some(_), _) => Tone::Dim,
             (None, true) => Tone::Critical,
             (None, false) => Tone::Warning,
         };
-        let symbol = appearance.symbol(tone);
+        let symbol = tone.symbol();
         let state = match tone {
             Tone::Dim => tr!("console-severity-shelved", symbol),
             Tone::Critical => tr!("console-severity-critical", symbol),
@@ -174,10 +173,12 @@ pub(crate) fn listing<'a>(
             cell(&alarm.id),
             styled_cell(state, tone),
             cell(alarm_text(dashboard, alarm, width)),
-            cell(duration(now_ms.saturating_sub(alarm.since_ms))),
+            cell(duration(now_ms.saturating_sub(alarm.since_ms) / 1_000 * 1_000)),
             cell(status),
         ]
     });
+    // The text takes precedence over the id and the owner, which the details pane shows too.
+    listing.columns[2].width = (model.size.0 / 2).min(64);
     if dashboard.alarms.is_empty() && model.is_state_unknown(dashboard) {
         listing.empty_text = "alarm status is unknown";
     }

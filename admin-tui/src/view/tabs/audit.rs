@@ -8,8 +8,10 @@ use cli::output::time;
 use i18n::tr;
 
 use super::local_list::{ListSpec, SortKey};
-use crate::components::list::{Cell, Column, ListState, Listing, cell, styled_cell, text, wide};
+use crate::components::columns::{Column, text, wide};
+use crate::components::list::{Cell, ListState, Listing, cell, styled_cell};
 use crate::components::theme::Tone;
+use crate::data::format::clock_seconds;
 
 /// Returns an audit row's id: the id shared by all commands of its action, or else its log
 /// position.
@@ -60,18 +62,19 @@ fn changes(entry: &AuditRow) -> String {
     fields.map(FieldChange::to_string).collect::<Vec<_>>().join(", ")
 }
 
+/// The minimum screen width for the date of an entry as well as its time.
+const DATE_WIDTH_MIN: u16 = 110;
+
 const COLUMNS: &[Column] = &[
-    text("WHEN", 22, 3),
-    text("USER", 12, 0),
-    text("ACTION", 16, 0),
-    wide("OBJECT", 14, 0),
-    wide("OUTCOME", 10, 2).with_max_width(14),
-    wide("REASON", 12, 1),
-    // Fits an old and a new value. With the preceding columns, it exactly fills a 130-cell
-    // terminal.
+    text("WHEN", 22, 0),
+    wide("USER", 9, 1).with_max_width(14),
+    wide("ACTION", 14, 0).with_max_width(20),
+    wide("OBJECT", 12, 0).with_max_width(40),
+    wide("OUTCOME", 8, 3).with_max_width(14),
+    wide("REASON", 12, 2).with_max_width(40),
     wide("CHANGES", 30, 4),
-    wide("ORIGIN", 16, 6),
-    wide("UNDO WITH", 16, 5),
+    wide("ORIGIN", 16, 6).with_max_width(24),
+    wide("UNDO WITH", 16, 5).with_max_width(30),
 ];
 
 const SPEC: ListSpec<AuditRow> = ListSpec {
@@ -100,10 +103,14 @@ const SPEC: ListSpec<AuditRow> = ListSpec {
     },
 };
 
-pub(crate) fn listing<'a>(entries: &'a [AuditRow], place: &ListState) -> Listing<'a> {
-    SPEC.build_listing(entries, place, |entry| {
+pub(crate) fn listing<'a>(entries: &'a [AuditRow], place: &ListState, width: u16) -> Listing<'a> {
+    let has_date = width >= DATE_WIDTH_MIN;
+    let mut listing = SPEC.build_listing(entries, place, move |entry| {
         vec![
-            cell(time(entry.at_ms)),
+            styled_cell(
+                if has_date { time(entry.at_ms) } else { clock_seconds(entry.at_ms) },
+                Tone::Dim,
+            ),
             cell(&entry.principal),
             cell(entry.command),
             cell(subject(entry)),
@@ -117,5 +124,9 @@ pub(crate) fn listing<'a>(entries: &'a [AuditRow], place: &ListState) -> Listing
                     .unwrap_or_default(),
             ),
         ]
-    })
+    });
+    if !has_date {
+        listing.columns[0] = text("WHEN", 8, 0);
+    }
+    listing
 }

@@ -2,14 +2,14 @@
 
 use api::explain_contact_response::Exclusion;
 use cli::output::duration;
-use cli::status::SiteRow;
 use cli::text::labels;
 use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 
 use super::local_list::{Columns, EXTRA_WIDTH, NO_MATCH, localised_columns};
-use crate::components::list::{Column, ListState, Listing, cell, number, text, wide};
-use crate::data::dashboard::Dashboard;
+use crate::components::columns::{Column, number, text, wide};
+use crate::components::list::{ListState, Listing, cell};
+use crate::data::dashboard::{Dashboard, Site};
 use crate::state::columns::CONTACT_COLUMNS;
 use crate::state::model::Model;
 
@@ -51,8 +51,8 @@ pub(crate) const REASONS_MAX: usize = 3;
 
 /// Returns the site whose agents `rule` excludes, or `None` unless the rule concerns the loss of
 /// exactly one site.
-fn excluded_site<'a>(rule: &str, sites: &'a [SiteRow]) -> Option<&'a str> {
-    let has_excluded = |site: &&SiteRow| {
+fn excluded_site<'a>(rule: &str, sites: &'a [Site]) -> Option<&'a str> {
+    let has_excluded = |site: &&Site| {
         let agents = &site.agents_by_state;
         match rule {
             "unreachable" => agents.unreachable > 0,
@@ -89,7 +89,7 @@ fn available_exclusion(excluded: &[Exclusion], available_agents: u32) -> Option<
 pub(crate) fn why(
     stage: &str,
     excluded: &[Exclusion],
-    sites: &[SiteRow],
+    sites: &[Site],
     available_agents: u32,
     max_reasons: usize,
 ) -> String {
@@ -129,7 +129,7 @@ pub(crate) fn why(
 
 /// Returns every possible text for why a contact is waiting, keyed by the node's exclusion rule
 /// name. The texts omit the skill, agent or site unless the console itself adds it.
-pub(crate) fn reasons(sites: &[SiteRow]) -> Vec<(&'static str, String)> {
+pub(crate) fn reasons(sites: &[Site]) -> Vec<(&'static str, String)> {
     let rule = |rule| {
         let why = labels::short_rule(rule, excluded_site(rule, sites).unwrap_or_default());
         // Include every plural form of "agent", without the count.
@@ -162,7 +162,8 @@ pub(crate) fn listing<'a>(
     let id =
         |row: &api::WaitingContact| row.contact.as_ref().map_or_else(String::new, |c| c.id.clone());
     Listing {
-        columns: localised_columns(COLUMNS),
+        columns: localised_columns(COLUMNS).to_vec(),
+        variable_heading: None,
         ids: dashboard.contacts.iter().map(id).collect(),
         skipped: dashboard.skipped,
         total: dashboard.total,

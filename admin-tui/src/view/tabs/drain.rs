@@ -5,7 +5,7 @@ use cli::output::duration;
 use cli::status::SiteRow;
 use i18n::{localise_static, tr};
 
-use super::failover::Phase;
+use super::phases::Phase;
 use crate::components::theme::Tone;
 use crate::data::dashboard::Dashboard;
 use crate::data::failover::FailoverProgress;
@@ -55,6 +55,13 @@ pub(super) fn phases(
     let drained = match is_drained {
         true => mark_reached(drained("")),
         false => drained(&tr!("console-drain-progress", count = waiting, engaged)),
+    };
+    let drained = match row.drain.as_ref().filter(|_| progress.began_ms > 0) {
+        Some(drain) => drained.with_objective(
+            progress,
+            drain.deadline_ms.saturating_sub(progress.began_ms) / 1_000 * 1_000,
+        ),
+        None => drained,
     };
     let what = tr!("event-site-in-service", site);
     let active = phase("active", progress.active_ms, &what, tr!("console-phase-manual"));

@@ -1,11 +1,10 @@
 //! Fully loaded lists, which the console filters and sorts locally.
 
-use acd::metrics::Ratio;
-use cli::output::{duration, percent, round_for_display};
+use cli::output::{duration, round_for_display};
 use i18n::{CollationKey, Language, SearchTerm, fold};
-use unicode_width::UnicodeWidthStr;
 
-use crate::components::list::{Cell, Column, ListState, Listing};
+use crate::components::columns::Column;
+use crate::components::list::{Cell, ListState, Listing};
 use crate::data::views::View;
 use crate::state::model::Model;
 
@@ -18,35 +17,17 @@ pub(crate) const NO_MATCH: &str = "nothing matches the filter";
 /// Extra cells that words and durations need outside English: `12m 23s` becomes `12мин 23с`.
 pub(crate) const EXTRA_WIDTH: u16 = 2;
 
-/// Returns the extra cells needed in the current language.
-pub(crate) fn extra_width() -> u16 {
-    if Language::current() == Language::English { 0 } else { EXTRA_WIDTH }
-}
-
 /// Returns the columns for the current language.
 pub(crate) fn localised_columns([english, others]: Columns) -> &'static [Column] {
-    if extra_width() == 0 { english } else { others }
-}
-
-/// Formats a ratio for a 7-cell column.
-pub(super) fn ratio_text(ratio: Ratio) -> String {
-    or_dash(ratio.per_mille(), &percent(ratio), 7).to_owned()
-}
-
-/// Returns `text`, or a dash if there is no value and the placeholder text does not fit.
-pub(crate) fn or_dash(value: Option<u64>, text: &str, width: usize) -> &str {
-    if value.is_none() && text.width() > width { "—" } else { text }
+    if Language::current() == Language::English { english } else { others }
 }
 
 /// Formats a running duration. Long-lived views update it in coarse steps, since they may run over
 /// slow links.
 pub(crate) fn elapsed_text(model: &Model, ms: u64) -> String {
-    let stays_open = matches!(model.view(), View::Wallboard | View::WallDisplay | View::Timeline);
+    let stays_open = matches!(model.view(), View::Overview | View::WallDisplay | View::Timeline);
     duration(if stays_open { round_for_display(ms) } else { ms })
 }
-
-/// The pseudo column index that sorts a list by severity, worst first.
-pub(crate) const WORST_FIRST: usize = usize::MAX;
 
 /// The value by which a list row is sorted for a given column.
 #[derive(Clone, Debug)]
@@ -96,7 +77,8 @@ impl<T> ListSpec<T> {
             rows.reverse();
         }
         Listing {
-            columns: localised_columns(self.columns),
+            columns: localised_columns(self.columns).to_vec(),
+            variable_heading: None,
             ids: rows.iter().map(|item| (self.id)(item)).collect(),
             skipped: 0,
             total: rows.len(),

@@ -3,28 +3,31 @@
 use acd::alarm::{CERTIFICATE_LEFT_MIN, DISK_FREE_PERCENT_MIN};
 use cli::output::duration;
 use cli::status::NodeRow;
-use i18n::{localise_static, tr};
+use i18n::localise_static;
 
 use super::local_list::{EXTRA_WIDTH, ListSpec, SortKey};
-use crate::components::list::{Column, ListState, Listing, cell, number, styled_cell, text, wide};
+use crate::components::columns::{Column, number, text, wide};
+use crate::components::list::{ListState, Listing, cell, styled_cell};
 use crate::components::theme::Tone;
 use crate::data::dashboard::Dashboard;
+use crate::data::format::round_trip;
+use crate::data::topology::is_unreachable;
 
 const fn columns(more: u16) -> [Column; 13] {
     [
         number("NODE", 4 + more / 2, 0),
         text("SITE", 10, 0),
         text("ROLE", 8 + more, 2),
-        text("STATE", 9 + more, 0),
+        text("STATE", 12 + more, 0),
         number("APPLIED", 9, 5),
         number("LAG", 5, 1),
-        number("SEEN", 7 + more, 7),
+        number("SEEN", 7 + more, 2),
         number("RTT", 7, 3),
         number("CLOCK", 7, 6),
         number("DISK FREE", 9, 4),
         number("CERTIFICATE", 11, 4),
         text("VERSION", 8, 8),
-        wide("ADDRESS", 10, 9),
+        wide("ADDRESS", 15, 9).with_max_width(30),
     ]
 }
 
@@ -55,20 +58,16 @@ const SPEC: ListSpec<NodeRow> = ListSpec {
     },
 };
 
-/// Formats a round-trip time, such as `0.35ms`.
-pub(super) fn format_round_trip(us: u64) -> String {
-    let hundredths = format!("{:02}", us % 1_000 / 10);
-    tr!("duration-fractional-milliseconds", whole = us / 1_000, hundredths)
-}
-
 pub(crate) fn listing<'a>(dashboard: &'a Dashboard, place: &ListState) -> Listing<'a> {
     let now_ms = dashboard.freshness.now_ms;
     SPEC.build_listing(&dashboard.nodes, place, move |node| {
         let state = match node.state {
-            "leading" | "following" => Tone::Good,
+            "leading" => Tone::Accent,
+            "following" => Tone::Good,
             "joining" | "unknown" => Tone::Warning,
             _ => Tone::Critical,
         };
+        let symbol = if node.state == "leading" { "★" } else { state.symbol() };
         let number = |n: Option<u64>| n.map(|n| n.to_string()).unwrap_or_default();
         let room = node.disk_free_bytes.zip(node.disk_size_bytes);
         let is_full = |(free, size): (u64, u64)| free < size / 100 * DISK_FREE_PERCENT_MIN;
@@ -82,14 +81,23 @@ pub(crate) fn listing<'a>(dashboard: &'a Dashboard, place: &ListState) -> Listin
             cell(node.id.to_string()),
             cell(&node.site),
             cell(node.role_text()),
-            styled_cell(localise_static(node.state), state),
+            styled_cell(format!("{symbol} {}", localise_static(node.state)), state),
             cell(number(node.applied)),
             cell(number(node.lag)),
             cell(node.heard_ms.map(duration).unwrap_or_default()),
-            cell(node.round_trip_us.map(format_round_trip).unwrap_or_default()),
+            // The last round trip to an unreachable node says nothing about the present.
+            cell(
+                node.round_trip_us
+                    .filter(|_| !is_unreachable(node))
+                    .map(round_trip)
+                    .unwrap_or_default(),
+            ),
             cell(node.clock_text()),
-            styled_cell(node.disk_text(), disk_tone),
-            styled_cell(certificate.map(duration).unwrap_or_default(), certificate_tone),
+            styled_cell(disk_tone.flag(&node.disk_text()), disk_tone),
+            styled_cell(
+                certificate_tone.flag(&certificate.map(duration).unwrap_or_default()),
+                certificate_tone,
+            ),
             cell(node.program.as_deref().unwrap_or_default()),
             cell(&node.address),
         ]

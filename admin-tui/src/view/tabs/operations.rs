@@ -1,7 +1,8 @@
 //! The list of operations in progress.
 
 use super::local_list::{EXTRA_WIDTH, ListSpec, SortKey};
-use crate::components::list::{Column, ListState, Listing, cell, styled_cell, text, wide};
+use crate::components::columns::{Column, text, wide};
+use crate::components::list::{ListState, Listing, cell, styled_cell};
 use crate::data::operations::Operation;
 use crate::state::model::Model;
 
@@ -10,8 +11,8 @@ use crate::state::model::Model;
 const fn columns(extra_width: u16) -> [Column; 4] {
     [
         text("KIND", 6 + extra_width * 2, 1),
-        text("DETAIL", 12, 0),
-        wide("PROGRESS", 24, 0),
+        text("DETAIL", 10, 0),
+        wide("PROGRESS", 24, 0).with_max_width(70),
         text("ENDS", 22 + extra_width, 2),
     ]
 }
@@ -34,12 +35,15 @@ const SPEC: ListSpec<Operation> = ListSpec {
 };
 
 pub(crate) fn listing<'a>(model: &'a Model, place: &ListState) -> Listing<'a> {
-    SPEC.build_listing(&model.operations, place, |operation| {
+    let mut listing = SPEC.build_listing(&model.operations, place, |operation| {
         vec![
             styled_cell(operation.kind_text(), operation.tone),
             cell(&operation.description),
             cell(&operation.progress),
             cell(&operation.end_text),
         ]
-    })
+    });
+    let descriptions = model.operations.iter().map(|operation| &operation.description);
+    listing.columns[1] = listing.columns[1].fitted(descriptions, (model.size.0 / 6).max(12));
+    listing
 }

@@ -1,164 +1,121 @@
 //! The list of queues.
 
-use acd::metrics::Ratio;
-use cli::commands::QueueRow;
-use cli::output::{duration, percent};
+use cli::output::duration;
 use i18n::{localise_static, tr};
 
-use super::local_list::{
-    Columns, EXTRA_WIDTH, ListSpec, SortKey, WORST_FIRST, elapsed_text, localised_columns,
-    ratio_text,
-};
-use crate::components::graph::sparkline;
-use crate::components::list::{
-    self, Column, ListState, Listing, cell, number, styled_cell, text, wide,
-};
+use super::local_list::{EXTRA_WIDTH, ListSpec, SortKey, elapsed_text};
+use crate::components::bar::Gauge;
+use crate::components::columns::{Column, number, text, wide};
+use crate::components::list::{Cell, ListState, Listing, cell, count_cell, styled_cell};
 use crate::components::theme::Tone;
-use crate::data::dashboard::Dashboard;
+use crate::data::dashboard::{Dashboard, Queue};
+use crate::data::format::{NO_VALUE, clock_minutes, date_and_time, tenths_percent, whole_percent};
 use crate::data::kpi::{level_tone, wait_tone};
-use crate::data::service_levels::{INTERVAL_COUNT, ServiceLevelHistory};
+use crate::data::queue_problems::QueueProblem;
 use crate::state::model::Model;
 
-/// Index of the current service level column.
-const SERVICE_LEVEL_COLUMN: usize = 5;
+pub(crate) const NO_QUEUES: &str =
+    "no queues yet: create them with `quorumcall apply -f centre.toml`";
 
-/// Sparkline widths (one cell per 15 minutes) with their column sets, widest first.
-const SPARKLINE_LAYOUTS: [(u16, Columns); 3] = [
-    (
-        INTERVAL_COUNT,
-        [
-            &columns(0, "LAST 8 HOURS", INTERVAL_COUNT),
-            &columns(EXTRA_WIDTH, "LAST 8 HOURS", INTERVAL_COUNT),
-        ],
-    ),
-    (16, [&columns(0, "LAST 4 HOURS", 16), &columns(EXTRA_WIDTH, "LAST 4 HOURS", 16)]),
-    (12, [&columns(0, "LAST 3 HOURS", 12), &columns(EXTRA_WIDTH, "LAST 3 HOURS", 12)]),
-];
+const STATE_COLUMN: usize = 2;
+const LEVEL_COLUMN: usize = 5;
+/// The minimum screen width for service level gauges.
+const GAUGE_SCREEN_WIDTH_MIN: u16 = 80;
+const DAY_MS: u64 = 24 * 3_600_000;
 
-const fn columns(more: u16, sparkline_heading: &'static str, quarters: u16) -> [Column; 18] {
+const fn columns(more: u16) -> [Column; 16] {
     [
         text("QUEUE", 12, 0),
-        wide("NAME", 7, 7),
-        text("OPEN", 6 + more, 1),
-        number("WAITING", 7, 0),
+        wide("NAME", 10, 7).with_max_width(20),
+        text("STATE", 6, 1),
+        number("WAITING", 7, 0).with_max_width(16),
         number("LONGEST", 7 + more, 0),
-        number("SL NOW", 9, 1),
-        number("TARGET", 6 + more / 2, 1),
-        text(sparkline_heading, quarters, 2),
-        number("TODAY", 7, 4),
-        number("ASA", 6 + more, 5),
-        number("ABANDONED", 9, 7),
-        number("EST WAIT", 8 + more, 8),
-        number("AVAIL", 5 - more / 2, 3),
-        number("BUSY", 5, 3),
-        number("NOT READY", 9, 8),
-        number("LOST", 4, 11),
-        number("OFFLINE", 7, 12),
-        number("OPENS IN", 8 + more, 10),
+        number("SL", 6, 0).with_max_width(36),
+        number("TARGET", 6 + more / 2, 3),
+        number("TODAY", 5, 4),
+        number("ASA", 5 + more, 5),
+        number("ABAND", 5, 4),
+        number("EST WAIT", 7 + more, 8),
+        number("AVAIL", 4, 2),
+        number("BUSY", 4, 3),
+        number("NOT READY", 4, 9),
+        number("LOST", 4, 10),
+        number("OFFLINE", 4, 11),
     ]
 }
 
-/// Returns the widest sparkline that displaces no other column at `width`, with its column set.
-fn columns_for_width(width: u16) -> (u16, &'static [Column]) {
-    let [long, middle, short] =
-        SPARKLINE_LAYOUTS.map(|(quarters, columns)| (quarters, localised_columns(columns)));
-    let most = list::fitting_columns(width, short.1);
-    match [long, middle].map(|(_, columns)| list::fitting_columns(width, columns) == most) {
-        [true, _] => long,
-        [_, true] => middle,
-        _ => short,
-    }
-}
-
-const SPEC: ListSpec<QueueRow> = ListSpec {
-    columns: SPARKLINE_LAYOUTS[0].1,
-    empty_text: "no queues yet: create them with `quorumcall apply -f centre.toml`",
+const SPEC: ListSpec<Queue> = ListSpec {
+    columns: [&columns(0), &columns(EXTRA_WIDTH)],
+    empty_text: NO_QUEUES,
     id: |queue| queue.id.clone(),
     search_text: |queue| {
         let state = queue.open_text();
         format!("{} {} {state} {}", queue.id, queue.name, localise_static(state))
     },
-    sortable_columns: &[1, 2, 3, 4, SERVICE_LEVEL_COLUMN, 6, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17],
+    sortable_columns: &[1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15],
     sort_key: |queue, column| match column {
         1 => SortKey::Text(queue.name.clone()),
-        2 => SortKey::Text(queue.open_text().into()),
+        STATE_COLUMN => {
+            SortKey::Number(if queue.open { u64::MAX } else { queue.reopens_at().unwrap_or(0) })
+        }
         3 => SortKey::Number(queue.total_waiting().into()),
         4 => SortKey::Number(queue.oldest_wait_ms.unwrap_or(0)),
-        SERVICE_LEVEL_COLUMN => {
-            SortKey::Number(current_service_level(queue).per_mille().unwrap_or(1_001))
+        LEVEL_COLUMN => {
+            SortKey::Number(queue.recent.service_level().negative.per_mille().unwrap_or(1_001))
         }
         6 => SortKey::Number(queue.target.percent.into()),
-        8 => SortKey::Number(
+        7 => SortKey::Number(
             queue.metrics.today().service_level().negative.per_mille().unwrap_or(1_001),
         ),
-        9 => SortKey::Number(queue.metrics.today().asa_ms().scaled(1).unwrap_or(0)),
-        10 => SortKey::Number(queue.metrics.today().abandon_rate().per_mille().unwrap_or(0)),
-        11 => SortKey::Number(queue_expected_wait(queue).unwrap_or(0)),
-        12 => SortKey::Number(queue.agents.free.into()),
-        13 => SortKey::Number(queue.agents.busy.into()),
-        14 => SortKey::Number(queue.agents.not_ready.into()),
-        15 => SortKey::Number(queue.agents.unreachable.into()),
-        16 => SortKey::Number(queue.agents.offline.into()),
-        17 => SortKey::Number(queue.reopens_at().unwrap_or(u64::MAX)),
-        // The rows are already in this order.
-        WORST_FIRST => SortKey::Number(0),
+        8 => SortKey::Number(queue.recent.asa_ms().scaled(1).unwrap_or(0)),
+        9 => SortKey::Number(queue.recent.abandon_rate().per_mille().unwrap_or(0)),
+        10 => SortKey::Number(expected_wait(queue).unwrap_or(0)),
+        11 => SortKey::Number(queue.agents.free.into()),
+        12 => SortKey::Number(queue.agents.busy.into()),
+        13 => SortKey::Number(queue.agents.not_ready.into()),
+        14 => SortKey::Number(queue.agents.unreachable.into()),
+        15 => SortKey::Number(queue.agents.offline.into()),
         _ => SortKey::Text(queue.id.clone()),
     },
 };
 
-/// Returns the current service level, as used by the leader's alarms and the supervisor web app.
-pub(crate) fn current_service_level(queue: &QueueRow) -> Ratio {
-    queue.metrics.current().service_level().negative
-}
-
-/// Returns whether the queue is open or when it reopens, as text such as `in 80m`.
-pub(crate) fn state(queue: &QueueRow, now_ms: u64) -> String {
-    let Some(until_ms) = queue.reopens_at() else {
-        return if queue.open { tr!("state-open") } else { tr!("state-closed") }.into();
-    };
-    let minutes = until_ms.saturating_sub(now_ms).div_ceil(60_000);
-    let (count, unit) = match minutes {
-        0..100 => (minutes, "m"),
-        100..5_900 => ((minutes + 30) / 60, "h"),
-        _ => ((minutes + 720) / 1_440, "d"),
-    };
-    tr!("console-opens-in-short", count, unit = localise_static(unit))
-}
-
-/// Returns whether any contact is waiting, including stranded ones.
-pub(crate) fn has_waiting(queue: &QueueRow) -> bool {
-    queue.total_waiting() > 0
+/// Returns whether the queue is open, or until when it is closed, such as `closed until 18:00`.
+pub(crate) fn state(queue: &Queue, now_ms: u64) -> String {
+    match queue.reopens_at() {
+        Some(at_ms) if at_ms < now_ms + DAY_MS => {
+            tr!("console-queue-closed-until", time = clock_minutes(at_ms))
+        }
+        Some(at_ms) => tr!("console-queue-closed-until", time = date_and_time(at_ms).0),
+        None => if queue.open { tr!("state-open") } else { tr!("state-closed") }.into(),
+    }
 }
 
 /// Returns all queues, most troubled first, then by id.
-pub(crate) fn worst_first<'a>(model: &Model, dashboard: &'a Dashboard) -> Vec<&'a QueueRow> {
+pub(crate) fn worst_first<'a>(model: &Model, dashboard: &'a Dashboard) -> Vec<&'a Queue> {
     let mut queues: Vec<_> = dashboard.queues.iter().collect();
-    queues.sort_by_key(|queue| model.queue_problems.problem_for(dashboard, queue));
+    queues.sort_by_cached_key(|queue| model.queue_problems.problem_for(dashboard, queue));
     queues
 }
 
 /// Returns the most troubled queue with waiting contacts, or else the most troubled queue of all.
-/// Returns `None` if there are no queues.
-pub(crate) fn worst<'a>(model: &Model, dashboard: &'a Dashboard) -> Option<&'a QueueRow> {
+/// Short waits in a healthy queue do not count, so that the choice is steady.
+pub(crate) fn worst<'a>(model: &Model, dashboard: &'a Dashboard) -> Option<&'a Queue> {
     let queues = worst_first(model, dashboard);
-    queues.iter().find(|queue| has_waiting(queue)).or(queues.first()).copied()
-}
-
-/// Returns the history of service levels leading up to `dashboard`.
-pub(crate) fn service_level_history<'a>(
-    model: &'a Model,
-    dashboard: &Dashboard,
-) -> &'a ServiceLevelHistory {
-    if dashboard.is_historical { &model.timeline.service_levels } else { &model.service_levels }
+    let is_troubled = |queue: &&&Queue| {
+        let has_problem = model.queue_problems.problem_for(dashboard, queue) != QueueProblem::None;
+        queue.total_waiting() > 0
+            && (has_problem || queue.oldest_wait_ms > Some(queue.target.within_ms))
+    };
+    queues.iter().find(is_troubled).or(queues.first()).copied()
 }
 
 /// Returns the expected wait of a new contact, preferring the queue-length estimator.
-fn queue_expected_wait(queue: &QueueRow) -> Option<u64> {
+fn expected_wait(queue: &Queue) -> Option<u64> {
     queue.expected_wait.queue_length_ms.or(queue.expected_wait.head_of_line_ms)
 }
 
 /// Formats the service level target conventionally: `80/20` means 80 % within 20 seconds.
-pub(crate) fn format_target(queue: &QueueRow) -> String {
+pub(crate) fn format_target(queue: &Queue) -> String {
     let within = match queue.target.within_ms {
         ms @ 1_000..120_000 => (ms / 1_000).to_string(),
         // Other durations need an explicit unit.
@@ -167,80 +124,93 @@ pub(crate) fn format_target(queue: &QueueRow) -> String {
     format!("{}/{within}", queue.target.percent)
 }
 
-/// Returns the queue list for a width of `width` cells.
+/// Returns the heading of the rolling service level, which names its window.
+pub(crate) fn level_heading(dashboard: &Dashboard) -> String {
+    tr!("console-level-window", window = dashboard.window_text())
+}
+
+/// Returns the rolling service level, with a gauge that marks the target.
+pub(crate) fn level_cell<'a>(queue: &Queue) -> Cell<'a> {
+    let level = queue.recent.service_level().negative;
+    let tone = level_tone(level, queue.target.percent);
+    let gauge =
+        Gauge::new(level.per_mille().unwrap_or(0) as f64 / 1_000.0, tone.problem_or(Tone::Data));
+    let gauge = Gauge { target: Some(f64::from(queue.target.percent) / 100.0), ..gauge };
+    let text_tone = if tone == Tone::Good { Tone::Plain } else { tone };
+    styled_cell(tone.flag(&whole_percent(level)), text_tone).with_gauge(gauge, 5)
+}
+
+/// Returns the backlog that fills a bar. It grows in steps, so that the bars' scale rarely changes.
+pub(crate) fn backlog_scale(dashboard: &Dashboard) -> u32 {
+    dashboard
+        .queues
+        .iter()
+        .map(|queue| queue.total_waiting())
+        .fold(16, u32::max)
+        .next_power_of_two()
+}
+
+/// Returns the number of waiting contacts, with a bar that `scale` contacts fill.
+pub(crate) fn waiting_cell<'a>(queue: &Queue, scale: u32) -> Cell<'a> {
+    let tone = match queue.total_waiting() {
+        _ if queue.unserved > 0 => Tone::Critical,
+        0 => Tone::Dim,
+        _ => Tone::Waiting,
+    };
+    let gauge = Gauge {
+        has_track: false,
+        ..Gauge::new(f64::from(queue.total_waiting()) / f64::from(scale), tone)
+    };
+    styled_cell(tone.flag(&queue.total_waiting().to_string()), tone).with_gauge(gauge, 2)
+}
+
+pub(crate) fn longest_cell<'a>(model: &Model, queue: &Queue) -> Cell<'a> {
+    match queue.oldest_wait_ms {
+        Some(wait) => styled_cell(
+            elapsed_text(model, wait / 1_000 * 1_000),
+            wait_tone(wait, queue.target.within_ms),
+        ),
+        None => styled_cell(NO_VALUE, Tone::Dim),
+    }
+}
+
 pub(crate) fn listing<'a>(
     model: &'a Model,
     dashboard: &'a Dashboard,
     list_state: &ListState,
-    width: u16,
 ) -> Listing<'a> {
-    let (appearance, now_ms) = (model.appearance, dashboard.now_ms(model.now));
-    let (quarters, columns) = columns_for_width(width);
-    let hours = service_level_history(model, dashboard);
-    let opens_in = move |until_ms: u64| duration(until_ms.saturating_sub(now_ms));
-    let queues = match list_state.sort_column {
-        WORST_FIRST => worst_first(model, dashboard),
-        _ => dashboard.queues.iter().collect(),
-    };
-    let listing = SPEC.build_listing(queues, list_state, move |queue| {
-        let today = queue.metrics.today();
-        let level = current_service_level(queue);
-        let tone = level_tone(level, queue.target.percent);
-        let level = match tone {
-            Tone::Dim => ratio_text(level),
-            tone => format!("{} {}", appearance.symbol(tone), percent(level)),
-        };
-        let oldest = queue.oldest_wait_ms.unwrap_or(0);
-        let closed = if queue.open { Tone::Plain } else { Tone::Warning };
+    let (now_ms, backlog_scale) = (dashboard.freshness.now_ms, backlog_scale(dashboard));
+    let mut listing = SPEC.build_listing(&dashboard.queues, list_state, move |queue| {
         vec![
             cell(&queue.id),
-            cell(&queue.name),
-            styled_cell(state(queue, now_ms), closed),
-            match queue.unserved {
-                0 => cell(queue.total_waiting().to_string()),
-                _ => {
-                    let symbol = appearance.symbol(Tone::Critical);
-                    styled_cell(format!("{symbol} {}", queue.total_waiting()), Tone::Critical)
-                }
-            },
-            styled_cell(
-                queue.oldest_wait_ms.map(|wait| elapsed_text(model, wait)).unwrap_or_default(),
-                wait_tone(oldest, queue.target.within_ms),
-            ),
-            styled_cell(level, tone),
+            styled_cell(&queue.name, Tone::Dim),
+            styled_cell(state(queue, now_ms), if queue.open { Tone::Plain } else { Tone::Warning }),
+            waiting_cell(queue, backlog_scale),
+            longest_cell(model, queue),
+            level_cell(queue),
             cell(format_target(queue)),
-            cell(sparkline(appearance, hours.levels(queue, dashboard.freshness.now_ms, quarters))),
-            cell(ratio_text(today.service_level().negative)),
-            cell(today.asa_ms().scaled(1).map(duration).unwrap_or_default()),
-            cell(ratio_text(today.abandon_rate())),
+            cell(whole_percent(queue.metrics.today().service_level().negative)),
+            cell(queue.recent.asa_ms().scaled(1).map(duration).unwrap_or_default()),
+            cell(tenths_percent(queue.recent.abandon_rate())),
             cell(
-                queue_expected_wait(queue)
-                    .map(|wait| elapsed_text(model, wait))
+                expected_wait(queue)
+                    .map(|wait| elapsed_text(model, wait / 1_000 * 1_000))
                     .unwrap_or_default(),
             ),
-            cell(queue.agents.free.to_string()),
-            cell(queue.agents.busy.to_string()),
-            cell(queue.agents.not_ready.to_string()),
+            count_cell(queue.agents.free),
+            count_cell(queue.agents.busy),
+            count_cell(queue.agents.not_ready),
             // Agents with unreachable sessions.
-            cell(queue.agents.unreachable.to_string()),
-            cell(queue.agents.offline.to_string()),
-            cell(queue.reopens_at().map(opens_in).unwrap_or_default()),
+            count_cell(queue.agents.unreachable),
+            count_cell(queue.agents.offline),
         ]
     });
-    Listing { columns, ..listing }
-}
-
-#[cfg(test)]
-mod tests {
-    use i18n::Language;
-
-    use super::*;
-
-    #[test]
-    fn sparkline_grows_without_displacing_columns() {
-        assert_eq!([80, 130, 200].map(|width| columns_for_width(width).0), [12, 16, 32]);
-        Language::Ukrainian.scope(|| {
-            assert_eq!([80, 130, 200].map(|width| columns_for_width(width).0), [12, 12, 32]);
-        });
+    let (columns, queues) = (&mut listing.columns, || dashboard.queues.iter());
+    columns[0] = columns[0].fitted(queues().map(|queue| &queue.id), (model.size.0 / 4).min(24));
+    columns[STATE_COLUMN] =
+        columns[STATE_COLUMN].fitted(queues().map(|queue| state(queue, now_ms)), 24);
+    if model.size.0 >= GAUGE_SCREEN_WIDTH_MIN {
+        columns[LEVEL_COLUMN].width = 17;
     }
+    Listing { variable_heading: Some((LEVEL_COLUMN, level_heading(dashboard))), ..listing }
 }

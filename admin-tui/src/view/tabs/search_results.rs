@@ -5,17 +5,22 @@ use cli::records::{FindOutput, NO_RESULTS as NOTHING_FOUND, SearchHit, SearchHit
 
 use super::local_list::{EXTRA_WIDTH, ListSpec, SortKey};
 use crate::command_line::explanation::EXPLAIN;
-use crate::components::list::{Column, ListState, Listing, cell, number, styled_cell, text, wide};
+use crate::components::columns::{Column, number, text, wide};
+use crate::components::list::{ListState, Listing, cell, styled_cell};
 use crate::components::theme::Tone;
+use crate::data::format::clock_minutes;
 use crate::data::views::View;
 use crate::state::model::Model;
+
+/// The minimum screen width for the date of arrival as well as the time.
+const DATE_WIDTH_MIN: u16 = 60;
 
 const fn columns(more: u16) -> [Column; 10] {
     [
         text("KIND", 8 + more, 3),
-        text("ARRIVED", 16, 1),
-        text("NUMBER", 14, 0),
-        wide("NAME", 16, 0).with_max_width(30),
+        text("ARRIVED", 16, 0),
+        text("NUMBER", 13, 0),
+        wide("NAME", 12, 0).with_max_width(30),
         text("QUEUE", 12, 4),
         text("AGENT", 12, 5),
         number("WAITED", 7 + more, 6),
@@ -53,15 +58,20 @@ fn id(hit: &SearchHit) -> String {
     format!("{:?} {} {}", hit.kind, hit.arrived_ms.unwrap_or(0), hit.id)
 }
 
-pub(crate) fn listing<'a>(found: &'a FindOutput, place: &ListState) -> Listing<'a> {
-    SPEC.build_listing(&found.found, place, move |hit| {
+pub(crate) fn listing<'a>(found: &'a FindOutput, place: &ListState, width: u16) -> Listing<'a> {
+    let has_date = width >= DATE_WIDTH_MIN;
+    let mut listing = SPEC.build_listing(&found.found, place, move |hit| {
         let time = |ms: Option<u64>| ms.map(duration).unwrap_or_default();
         let live = hit.kind == SearchHitKind::Contact && hit.talk_ms.is_none();
         // A code has no name other than its id.
         let unnamed = if hit.kind == SearchHitKind::Code { hit.id.as_str() } else { "" };
         vec![
             cell(hit.kind_text()),
-            cell(hit.arrived_ms.map(|ms| found.format_time(ms)).unwrap_or_default()),
+            cell(
+                hit.arrived_ms
+                    .map(|ms| if has_date { found.format_time(ms) } else { clock_minutes(ms) })
+                    .unwrap_or_default(),
+            ),
             cell(hit.number.as_deref().unwrap_or_default()),
             cell(hit.name.as_deref().unwrap_or(unnamed)),
             cell(hit.queue.as_deref().unwrap_or_default()),
@@ -71,7 +81,11 @@ pub(crate) fn listing<'a>(found: &'a FindOutput, place: &ListState) -> Listing<'
             styled_cell(&hit.state_text, if live { Tone::Good } else { Tone::Plain }),
             cell(&hit.id),
         ]
-    })
+    });
+    if !has_date {
+        listing.columns[1] = text("TIME", 5, 0);
+    }
+    listing
 }
 
 fn find<'a>(model: &'a Model, row: &str) -> Option<&'a SearchHit> {

@@ -1,25 +1,17 @@
 ### The console.
 
-console-age = { $age } old
-console-age-seconds = { $whole }.{ $tenths } s
-console-age-unknown = age unknown
-console-age-up-to = up to { $age } old
+console-age-seconds = { $whole }.{ $tenths }s
+console-agents-available = { $count } available
+console-agents-busy = { $count } busy
+console-agents-logged-in = { $count } logged in
 console-agents-not-ready = { $count } not ready
 console-agents-out-of-service = { $count } out of service
-console-agents-ready = { $count } ready
 console-agents-ringing = { $count } ringing
 console-agents-talking = { $count } talking
 console-agents-talking-or-wrap-up = { $count } talking or wrap-up
 console-agents-unreachable = { $count } unreachable
 console-agents-wrap-up = { $count } wrap-up
-console-alarm-count = { $count ->
-    [one] { $count } alarm
-   *[other] { $count } alarms
-}
-console-alarm-count-more = { $count ->
-    [one] { $count } more alarm
-   *[other] { $count } more alarms
-}
+console-alarm-acked-by = acked by { $by }
 console-alarm-kind-unknown = alarm type unknown to this release
 console-alarm-no-owner = nobody
 console-alarm-not-acknowledged = not acknowledged
@@ -32,8 +24,6 @@ console-alarm-site-lost-agents = { $count ->
    *[other] { $site } went down { $time } ago: { $count } agents are unreachable
 }
 console-alarm-unserved = { $queue }: { $count } waiting, no agents on duty
-console-alarms-no-leader = alarms unavailable: no leader
-console-alarms-only-shelved = no open alarms, { $count } shelved
 console-already-read-only = this session is already read-only
 console-audit-read-failed = cannot read the audit log: { $why }
 console-banner-access-denied = ACCESS DENIED
@@ -60,9 +50,15 @@ console-banner-unknown-outcome = OUTCOME UNKNOWN: v
 console-banner-unknown-outcome-detail = OUTCOME UNKNOWN: { $line } (v for details)
 console-banner-unserved = NO AGENTS FOR { $queue }
 console-cannot-undo = this cannot be undone
-console-chart-service-level = service level over the last 8 hours; the line marks the target
+console-chart-last-minutes = last { $minutes } min
+console-chart-offered = offered
+console-chart-per-minute = { $count }/min
+console-chart-target = target
+console-chart-waiting = waiting
 console-clear-filter = all rows
 console-closed = the console is closed
+console-column-abandoned = ABAND
+console-column-home = HOME
 console-column-not-sortable = the list cannot be sorted by this column
 console-command-crashed = the command crashed; its outcome is unknown
 console-command-crashed-cause = internal error (a bug)
@@ -74,6 +70,10 @@ console-command-not-started = the command did not start; nothing was changed
 console-command-running = still running; output appears here
 console-completion-view = a view
 console-connecting = connecting …
+console-contact-count = { $count ->
+    [one] { $count } contact
+   *[other] { $count } contacts
+}
 console-copied-lines = { $lines ->
     [one] copied { $lines } line, if the terminal allows it
    *[other] copied { $lines } lines, if the terminal allows it
@@ -119,6 +119,7 @@ console-drill-finished-deviations = { $count ->
 }
 console-drill-objective = objective: { $text }
 console-drill-passed = { $site }: no deviations
+console-drill-running = { $site }: simulated failure, { $some } of { $all }
 console-drill-service-level = service level { $level }
 console-drill-site-down = { $site }: simulated failure
 console-drill-site-recovering = { $site } recovering
@@ -134,27 +135,54 @@ console-feed-local-node = the local node
 console-feed-log-in-elsewhere = log in on another machine ({ $why })
 console-feed-no-response = no response
 console-feed-switched = { $silent } did not respond; tried { $asked }
-console-figure-agents-busy = agents busy
 console-figure-critical = critical
-console-figure-few-samples = few samples
-console-figure-last-known = last known: { $value }
 console-figure-no-data = no data
 console-figure-ok = ok
-console-figure-service-level = service level
 console-figure-warning = warning
+console-flows-agents = Agents: home site → connected at
+console-flows-contacts = Contacts: entry site → handled at
 console-header-term = term { $term }
 console-help-command-list = commands, after `:` (Tab completes)
 console-help-commands = Action keys run CLI commands and show the plan first. You can also type the command after `:`.
-console-help-freshness = Dashboards and lists show one node's replica; the header gives the node and the data's age. Pages state their own.
+console-help-freshness = Dashboards and lists show one node's replica; the status line gives the data's age. Pages state their own.
 console-help-global = global
 console-help-in-lists = in lists
 console-help-in-plan = in a command's plan
 console-help-in-view = in { $view }
 console-help-prompt = At the prompt, Up recalls earlier commands and Tab moves to the next missing argument. Quoting works as in a shell.
+console-hint-complete = complete
+console-hint-scroll = scroll sideways
 console-island-merged = { $calls ->
     [one] merged { $calls } call
    *[other] merged { $calls } calls
 }
+console-key-back-to-overview-help = Clear the filter, then go back one view at a time to the overview.
+console-key-history-help = Show the overview at a past moment, with its events.
+console-key-live-help = Return to the live overview.
+console-key-markdown-report-help = Show the drill report; press y there to copy it as Markdown.
+console-key-next-pane = next pane
+console-key-next-pane-help = Go to the next pane of the overview.
+console-key-next-queue = next queue
+console-key-next-queue-help = Chart the next queue, and finally the whole centre.
+console-key-previous-queue = previous queue
+console-key-previous-queue-help = Chart the previous queue.
+console-key-scroll-left = scroll left
+console-key-scroll-left-help = Scroll a wide table to the left.
+console-key-scroll-right = scroll right
+console-key-scroll-right-help = Scroll a wide table to the right.
+console-key-shorter-period-help = Show a shorter period: down to 5 minutes.
+console-key-topology-help = Sites, their links and where contacts flow.
+console-kpi-abandoned = Abandoned
+console-kpi-limit = limit { $limit }
+console-kpi-longest-wait = Longest wait
+console-kpi-occupancy = Occupancy
+console-kpi-service-level = Service level
+console-kpi-target = target { $target }%
+console-kpi-waiting = Waiting
+console-level-window = SL { $window }
+console-link-down = link down
+console-link-down-short = down
+console-links-up = { $some }/{ $all } links up, slowest { $slowest }
 console-list-loading = the list is still loading: try again in a moment
 console-load-at-site = { $count } at { $site }
 console-load-via-site = contacts via { $site }: { $contacts }
@@ -171,10 +199,14 @@ console-more-lines = { $below ->
 console-mouse-selects-rows = mouse selects rows; press P to select text instead
 console-mouse-selects-text = mouse selects text; press P to select rows instead
 console-move-ends = back in { $time }
-console-network-status = network, { $age } ago: { $line }
 console-no-details = no further details for this row
 console-no-drills = no drills yet: press D in the site list (2) to rehearse a failure
 console-no-earlier-command = no earlier command in this session
+console-no-quorum-effect = Conversations continue and callers keep their positions.
+console-no-quorum-no-leader = { $available } of { $voters } voters respond, but none is the leader.
+console-no-quorum-since = Routing stopped { $time } ago, as seen from { $site }.
+console-no-quorum-since-start = Routing has not started, as seen from { $site }.
+console-no-quorum-voters = Only { $available } of { $voters } voters respond; { $needed } are needed.
 console-no-response = no response for { $time }: { $why }
 console-no-role = no role
 console-no-row-selected = no row is selected: select one first
@@ -189,16 +221,23 @@ console-node-entries-behind = { $lag ->
 }
 console-node-not-seen = not seen yet
 console-nothing-to-copy = nothing to copy yet
-console-open-details = show details
 console-open-failed = cannot open the console
-console-open-item = open { $name }
-console-open-waiting = waiting in { $queue }
-console-opens-in-short = in { $count }{ $unit }
 console-operation-command = command { $number }
 console-operation-move = move
+console-outage-began = began { $time }
 console-outage-lasted = { $site } was out of service for { $lasted }
 console-outage-ongoing = { $site } is { $state }: out of service for { $lasts }
 console-page-age = read { $age } ago
+console-pane-chart = Service level and traffic
+console-pane-command = Command
+console-pane-details = Details
+console-pane-drain = Drain
+console-pane-events = Events
+console-pane-failover = Failover
+console-pane-flows = Flows
+console-pane-remedies = Restore quorum
+console-pane-summary = Summary
+console-pane-topology = Topology
 console-permission-denied = permission denied: { $why }
 console-phase-abort-hint = c to end early
 console-phase-aborted = aborted by { $by }: { $why }
@@ -207,11 +246,13 @@ console-phase-before-console = before the console opened
 console-phase-bound-console = at the latest, per this console
 console-phase-bound-nodes = at the latest, per node records
 console-phase-goal = goal: { $goals }
+console-phase-leader = { $node } is leader
 console-phase-leader-elsewhere = leader elsewhere: offers continued
 console-phase-leader-gap = no leader for { $gap }
 console-phase-leader-remark = only if it hosted the leader
 console-phase-longest-wait = oldest in { $queue }: { $wait }
 console-phase-lost = { $site } marked as lost
+console-phase-lost-remark = its ringing contacts are requeued
 console-phase-manual = manual
 console-phase-new-leader = new leader
 console-phase-offers-withdrawn = { $count ->
@@ -234,13 +275,27 @@ console-prompt-empty = enter a command or a view name
 console-prompt-unavailable = cannot prompt
 console-queue-closed-note = { $queue } is closed: { $newcomers }
 console-queue-closed-progress = takes no new contacts
-console-queue-opens-in = closed, opens in { $left }
+console-queue-closed-until = closed until { $time }
+console-queue-target = target { $percent }% in { $within }
 console-quit-confirm = { $count } running: started steps continue, the rest are skipped; q again to quit
 console-read-only = read-only session: press E to request write access
 console-read-only-badge = read-only
 console-read-only-plan = read-only session: press E for write access to execute this plan
 console-read-write = READ-WRITE { $left }
 console-reason-too-long = { $why }: shorten the reason
+console-remedy-check = Check from another site
+console-remedy-check-detail = The other sites may have a quorum without { $site }.
+console-remedy-recover = Last resort: only if most voters are lost with their disks
+console-remedy-recover-detail = Can lose recent commits, or split the cluster if they return. Read "Recover from quorum loss" in the manual first.
+console-remedy-repair = Nodes running? Repair the links from { $site }
+console-remedy-repair-detail = Check routes and firewalls. Routing then resumes by itself.
+console-remedy-start = Nodes stopped? Start { $nodes }
+console-remedy-start-any = Nodes stopped? Start them
+console-remedy-start-detail = Do not wipe or remove any node.
+console-remedy-voters-missing = { $count ->
+    [one] { $count } more voter is enough
+   *[other] { $count } more voters are enough
+}
 console-retrying = Retrying; press q to quit.
 console-row-gone = that row is no longer listed: the cursor moved to the next one
 console-severity-critical = { $symbol } crit
@@ -249,18 +304,28 @@ console-severity-warning = { $symbol } warn
 console-shell-only-command = `{ $command }` runs only in a shell: quit the console or use another terminal
 console-show-full = details
 console-single-cluster = a console uses one cluster and identity: open another console to switch
+console-site-agents-unreachable = { $count ->
+    [one] { $count } agent unreachable
+   *[other] { $count } agents unreachable
+}
 console-site-last-count = was { $count }
+console-site-last-seen = seen { $time } ago
 console-site-leader = leader
-console-sites-all-in-service = all in service
-console-sites-link-down = a link between sites is down
+console-site-up = up
+console-site-witness = witness only
+console-sites-reachable = { $some }/{ $all } reachable
+console-sites-unknown = state unknown
+console-sites-up = { $some }/{ $all } up
+console-status-confirmed = confirmed
+console-status-need = need { $needed }
+console-status-no-leader = none
+console-status-quorum = quorum
+console-status-seen-from = seen from { $node }
+console-status-tolerates = tolerates
+console-status-via = via { $node }
 console-stdin-unavailable-cause = standard input is not available in the console
 console-stdin-unavailable-remedy = specify a file, or run the command outside the console
-console-target-abandoned = at most 5 %
-console-target-agents-busy = at most 85 %
-console-target-longest-wait = at most { $wait } in { $queue }
-console-target-no-answer-rate = no answer rate yet
-console-target-service-level = at least { $target } %
-console-target-waiting = at most { $can_wait } at this answer rate
+console-tab-operations-short = Ops
 console-task-running = running: { $task }
 console-tasks-running = { $count } running
 console-terminal-failed = the console exited
@@ -276,14 +341,35 @@ console-title-last-drill = last drill
 console-title-outcome = result of command { $number }
 console-title-site-loss = loss of { $site }
 console-token-progress = a node may join at { $site }
+console-tolerance-nodes = { $count ->
+    [one] { $count } node
+   *[other] { $count } nodes
+}
+console-tolerance-none = 0 failures
+console-tolerance-site = 1 site
+console-tolerance-site-loss = 1 site loss
 console-too-small = Terminal is { $present }; { $needed } is required.
 console-too-small-hint = Enlarge it, or press q to quit.
+console-topology-failed-over = failed over
+console-topology-legend = contacts handled at another site
+console-topology-moved = moved
 console-trace-applied = it was applied
 console-trace-not-applied = it was not applied, and will not be
 console-trace-rejected = it was rejected: { $why }
 console-trace-result = checked later: { $became }
 console-unclosed-quote = unclosed quote
-console-wait-reason = { $queue } wait reason: { $why }
+console-verdict-critical = { $count } CRITICAL
+console-verdict-degraded = DEGRADED
+console-verdict-election = ELECTION
+console-verdict-healthy = HEALTHY
+console-verdict-island = ISLAND
+console-verdict-maintenance = MAINTENANCE
+console-verdict-warnings = { $count ->
+    [one] { $count } WARNING
+   *[other] { $count } WARNINGS
+}
+console-view-overview = overview
+console-wait-reason = { $queue } wait reason:
 console-wait-reason-agents = { $agents ->
     [one] { $agents } agent { $why }
    *[other] { $agents } agents { $why }
@@ -294,13 +380,11 @@ console-wait-reason-hint = Enter for details
 console-wait-reason-no-agents = no logged-in agent serves this queue
 console-wait-reason-stranded = ingress disconnected: position held until it reconnects
 console-waiting-count = { $count } waiting
-console-wall-opens = opens { $when }
+console-wall-longest = longest wait { $wait }
 console-watch-not-allowed = omit --watch: the console refreshes automatically
-console-welcome = New here?  `Tab` and arrows: select a row  `Enter`: open  `Esc`: back
-console-welcome-demo = New here?  `K`: kill a site  `Tab`: next list  `Enter`: open
 console-write-access-dropped = now read-only
 console-write-access-expired = write access has expired
-console-write-access-granted = write access granted; the header shows the time left
+console-write-access-granted = write access granted; the status line shows the time left
 console-write-access-idle = write access ended after 5 minutes of inactivity
 console-yes-not-allowed = omit --yes: the console always shows the plan first
 event-action-rejected = { $what }: rejected, { $code }

@@ -126,7 +126,7 @@ fn console_supports_night_shift_workflow() {
     }
     let identity = cluster.operator_path();
     let mut pane = Pane::open(&identity);
-    pane.wait_for_text(&["Three cities", "read-only", "service level", "New here?"]);
+    pane.wait_for_text(&["Three cities", "read-only", "Service level", "quorum 3/3"]);
 
     // The console explains error codes without needing a shell.
     pane.press(":explain E-NOT-FOUND\r");
@@ -136,7 +136,7 @@ fn console_supports_night_shift_workflow() {
     pane.press("3");
     pane.wait_for_text(&["Рахунки", "post"]);
     pane.press("/post\r\r");
-    pane.wait_for_text(&["queues › post", "mail-0", "6 agents not ready"]);
+    pane.wait_for_text(&["Queues › post", "mail-0", "6 agents not ready"]);
     pane.press("\r");
     pane.wait_for_text(&["contact explain mail-0", "not ready"]);
 
@@ -168,7 +168,7 @@ fn console_supports_night_shift_workflow() {
         text(&listed.stdout).contains("step down write access grant")
     });
     let mut pane = Pane::open(&identity);
-    pane.wait_for_text(&["read-only", "service level"]);
+    pane.wait_for_text(&["read-only", "Service level"]);
     pane.press("6");
     pane.wait_for_text(&["drain", "lviv", "move", "agent-0"]);
     pane.press("Eback to work\r");
@@ -208,7 +208,7 @@ fn console_supports_night_shift_workflow() {
     cluster.start(2).expect("a process");
     cluster.start(3).expect("a process");
     pane.press("2");
-    let back = pane.wait_for_text(&["dnipro", "1 of 3"]);
+    let back = pane.wait_for_text(&["dnipro", "Topology"]);
     assert!(!back.contains("NO RESPONSE"), "{back}");
     operator.watch_until(&["cluster", "status", "--linearizable"], |json| {
         let well = |site: &serde_json::Value| site["state"] == "active" && site["silent"] == false;
@@ -217,15 +217,13 @@ fn console_supports_night_shift_workflow() {
 
     // View the overview screen as it was at that time.
     pane.press("t");
-    pane.wait_for_text(&["timeline"]);
+    pane.wait_for_text(&["HISTORY"]);
     pane.press("/dnipro is lost\r");
-    pane.wait_until("the event", |text| {
-        text.lines().any(|line| line.contains("Z ") && line.contains("dnipro is lost"))
-    });
+    pane.wait_until("the event", |text| text.lines().any(|line| line.contains("✖ dnipro is lost")));
     pane.press(" ");
-    pane.wait_for_text(&["HISTORY", "2 SITE", "kyiv"]);
+    pane.wait_for_text(&["HISTORY", "2 Sites", "kyiv"]);
     pane.press("n");
-    pane.wait_until("the present", |text| text.contains("New here?") && !text.contains("HISTORY"));
+    pane.wait_until("the present", |text| text.contains("t Events") && !text.contains("HISTORY"));
 
     // Run a drill and check its phases and report.
     pane.press(":drill run site-loss --site lviv --duration 10s\r");
@@ -241,7 +239,7 @@ fn console_supports_night_shift_workflow() {
     pane.wait_for_text(&["DRILL 1: lviv"]);
     operator.watch_until(&["drill", "show", "1"], |json| json["drill"]["phase"] == "over");
     pane.press("6");
-    pane.wait_for_text(&["operations  1 of ", "lviv", " ago"]);
+    pane.wait_for_text(&["Operations", "1 of ", "lviv", " ago"]);
     // A finished operation stays in the same list, and its report includes what this console
     // observed.
     pane.press("f");
@@ -254,10 +252,10 @@ fn console_supports_night_shift_workflow() {
     ]);
     assert!(pane.quit());
 
-    // `--wall` starts in the wallboard view.
+    // `--wall` starts in the wall display.
     let args = ["--identity", identity.to_str().expect("UTF-8"), "console", "--wall"];
     let wall = Pane::run(&args.map(Path::new));
-    wall.wait_for_text(&["post", "Esc wallboard"]);
+    wall.wait_for_text(&["post", "Esc Overview"]);
     assert!(wall.quit());
 
     check_viewer_is_read_only(&cluster, &operator);
@@ -279,7 +277,7 @@ fn check_viewer_is_read_only(cluster: &LocalCluster, operator: &Operator) {
     };
     let before: Vec<_> = revisions(operator);
     let mut pane = Pane::open(&path);
-    pane.wait_for_text(&["vera viewer", "read-only"]);
+    pane.wait_for_text(&["vera", "viewer", "read-only"]);
     pane.press("Elet me\r");
     pane.wait_for_text(&["vera", "supervisor"]);
     pane.press("2d");
@@ -309,7 +307,7 @@ fn measure_time_to_first_screen() {
         .map(|_| {
             let start = std::time::Instant::now();
             let pane = Pane::open(&cluster.operator_path());
-            pane.wait_for_text(&["service level"]);
+            pane.wait_for_text(&["Service level"]);
             let took = start.elapsed();
             assert!(pane.quit());
             took

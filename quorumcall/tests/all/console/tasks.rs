@@ -20,7 +20,7 @@ const VOICE_CONFIG: &str =
 /// keys with the expected screen text.
 fn count_keystrokes(pane: &mut Pane, steps: &[(&str, &str)]) -> usize {
     pane.press("1");
-    pane.wait_for_text(&["service level"]);
+    pane.wait_for_text(&["Service level"]);
     for (keys, then) in steps {
         match *keys {
             "y\r" => {
@@ -56,7 +56,7 @@ fn five_routine_tasks_take_few_keystrokes() {
     let take = ["alarm", "acknowledge", alarm, "--note", "I ring round"];
     operator.retry_until(&take, |output| output.status.success());
     let mut pane = Pane::open(&cluster.operator_path());
-    pane.wait_for_text(&["New here?"]);
+    pane.wait_for_text(&["Service level"]);
 
     let find = [("/0138\r", "+380441230138"), ("\r", "contact call-7")];
     assert_eq!(count_keystrokes(&mut pane, &find), 7);

@@ -124,7 +124,7 @@ fn measure_ssh_login_cost() {
         .map(|_| {
             let start = Instant::now();
             let console = sshd.open_console("olena");
-            console.wait_for_text(&["service level"]);
+            console.wait_for_text(&["Service level"]);
             let took = start.elapsed();
             assert!(console.quit());
             took
@@ -135,16 +135,16 @@ fn measure_ssh_login_cost() {
     println!("from ssh to the first useful screen: median {median:?}, worst {worst:?} of {STARTS}");
 
     let _work = SimulatedLoad::start(&world);
-    // The breadcrumbs on the third line show when a screen has appeared.
+    // A pane's title shows when a screen has appeared.
     for (screen, keys, path) in [
-        ("wallboard", "1", "wallboard"),
-        ("wall", "W", "wall"),
-        ("agents", "4", "agents "),
-        ("a queue", "\r", "wallboard ›"),
+        ("overview", "1", "╭ 3 Queues"),
+        ("wall", "W", "╭ Alarms"),
+        ("agents", "4", "╭ Agents"),
+        ("a queue", "\r", "╭ Overview ›"),
     ] {
         let console = sshd.open_console("olena");
         // From here, Enter opens the backlog queue.
-        console.wait_for_text(&["service level", "waiting in bench-backlog"]);
+        console.wait_for_text(&["Service level", "▌bench-backlog"]);
         measure_screen(console, &sshd, screen, keys, path);
     }
 }
@@ -163,12 +163,12 @@ fn measure_idle_ssh_session_cost() {
     let centre = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/centre.toml");
     world.must_run(&["apply", "-f", centre, "--yes", "--reason", "a small centre"]);
     let console = sshd.open_console("olena");
-    console.wait_for_text(&["service level"]);
-    measure_screen(console, &sshd, "wallboard on a quiet day", "1", "wallboard");
+    console.wait_for_text(&["Service level"]);
+    measure_screen(console, &sshd, "overview on a quiet day", "1", "╭ 3 Queues");
 
     let took = (0..SILENCES).map(|silence| {
         let console = sshd.open_console("olena");
-        console.wait_for_text(&["service level", "node 1 kyiv"]);
+        console.wait_for_text(&["Service level", "via kyiv-1"]);
         // Vary the timing relative to the node's updates.
         std::thread::sleep(Duration::from_secs(2) + Duration::from_secs(1) * silence / SILENCES);
         world.signal("kyiv", Signal::STOP);
@@ -179,7 +179,7 @@ fn measure_idle_ssh_session_cost() {
         assert!(console.quit());
         took
     });
-    println!("the wallboard leaves a silent node after {:.2?}", took.collect::<Vec<_>>());
+    println!("the overview leaves a silent node after {:.2?}", took.collect::<Vec<_>>());
 }
 
 /// Opens a console screen by typing `keys`, and prints its bandwidth and CPU usage.
@@ -188,7 +188,7 @@ fn measure_screen(mut console: Pane, sshd: &Sshd, screen: &str, keys: &str, path
     console.press(keys);
     console.wait_until(screen, |text| {
         let is_wide = text.lines().next().is_some_and(|line| line.chars().count() > 180);
-        is_wide && text.lines().nth(2).is_some_and(|line| line.starts_with(path))
+        is_wide && text.contains(path)
     });
     // Exclude the initial draw.
     std::thread::sleep(Duration::from_secs(2));

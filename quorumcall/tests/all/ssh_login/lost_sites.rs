@@ -6,8 +6,8 @@ use super::sshd::Sshd;
 use crate::sites::Operator;
 use crate::world::{World, json, text};
 
-/// The console's banner for stale data.
-const STALE_BANNER: &str = "NO QUORUM: showing node 1's data";
+/// The console's verdict without a quorum.
+const NO_QUORUM: &str = "NO QUORUM";
 
 /// Checks that SSH sessions at the only surviving site keep working when the other two sites are
 /// lost.
@@ -19,7 +19,7 @@ pub fn check_sessions_survive_site_loss(world: &mut World, sshd: &Sshd) {
     let operator = Operator::at(world.identity.clone());
     operator.retry_until(&lead, |output| output.status.success());
     let mut olena = sshd.open_console("olena");
-    olena.wait_for_text(&["Three cities", "olena supervisor"]);
+    olena.wait_for_text(&["Three cities", "olena", "supervisor"]);
     olena.press("2");
     olena.wait_for_text(&["dnipro", "leader"]);
     let of_vera = ["audit", "list", "--principal", "vera"];
@@ -28,7 +28,7 @@ pub fn check_sessions_survive_site_loss(world: &mut World, sshd: &Sshd) {
     // Kill the other follower first, so that no new leader can be elected.
     world.kill("dnipro");
     world.kill("lviv");
-    olena.wait_for_text(&[STALE_BANNER]);
+    olena.wait_for_text(&[NO_QUORUM]);
     // Without a leader the sites cannot be declared lost, but they must not show as active.
     olena.wait_until("two silent cities", |text| {
         let is_silent = |site_name: &str| {
@@ -64,7 +64,7 @@ pub fn check_sessions_survive_site_loss(world: &mut World, sshd: &Sshd) {
         "{}",
         text(&refused.stderr)
     );
-    vera.wait_for_text(&[STALE_BANNER, "vera supervisor", "1 of 3 voters reachable, 2 required"]);
+    vera.wait_for_text(&[NO_QUORUM, "vera", "supervisor", "quorum 1/3, need 2"]);
 
     // A dropped connection leaves no session behind and does not affect others.
     assert_eq!(sshd.session_count(), 2);
@@ -74,7 +74,7 @@ pub fn check_sessions_survive_site_loss(world: &mut World, sshd: &Sshd) {
     // A login made without a quorum is audited once the quorum returns, if the session is still
     // open.
     let vera = sshd.open_console("vera");
-    vera.wait_for_text(&[STALE_BANNER]);
+    vera.wait_for_text(&[NO_QUORUM]);
 
     // Two sites restore the quorum. Only a leader declares a site lost; the symbol depends on the
     // locale.

@@ -34,7 +34,7 @@ fn session_fails_over_to_other_nodes() {
     olena.wait_for_text(&["Three cities", "dnipro"]);
     world.signal("kyiv", Signal::STOP);
     olena.wait_for_text(&["the local node did not respond; tried"]);
-    olena.wait_until("a lost city", |text| text.contains("X lost") || text.contains("✖ lost"));
+    olena.wait_until("a lost city", |text| text.contains("LOST"));
     olena.press("Enight shift\r");
     olena.wait_for_text(&["READ-WRITE"]);
     olena.press(":queue close billing --for 1h\r");
@@ -59,11 +59,12 @@ fn session_fails_over_to_other_nodes() {
     let plan = [&drill[..], &["--dry-run"]].concat();
     operator.retry_until(&plan, |output| output.status.success());
     let console = sshd.open_console("olena");
-    console.wait_for_text(&["node 1 kyiv"]);
+    console.wait_for_text(&["via kyiv-1"]);
     let mut olena = sshd.run_in_terminal("olena", &[], &[&drill[..], &["--yes"]].concat());
     olena.wait_for_text(&["drill 1: kyiv was declared lost"]);
-    console
-        .wait_until("another node", |text| ["node 2 ", "node 3 "].iter().any(|n| text.contains(n)));
+    console.wait_until("another node", |text| {
+        ["via lviv-", "via dnipro-"].iter().any(|n| text.contains(n))
+    });
     assert!(console.quit());
     world.must_run(&["drill", "abort", "1", "--yes", "--reason", "enough seen"]);
     olena.wait_for_text(&["is back in service"]);

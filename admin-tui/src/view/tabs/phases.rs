@@ -1,0 +1,315 @@
+//! The phases of a drill or failover, each with its time since the failure and its objective.
+
+use cli::commands::{OFFER_GOALS_MS, detection_goal_ms};
+use cli::output::duration;
+use i18n::{localise_received, tr};
+
+use super::drain;
+use crate::components::bar::Gauge;
+use crate::components::theme::Tone;
+use crate::data::backlog::BacklogState;
+use crate::data::dashboard::Dashboard;
+use crate::data::failover::{FailoverProgress, Loss};
+use crate::data::topology::node_name;
+use crate::state::model::Model;
+
+pub(crate) struct Phase {
+    pub id: &'static str,
+    pub description: String,
+    /// When the phase was reached. `None` if not reached or unknown.
+    pub at_ms: Option<u64>,
+    /// Time since the failure, or a placeholder.
+    pub elapsed: String,
+    pub remark: String,
+    /// Key hint, shown only on screen. May be empty.
+    pub hint: &'static str,
+    pub tone: Tone,
+    /// The time after the failure by which the phase should be reached, if there is one.
+    pub objective_ms: Option<u64>,
+    /// Whether this is the first phase that has not been reached.
+    pub is_current: bool,
+}
+
+impl Phase {
+    pub(super) fn new(
+        progress: &FailoverProgress,
+        id: &'static str,
+        at_ms: Option<u64>,
+        what: &str,
+        remark: &str,
+    ) -> Self {
+        let (elapsed, tone) = match at_ms {
+            Some(_) if progress.began_ms == 0 => (String::new(), Tone::Plain),
+            Some(at) => (duration(at.saturating_sub(progress.began_ms)), Tone::Plain),
+            None if progress.is_over() => (tr!("console-phase-never").into(), Tone::Warning),
+            None => (tr!("drill-goal-pending").into(), Tone::Dim),
+        };
+        Self {
+            id,
+            description: what.into(),
+            at_ms,
+            elapsed,
+            remark: remark.into(),
+            hint: "",
+            tone,
+            objective_ms: None,
+            is_current: false,
+        }
+    }
+
+    /// Returns the remark and key hint as displayed.
+    pub(super) fn remark_and_hint(&self) -> String {
+        let colon = if self.remark.is_empty() || self.hint.is_empty() { "" } else { ": " };
+        format!("{}{colon}{}", self.remark, self.hint)
+    }
+
+    /// Returns the symbol for the phase's progress, with its tone.
+    pub(crate) fn symbol(&self) -> (&'static str, Tone) {
+        match self.tone {
+            _ if self.is_current => ("▶", Tone::Accent),
+            Tone::Plain | Tone::Good => ("✓", Tone::Good),
+            tone => (tone.symbol(), tone),
+        }
+    }
+
+    /// Returns how much of the objective the phase has used, or `None` if it has no objective.
+    pub(crate) fn gauge(&self, progress: &FailoverProgress, now_ms: u64) -> Option<Gauge> {
+        let is_pending = self.tone == Tone::Dim;
+        let used_ms =
+            self.at_ms.or(is_pending.then_some(now_ms))?.saturating_sub(progress.began_ms);
+        let share =
+            used_ms as f64 / self.objective_ms.filter(|_| progress.began_ms > 0)?.max(1) as f64;
+        Some(Gauge::new(
+            share,
+            if is_pending { Tone::Accent } else { self.tone.problem_or(Tone::Data) },
+        ))
+    }
+
+    /// Sets the objective. A phase that was reached later than that becomes a warning.
+    pub(super) fn with_objective(self, progress: &FailoverProgress, objective_ms: u64) -> Self {
+        let is_late = self.at_ms.is_some_and(|at_ms| at_ms > progress.began_ms + objective_ms);
+        Self {
+            objective_ms: Some(objective_ms),
+            tone: if is_late { Tone::Warning } else { self.tone },
+            ..self
+        }
+    }
+}
+
+/// Returns a failover's phases: those reached so far in chronological order, followed by the
+/// pending ones.
+pub(crate) fn phases(
+    model: &Model,
+    dashboard: &Dashboard,
+    loss: &Loss,
+    progress: &FailoverProgress,
+) -> Vec<Phase> {
+    let mut all = match loss {
+        Loss::Drain(_) => drain::phases(dashboard, progress, dashboard.now_ms(model.now)),
+        Loss::Drill(_) | Loss::Site(_) => failure_phases(model, dashboard, progress),
+    };
+    if let Some(pending) = all.iter_mut().find(|phase| phase.tone == Tone::Dim) {
+        pending.is_current = true;
+    }
+    all
+}
+
+fn failure_phases(model: &Model, dashboard: &Dashboard, progress: &FailoverProgress) -> Vec<Phase> {
+    let phase = |id, at_ms, what: &str, remark: &str| Phase::new(progress, id, at_ms, what, remark);
+    let site = &progress.site;
+    let mut all = Vec::new();
+    if let Some(drill) = &progress.drill {
+        let by = &drill.by;
+        let by = match &drill.reason {
+            Some(reason) => tr!("console-phase-simulated-reason", by, reason),
+            None => tr!("console-phase-simulated", by),
+        };
+        all.push(phase(
+            "cut-off",
+            Some(progress.began_ms),
+            &tr!("drill-progress-partitioned", site),
+            &by,
+        ));
+    }
+    all.push(phase("silent", progress.suspect_ms, &tr!("console-phase-unreachable", site), ""));
+    match &progress.leader {
+        Some(leader) => {
+            let node = dashboard.nodes.iter().find(|node| node.id == leader.node);
+            let node = node.map_or_else(|| tr!("node-numbered", node = leader.node), node_name);
+            let gap = tr!("console-phase-leader-gap", gap = duration(leader.gap_ms));
+            let elected =
+                phase("leader", Some(leader.at_ms), &tr!("console-phase-leader", node), &gap);
+            // Offers cannot resume before the election, so their objective bounds it too.
+            all.push(elected.with_objective(progress, offer_objective_ms(progress)));
+        }
+        None if progress.suspect_ms.is_none() && !progress.is_over() => {
+            let remark = tr!("console-phase-leader-remark");
+            all.push(phase("leader", None, tr!("console-phase-new-leader"), remark));
+        }
+        // The leader that detected the failure never lost leadership.
+        None => {}
+    }
+    all.push(first_offer(progress));
+    let lost = phase(
+        "lost",
+        progress.lost_ms,
+        &tr!("console-phase-lost", site),
+        tr!("console-phase-lost-remark"),
+    );
+    all.push(lost.with_objective(progress, detection_goal_ms(progress.leader.is_some())));
+    all.extend(rerouted_phase(progress));
+    all.extend(backlog_phase(model, dashboard, progress));
+    all.extend(drill_end_phase(progress, dashboard.now_ms(model.now)));
+    if !progress.is_over() || progress.suspect_ms.or(progress.lost_ms).is_some() {
+        all.extend(recovery_phases(model, dashboard, progress));
+    }
+    if let Some(drill) = &progress.drill {
+        let hint = if progress.is_over() { tr!("console-phase-report-hint") } else { "" };
+        let report = phase("report", drill.ended_ms, tr!("console-phase-report"), "");
+        all.push(Phase { hint, ..report });
+    }
+    all.sort_by_key(|phase| phase.at_ms.unwrap_or(u64::MAX));
+    all
+}
+
+/// Returns the objective for resuming offers. Nodes do not report their profile, so this is the
+/// strictest profile's objective that the first offer met, or else the laxest.
+fn offer_objective_ms(progress: &FailoverProgress) -> u64 {
+    let reached_ms = progress.offer_ms.or(progress.leader.as_ref().map(|leader| leader.at_ms));
+    let goals = OFFER_GOALS_MS.map(|(_, goal_ms)| goal_ms);
+    let met = goals
+        .into_iter()
+        .find(|goal_ms| reached_ms.is_some_and(|at_ms| at_ms <= progress.began_ms + goal_ms));
+    met.unwrap_or(goals[goals.len() - 1])
+}
+
+fn first_offer(progress: &FailoverProgress) -> Phase {
+    let phase = |remark: &str| {
+        Phase::new(progress, "offer", progress.offer_ms, tr!("drill-event-first-offer"), remark)
+    };
+    if progress.leader.is_none() && progress.suspect_ms.is_some() {
+        return phase(tr!("console-phase-leader-elsewhere"));
+    }
+    let goals = OFFER_GOALS_MS.map(|(profile, ms)| format!("{profile} {}", duration(ms)));
+    phase(&tr!("console-phase-goal", goals = goals.join(", ")))
+        .with_objective(progress, offer_objective_ms(progress))
+}
+
+/// Returns the phase in which the drilled site's offers are rerouted, or `None` if there were none.
+fn rerouted_phase(progress: &FailoverProgress) -> Option<Phase> {
+    let drill = progress.drill.as_ref()?;
+    let at_ms = drill.moved_offer.as_ref().map(|moved| moved.at_ms);
+    let taken_back = drill.taken_back;
+    let is_open = progress.lost_ms.is_none() && !progress.is_over();
+    let remark = match taken_back {
+        0 => String::new(),
+        count => tr!("console-phase-offers-withdrawn", count),
+    };
+    (at_ms.is_some() || taken_back > 0 || is_open)
+        .then(|| Phase::new(progress, "moved", at_ms, tr!("console-phase-rerouted"), &remark))
+}
+
+/// Returns the phase in which the backlog present at the loss is cleared, or `None` if the site was
+/// never declared lost.
+fn backlog_phase(
+    model: &Model,
+    dashboard: &Dashboard,
+    progress: &FailoverProgress,
+) -> Option<Phase> {
+    if progress.lost_ms.is_none() && progress.is_over() {
+        return None;
+    }
+    // Contacts ringing at the site are requeued only once it is declared lost.
+    let served =
+        progress.lost_ms.map_or(BacklogState::Waiting, |_| model.backlog.state(progress.began_ms));
+    let what = tr!("console-phase-backlog-cleared");
+    let phase = |at_ms, remark: &str| Phase::new(progress, "served", at_ms, what, remark);
+    Some(match served {
+        BacklogState::ClearedAt(at_ms) => phase(Some(at_ms), tr!("console-phase-bound-console")),
+        BacklogState::ClearedEarlier(Some(at_ms)) => {
+            phase(Some(at_ms), tr!("console-phase-bound-nodes"))
+        }
+        BacklogState::ClearedEarlier(None) => Phase {
+            elapsed: String::new(),
+            tone: Tone::Plain,
+            ..phase(None, tr!("console-phase-before-console"))
+        },
+        BacklogState::Waiting => {
+            let stranded: u64 =
+                dashboard.queues.iter().map(|queue| u64::from(queue.stranded)).sum();
+            let remark = match (stranded, longest_wait(dashboard)) {
+                (0, Some((queue, wait))) => {
+                    tr!("console-phase-longest-wait", queue, wait = duration(wait))
+                }
+                (0, None) => String::new(),
+                (count, _) => tr!("console-phase-stranded", count),
+            };
+            Phase {
+                elapsed: tr!("drill-goal-pending").into(),
+                tone: Tone::Dim,
+                ..phase(None, &remark)
+            }
+        }
+    })
+}
+
+/// Returns the queue with the longest wait, and that wait in milliseconds.
+pub(super) fn longest_wait(dashboard: &Dashboard) -> Option<(&str, u64)> {
+    let waits =
+        dashboard.queues.iter().filter_map(|queue| Some((&*queue.id, queue.oldest_wait_ms?)));
+    waits.max_by_key(|(_, wait)| *wait)
+}
+
+/// Returns the phase in which a drill's simulated failure ends.
+fn drill_end_phase(progress: &FailoverProgress, now_ms: u64) -> Option<Phase> {
+    let drill = progress.drill.as_ref()?;
+    let planned_ms = drill.until_ms.saturating_sub(progress.began_ms);
+    let what = tr!("console-phase-failure-ended");
+    let phase = |at_ms, remark: &str| Phase::new(progress, "over", at_ms, what, remark);
+    Some(match &drill.aborted {
+        Some(aborted) => {
+            let (by, why) = (&aborted.by, localise_received(&aborted.why));
+            let remark = tr!("console-phase-aborted", by, why);
+            Phase { tone: Tone::Warning, ..phase(Some(aborted.at_ms), &remark) }
+        }
+        None if drill.until_ms <= now_ms => {
+            phase(Some(drill.until_ms), "").with_objective(progress, planned_ms)
+        }
+        None => {
+            let left = duration((drill.until_ms - now_ms).next_multiple_of(1_000));
+            let hint = tr!("console-phase-abort-hint");
+            Phase {
+                elapsed: tr!("console-time-left", left),
+                hint,
+                ..phase(None, "").with_objective(progress, planned_ms)
+            }
+        }
+    })
+}
+
+/// Returns the phases of the site's return to service.
+fn recovery_phases(
+    model: &Model,
+    dashboard: &Dashboard,
+    progress: &FailoverProgress,
+) -> [Phase; 2] {
+    let site = &progress.site;
+    let back = tr!("event-site-returning", site);
+    let what = tr!("event-site-in-service", site);
+    let mut active = Phase::new(progress, "active", progress.active_ms, &what, "");
+    let row = dashboard.sites.iter().find(|row| row.id == *site && row.state == "returning");
+    if let (Some(row), None) = (row, progress.active_ms) {
+        match row.returns_ms {
+            Some(at) => {
+                let left = at.saturating_sub(dashboard.now_ms(model.now));
+                active.elapsed =
+                    tr!("console-time-left", left = duration(left.next_multiple_of(1_000)));
+            }
+            None => {
+                (active.remark, active.hint) =
+                    (tr!("console-phase-manual").to_owned(), tr!("console-phase-return-hint"));
+            }
+        }
+    }
+    [Phase::new(progress, "back", progress.returning_ms.or(progress.active_ms), &back, ""), active]
+}
