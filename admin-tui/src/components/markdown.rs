@@ -5,6 +5,11 @@
 
 use unicode_width::UnicodeWidthStr;
 
+use super::wrap::wrap;
+
+/// The width at which a table cell continues on the next line.
+const COLUMN_WIDTH_MAX: usize = 27;
+
 /// A line of a report.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum ReportLine {
@@ -42,23 +47,32 @@ pub(crate) fn lay_out(source: &[&str]) -> Vec<ReportLine> {
 
 fn table(source: &[&str]) -> Vec<ReportLine> {
     let is_delimiter = |line: &&&str| line.chars().all(|c| "|-: ".contains(c));
-    let rows = source.iter().filter(|line| !is_delimiter(line));
-    let rows: Vec<Vec<&str>> = rows
-        .map(|line| line.trim().trim_matches('|').split('|').map(str::trim).collect())
-        .collect();
+    let cells = |line: &&str| -> Vec<Vec<String>> {
+        let texts = line.trim().trim_matches('|').split('|');
+        texts.map(|text| wrap(text.trim(), COLUMN_WIDTH_MAX, "  ")).collect()
+    };
+    let rows: Vec<_> = source.iter().filter(|line| !is_delimiter(line)).map(cells).collect();
     let width = |column: usize| {
-        rows.iter().filter_map(|row| Some(row.get(column)?.width())).max().unwrap_or(0)
+        let lines = rows.iter().filter_map(|row| row.get(column)).flatten();
+        lines.map(|line| line.width()).max().unwrap_or(0)
     };
     let widths: Vec<_> = (0..rows.iter().map(Vec::len).max().unwrap_or(0)).map(width).collect();
-    let line = |(at, row): (usize, &Vec<&str>)| {
-        let padded = row
-            .iter()
-            .zip(&widths)
-            .map(|(text, width)| format!("  {text}{}", " ".repeat(width - text.width())));
-        let text = padded.collect::<String>().trim_end().to_owned();
-        if at == 0 { ReportLine::TableHeader(text) } else { ReportLine::TableRow(text) }
-    };
-    rows.iter().enumerate().map(line).collect()
+    let mut lines = Vec::new();
+    for (at, row) in rows.iter().enumerate() {
+        for line in 0..row.iter().map(Vec::len).max().unwrap_or(0) {
+            let padded = row.iter().zip(&widths).map(|(cell, width)| {
+                let text = cell.get(line).map_or("", String::as_str);
+                format!("  {text}{}", " ".repeat(width - text.width()))
+            });
+            let text = padded.collect::<String>().trim_end().to_owned();
+            lines.push(if at == 0 {
+                ReportLine::TableHeader(text)
+            } else {
+                ReportLine::TableRow(text)
+            });
+        }
+    }
+    lines
 }
 
 #[cfg(test)]

@@ -195,7 +195,8 @@ impl Session {
         let is_request = |effect: &Effect| matches!(effect, Effect::ReadSeries { .. });
         while let Some(at) = self.effects.iter().position(is_request) {
             if let Effect::ReadSeries { key, range } = self.effects.remove(at) {
-                self.deliver(Message::Series { key, points: Some(sample::series(range)) });
+                let points = Some(sample::series(key.queue.is_some(), range));
+                self.deliver(Message::Series { key, points });
             }
         }
     }

@@ -562,7 +562,7 @@ pub(super) fn loss_progress() -> FailoverProgress {
 
 /// Returns the nodes' points for `range`. Twenty minutes ago, dnipro was lost, traffic peaked and the
 /// service level dipped.
-pub(super) fn series(range: api::GetCurveRequest) -> Vec<Point> {
+pub(super) fn series(is_one_queue: bool, range: api::GetCurveRequest) -> Vec<Point> {
     let step_ms = (range.to_ms - range.from_ms) / u64::from(range.points);
     let mut arrived = 0.0;
     let point = |at: u64| {
@@ -587,7 +587,14 @@ pub(super) fn series(range: api::GetCurveRequest) -> Vec<Point> {
             ..Point::default()
         }
     };
-    (0..range.points.into()).map(point).collect()
+    let mut points: Vec<_> = (0..range.points.into()).map(point).collect();
+    // Join up with the day's counters in the snapshots.
+    let today: u64 = if is_one_queue { 4_800 } else { 3 * 4_800 };
+    for point in &mut points {
+        point.arrived_today =
+            point.arrived_today.map(|count| (today + count).saturating_sub(arrived as u64));
+    }
+    points
 }
 
 /// Returns recent events, newest first: a brief loss of dnipro and the ongoing loss of lviv.

@@ -178,7 +178,7 @@ pub(crate) fn listing<'a>(
         ]
     });
     // The text takes precedence over the id and the owner, which the details pane shows too.
-    listing.columns[2].width = (model.size.0 / 2).min(64);
+    listing.columns[2].width = (model.size.0 / 2).min(50);
     if dashboard.alarms.is_empty() && model.is_state_unknown(dashboard) {
         listing.empty_text = "alarm status is unknown";
     }

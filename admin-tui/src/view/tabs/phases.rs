@@ -173,9 +173,9 @@ fn failure_phases(model: &Model, dashboard: &Dashboard, progress: &FailoverProgr
 }
 
 /// Returns the objective for resuming offers. Nodes do not report their profile, so this is the
-/// strictest profile's objective that the first offer met, or else the laxest.
+/// strictest profile's objective that the election and the first offer met, or else the laxest.
 fn offer_objective_ms(progress: &FailoverProgress) -> u64 {
-    let reached_ms = progress.offer_ms.or(progress.leader.as_ref().map(|leader| leader.at_ms));
+    let reached_ms = progress.offer_ms.max(progress.leader.as_ref().map(|leader| leader.at_ms));
     let goals = OFFER_GOALS_MS.map(|(_, goal_ms)| goal_ms);
     let met = goals
         .into_iter()

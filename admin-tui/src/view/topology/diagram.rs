@@ -90,15 +90,18 @@ pub(super) fn draw_level_link(
     stroke.attach(canvas, to.x, from.y + 2, '┤');
     let gap = &mut canvas.region(from.right(), from.y, to.x - from.right(), from.height);
     gap.put_centred(1, &label);
-    gap.put_centred(3, &link::flow("▶", left.site, right.site));
-    gap.put_centred(4, &link::flow("◀", right.site, left.site));
+    gap.put_centred(3, &link::flow(dashboard, "▶", left.site, right.site));
+    gap.put_centred(4, &link::flow(dashboard, "◀", right.site, left.site));
 }
 
 /// Draws the link from the bottom of an upper box to the side of the lower one.
 fn draw_elbow(canvas: &mut Canvas<'_>, dashboard: &Dashboard, upper: &Card<'_>, lower: &Card<'_>) {
     let (from, to) = (relative(canvas, upper.area), relative(canvas, lower.area));
     let (stroke, label) = link::style(dashboard, upper.site, lower.site);
-    let flows = [link::flow("↓", upper.site, lower.site), link::flow("↑", lower.site, upper.site)];
+    let flows = [
+        link::flow(dashboard, "↓", upper.site, lower.site),
+        link::flow(dashboard, "↑", lower.site, upper.site),
+    ];
     let (is_left, y) = (from.x < to.x, to.y + 2);
     let x = if is_left { from.x + from.width / 3 } else { from.right() - 1 - from.width / 3 };
     stroke.attach(canvas, x, from.bottom() - 1, '┬');

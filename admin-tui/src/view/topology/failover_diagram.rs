@@ -66,7 +66,11 @@ pub(super) fn draw_links(
     draw_level_link(canvas, dashboard, left, right);
     draw_side(canvas, dashboard, out, left);
     draw_side(canvas, dashboard, out, right);
+    let took_over = |to: &Card<'_>| {
+        out.site.agents_connected_at(&to.site.id) + out.site.contacts_at(&to.site.id) > 0
+    };
     let caption = match out.site.state {
+        _ if !took_over(left) && !took_over(right) => "",
         "lost" => tr!("console-topology-failed-over"),
         "draining" | "drained" => tr!("console-topology-moved"),
         _ => "",

@@ -34,8 +34,10 @@ pub(super) fn style(dashboard: &Dashboard, one: &Site, other: &Site) -> (Stroke,
 
 /// Returns the number of contacts from `origin` that agents at `site` handle, after `arrow`. Empty
 /// if there are none.
-pub(super) fn flow(arrow: &str, origin: &Site, site: &Site) -> RichText {
+pub(super) fn flow(dashboard: &Dashboard, arrow: &str, origin: &Site, site: &Site) -> RichText {
     match origin.contacts_at(&site.id) {
+        // Without a leader, the count is out of date.
+        _ if !dashboard.freshness.has_recent_leader() => RichText::default(),
         0 => RichText::default(),
         count => rich(format!("{arrow} {count}"), Tone::Accent),
     }

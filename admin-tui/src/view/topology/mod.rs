@@ -105,11 +105,10 @@ pub(super) fn draw(
         return table::draw(canvas, area, pane, model, dashboard, selected);
     }
     let has_flows = |site: &Site| site.handled_at.iter().flatten().any(|at| at.site != site.id);
-    let legend = dashboard
-        .sites
-        .iter()
-        .any(has_flows)
-        .then(|| rich("▶ ", Tone::Accent).and(tr!("console-topology-legend"), Tone::Dim));
+    let has_flows =
+        dashboard.freshness.has_recent_leader() && dashboard.sites.iter().any(has_flows);
+    let legend =
+        has_flows.then(|| rich("▶ ", Tone::Accent).and(tr!("console-topology-legend"), Tone::Dim));
     pane.note(displaced_contacts(dashboard, content(area).width).or(legend).unwrap_or_default())
         .draw(canvas, area);
     for card in arrangement.cards() {
