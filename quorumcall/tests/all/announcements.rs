@@ -232,7 +232,8 @@ fn announcements_reach_their_audience_and_survive_node_loss() {
     let again = operator.run(&with_long_timeout(&["announcement", "withdraw", "power-cut"]));
     assert!(text(&again.stderr).contains("announcement power-cut not found"), "{again:?}");
     let audit_log = operator.run_ok(&["audit", "list", "-o", "json"]);
-    assert!(audit_log.contains("shift: team night") && !audit_log.contains("Koval"), "{audit_log}");
+    assert!(audit_log.contains("shift: team night for 8h"), "{audit_log}");
+    assert!(!audit_log.contains("Koval"), "{audit_log}");
 
     // The session sees `marker` alone only once the older `brief` has expired.
     post("brief", &["--queue", "billing", "--for", "2s"]);

@@ -185,8 +185,9 @@ fn describe_target(command: &Command) -> String {
             let serial = format!("{serial:032x}");
             tr!("audit-target-certificate", principal, serial)
         }
-        Command::Announcement(AnnouncementCommand::Post { id, audience, .. }) => {
-            format!("{id}: {} {}", localise_static(audience.kind()), audience.id())
+        Command::Announcement(AnnouncementCommand::Post { id, audience, duration: ms, .. }) => {
+            let period = tr!("duration-for", duration = duration(ms.0));
+            format!("{id}: {} {} {period}", localise_static(audience.kind()), audience.id())
         }
         Command::Drill(DrillCommand::Abort { drill, .. }) => drill.to_string(),
         Command::Incident(IncidentCommand::Note { incident, .. }) => incident.to_string(),

@@ -278,7 +278,10 @@ impl Printable for QueueDetails {
                 let until = format_future(until, self.freshness.now_ms);
                 tr!("queue-show-closed-manually", until)
             }
-            None => localise_static(queue.open_text()).into(),
+            None => match queue.reopens_at() {
+                Some(until) => tr!("queue-closed-until", time = time(until)),
+                None => localise_static(queue.open_text()).into(),
+            },
         };
         let expected =
             match (queue.expected_wait.head_of_line_ms, queue.expected_wait.queue_length_ms) {

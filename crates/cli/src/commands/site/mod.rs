@@ -255,8 +255,9 @@ impl Printable for SiteDetails {
             let again = format_future(*until_ms, now_ms);
             facts.fact("cannot reach", tr!("site-phones-unreachable", site, again));
         }
+        let nodes: Vec<_> = site.nodes.iter().map(|node| tr!("node-numbered", node)).collect();
         facts
-            .fact("nodes", site.nodes_text())
+            .fact("nodes", nodes.join(", "))
             .fact("leader priority", site.leader_priority.to_string())
             .fact("agents", site.agents_by_state.describe())
             .fact("being handled", tr!("site-engaged-count", count = site.engaged))

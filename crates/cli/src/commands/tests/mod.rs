@@ -241,6 +241,25 @@ fn alarm_list_shows_owners_notes_and_closed_queues() {
 }
 
 #[test]
+fn queue_show_says_when_a_closed_queue_opens() {
+    let node = node();
+    {
+        let queue = &mut node.state().canned.queues[0];
+        (queue.open, queue.closed_until_ms) = (false, None);
+        queue.opens_ms = Some(1_801_476_000_000);
+    }
+    let shown = node.run(&["queue", "show", "billing"]).assert_ok().out;
+    assert!(shown.contains("closed until 2027-02-"), "{shown}");
+}
+
+#[test]
+fn site_show_labels_node_ids() {
+    let shown = node().run(&["site", "show", "kyiv"]).assert_ok().out;
+    let is_labelled = |line: &str| line.starts_with("nodes") && line.ends_with("node 1");
+    assert!(shown.lines().any(is_labelled), "{shown}");
+}
+
+#[test]
 fn agent_list_shows_home_site() {
     let node = node();
     node.state().canned.agents[0].config.as_mut().expect("a configuration").home_site =
