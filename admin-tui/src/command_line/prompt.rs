@@ -89,7 +89,7 @@ pub(crate) fn parse(text: &str) -> Result<PromptLine, String> {
     {
         return parse_elevate(rest);
     }
-    let words = shlex::split(text).or_else(|| {
+    let words = split_note(text).or_else(|| shlex::split(text)).or_else(|| {
         // A name in a search may contain apostrophes too.
         let is_name = text.trim_start().starts_with("find ");
         is_name.then(|| text.split_whitespace().map(str::to_owned).collect())
@@ -145,6 +145,15 @@ pub(crate) fn parse(text: &str) -> Result<PromptLine, String> {
         _ if cli.is_search() => Ok(PromptLine::Find(words)),
         _ => Ok(PromptLine::Read(words)),
     }
+}
+
+/// Splits `incident note ID TEXT`, whose text needs no quotes. Returns `None` for any other line, and
+/// if the text is quoted.
+fn split_note(line: &str) -> Option<Vec<String>> {
+    let (id, text) = line.trim().strip_prefix("incident note ")?.trim_start().split_once(' ')?;
+    let text = text.trim_start();
+    let is_plain = !id.starts_with('-') && !text.starts_with(['"', '\'', '-']);
+    is_plain.then(|| ["incident", "note", id, text].map(str::to_owned).to_vec())
 }
 
 /// Returns the command in `line` if it is shell-only. Leading options and parse errors are ignored.

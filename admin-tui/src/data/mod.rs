@@ -6,6 +6,7 @@ pub(crate) mod dashboard;
 pub(crate) mod drill_observations;
 pub(crate) mod failover;
 pub(crate) mod format;
+pub(crate) mod incidents;
 pub(crate) mod kpi;
 pub(crate) mod operations;
 pub(crate) mod outage;

@@ -329,7 +329,7 @@ fn describe_event(index: u64, event: Event) -> Option<EventDescription> {
         }
         Event::Audit(record) => {
             let entry = api::AuditEntry { index, record: Some(record), ..Default::default() };
-            let action = AuditRow::of(entry).ok()?;
+            let action = AuditRow::of(entry).ok().filter(|row| !row.is_incident_record())?;
             let agent = action.command.starts_with("agent ").then(|| action.about.clone());
             let group = action.action_id().filter(|_| action.refused.is_none());
             let group =

@@ -177,6 +177,13 @@ impl Timeline {
         window.from_ms = window.to_ms - span;
     }
 
+    /// Zooms out until the chart spans at least `span_ms`.
+    pub(crate) fn widen_to(&mut self, span_ms: u64, now_ms: u64) {
+        while CHART_SPANS_MS[self.span] < span_ms && self.span + 1 < CHART_SPANS_MS.len() {
+            self.zoom(true, now_ms);
+        }
+    }
+
     /// Toggles the list between contact events and cluster-level events.
     pub(crate) fn toggle_contact_events(&mut self) {
         if let Some(window) = &mut self.window {

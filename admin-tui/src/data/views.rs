@@ -31,6 +31,7 @@ pub(crate) enum View {
     Operations,
     Alarms,
     Audit,
+    Incidents,
     /// The overview at a past moment, with the preceding events.
     Timeline,
     /// The phases of a drill or a failover.
@@ -45,8 +46,8 @@ pub(crate) enum View {
 }
 
 impl View {
-    /// The tabs, which are bound to the number keys in order.
-    pub(crate) const MAIN: [Self; 8] = [
+    /// The tabs, in order.
+    pub(crate) const MAIN: [Self; 9] = [
         Self::Overview,
         Self::Sites,
         Self::Queues,
@@ -55,6 +56,7 @@ impl View {
         Self::Operations,
         Self::Alarms,
         Self::Audit,
+        Self::Incidents,
     ];
 
     /// Returns the name that opens the view at the `:` prompt.
@@ -70,6 +72,7 @@ impl View {
             Self::Operations => "operations",
             Self::Alarms => "alarms",
             Self::Audit => "audit",
+            Self::Incidents => "incidents",
             Self::Timeline => "timeline",
             Self::Failover(_) => "failover",
             Self::Found(_) => "found",
@@ -95,6 +98,33 @@ impl View {
             Self::Failover(Loss::Drain(site)) => tr!("console-title-drain", site),
             other => capitalise(localise_static(other.name())),
         }
+    }
+
+    /// Returns the list whose actions apply to this detail view, and the id of its object.
+    pub(crate) fn subject(&self) -> Option<(&'static str, &str)> {
+        let words: Vec<&str> = match self {
+            Self::Page(lines) => lines.first()?.iter().map(String::as_str).collect(),
+            Self::Failover(Loss::Site(site)) => return Some(("sites", site)),
+            _ => return None,
+        };
+        Some(match words[..] {
+            ["site", "show", id] => ("sites", id),
+            ["queue", "show", id] => ("queues", id),
+            ["agent", "show", id] => ("agents", id),
+            ["node", "show", id] => ("nodes", id),
+            ["contact", "explain" | "show", id] | ["contact", "explain" | "show", "--", id] => {
+                ("contacts", id)
+            }
+            ["audit", "list", "--request", id] => ("audit", id),
+            ["incident", "show" | "report", id] => ("incidents", id),
+            _ => return None,
+        })
+    }
+
+    /// Creates the page with an incident's post-mortem. The provisional incident has the number 0.
+    pub(crate) fn for_incident_report(number: &str) -> Self {
+        let id = if number == "0" { "last" } else { number };
+        Self::Page(vec![["incident", "report", id].map(str::to_owned).to_vec()])
     }
 
     /// Creates a view of a command's dry-run plan.

@@ -65,9 +65,12 @@ pub(super) async fn run_feed(
         // On a link so slow that all nodes appear unresponsive, wait for the last one.
         let fallbacks: &[_] = if failed + 1 < all.len() { &others[..] } else { &[] };
         let source = FeedSource { node, others: &others, fallbacks };
-        let left =
-            follow_node(source, &mut further, &mut took, started, &mut request, &sender, &nodes)
-                .await;
+        let followed =
+            follow_node(source, &mut further, &mut took, started, &mut request, &sender, &nodes);
+        let (left, is_selected) = tokio::select! {
+            left = followed => (left, false),
+            island = nodes.wait_for_selected_island(&sender) => (SwitchReason::Island(island), true),
+        };
         let (reason, access_denied) = match left {
             SwitchReason::Closed => return None,
             SwitchReason::Failed {
@@ -89,7 +92,8 @@ pub(super) async fn run_feed(
                 );
                 let left = tokio::select! {
                     left = followed => Some(left),
-                    () = wait_for_quorum(&nodes) => None,
+                    () = wait_for_quorum(&nodes), if !is_selected => None,
+                    () = nodes.island_toggle.notified(), if is_selected => None,
                 };
                 nodes.leave_island();
                 if let Some(SwitchReason::Closed) = left {
@@ -199,7 +203,7 @@ enum SwitchReason {
     /// The current node has no quorum, but the node at this offset from it in the failover order
     /// does. 0 means reconnecting to the current node for a fresh snapshot.
     QuorumAt(usize),
-    /// No node has a quorum, and this island is serving.
+    /// This island is serving, and either no node has a quorum or the operator selected it.
     Island((String, Channel)),
     /// The set of nodes has changed.
     NodesChanged,

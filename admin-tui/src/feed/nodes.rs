@@ -2,6 +2,7 @@
 //! snapshots. At a partitioned site, the console uses the site's island instead.
 
 use std::slice;
+use std::sync::Arc;
 use std::time::Duration;
 
 use api::island_status::State;
@@ -9,9 +10,12 @@ use cli::Options;
 use cli::connection::{QUERY_TIMEOUT, addresses};
 use cli::options::IslandConnection;
 use client::{Client, Identity, is_current};
+use i18n::tr;
 use proto::api::v1 as api;
-use tokio::sync::watch;
+use tokio::sync::{Notify, mpsc, watch};
 use tonic::transport::Channel;
+
+use crate::state::message::Message;
 
 /// The timeout of a lightweight query to a site in island mode.
 const READ_TIMEOUT: Duration = Duration::from_secs(10);
@@ -24,6 +28,8 @@ pub(crate) struct Nodes {
     shown: watch::Sender<Client>,
     /// The island on screen, or `None` for the cluster.
     island: watch::Sender<Option<IslandConnection>>,
+    /// Notified when the operator switches between the cluster and an island.
+    pub(crate) island_toggle: Arc<Notify>,
     identity: Identity,
     /// Whether the operator logged in over SSH.
     pub(super) via_ssh: bool,
@@ -38,6 +44,7 @@ impl Nodes {
             members: watch::Sender::new(client.clone()),
             shown: watch::Sender::new(client),
             island: watch::Sender::new(None),
+            island_toggle: Arc::default(),
             identity,
             via_ssh: options.visit.is_some(),
             discovery_enabled: options.endpoints.is_empty() || options.visit.is_some(),
@@ -103,6 +110,22 @@ impl Nodes {
         self.shown.send_replace(client);
         self.island.send_replace(Some(island));
         Some(node)
+    }
+
+    /// Waits until the operator selects an island that is serving, switches to it and returns its
+    /// node. Reports a failed attempt to the session.
+    pub(super) async fn wait_for_selected_island(
+        &self,
+        session: &mpsc::Sender<Message>,
+    ) -> (String, Channel) {
+        loop {
+            self.island_toggle.notified().await;
+            if let Some(island) = self.find_island().await {
+                return island;
+            }
+            // This fails only once the console has closed.
+            _ = session.send(Message::Notice(tr!("console-island-unreachable").into())).await;
+        }
     }
 
     /// Switches back to the cluster.

@@ -20,7 +20,7 @@ pub(crate) enum BindingScope {
     Lists,
     /// Sortable lists.
     SortableLists,
-    /// The view with this name.
+    /// The view with this name. Actions on a row also apply to that row's detail view.
     View(&'static str),
     /// The failover view, for any kind of loss.
     Loss,
@@ -82,12 +82,18 @@ pub(crate) enum KeyAction {
     MoveTimeline(TimelineMove),
     /// Opens the drill or the failover that is in progress.
     Failover,
-    /// Opens the drill's report.
+    /// Opens the report of the drill or of the selected incident.
     Report,
+    /// Starts a note on an incident.
+    AddNote,
+    /// Moves this many rows through an incident's timeline.
+    MoveIncidentEvent(isize),
+    /// Switches between the cluster and an island.
+    ToggleIsland,
     /// Injects this fault into a site.
     InjectFault(DemoFault),
     /// Runs a command line template. `{one}` is the selected row, `{all}` the marked rows, and each
-    /// `_` is filled in by the operator.
+    /// `_` is filled in by the operator. `{queue}` is the queue of a contact list.
     Command(&'static str),
 }
 
@@ -116,6 +122,8 @@ pub(crate) enum TimelineMove {
     Queues(isize),
     /// Jumps to the time of the selected row.
     There,
+    /// Jumps to the latest incident before the selected moment.
+    PreviousIncident,
     /// Leaves the timeline and returns to the present.
     ReturnToPresent,
 }
@@ -150,7 +158,11 @@ impl KeyBinding {
         };
         let row = row.map(shell_quote);
         let [one, all] = ["ROW", "ROWS"].map(|any| row.as_deref().unwrap_or(any));
-        let shown = line.replace("{one}", one).replace("{all}", all).replace(" _", " …");
+        let shown = line
+            .replace("{one}", one)
+            .replace("{all}", all)
+            .replace("{queue}", "QUEUE")
+            .replace(" _", " …");
         format!("{}: `{shown}`", command_description(line))
     }
 
@@ -170,7 +182,14 @@ impl KeyBinding {
             },
             // Failover phases have a fixed order.
             BindingScope::SortableLists => view.is_list() && !matches!(view, View::Failover(_)),
-            BindingScope::View(name) => view.name() == name,
+            BindingScope::View(name) => {
+                let acts_on_row = matches!(
+                    self.action,
+                    KeyAction::Command(_) | KeyAction::AddNote | KeyAction::Undo
+                );
+                view.name() == name
+                    || acts_on_row && view.subject().is_some_and(|(list, _)| list == name)
+            }
             BindingScope::Loss => matches!(view, View::Failover(_)),
             BindingScope::Drill => matches!(view, View::Failover(Loss::Drill(_))),
             BindingScope::Drain => matches!(view, View::Failover(Loss::Drain(_))),
@@ -260,7 +279,8 @@ mod tests {
                 assert!(exists, "there is no view {name}");
             }
             let KeyAction::Command(line) = action.action else { continue };
-            let whole = line.replace("--to _", "--to x").replace(" _", " 1h");
+            let whole =
+                line.replace("--to _", "--to x").replace("{queue}", "x").replace(" _", " 1h");
             let FilledTemplate { words, .. } =
                 fill_template(&whole, Some("1"), &["anna".into(), "petro".into()]).expect("rows");
             let parsed = Cli::try_parse_from(std::iter::once("quorumcall".to_owned()).chain(words));

@@ -35,6 +35,13 @@ const fn command_binding(
 /// All key bindings. View-specific ones come first, because hints have limited space.
 pub(crate) const BINDINGS: &[KeyBinding] = &[
     binding(
+        &[Char('I')],
+        BindingScope::Anywhere,
+        KeyAction::ToggleIsland,
+        "island",
+        "Switch between the cluster and the site that is in island mode.",
+    ),
+    binding(
         &[Char('K')],
         BindingScope::Demo,
         KeyAction::InjectFault(DemoFault::Killed),
@@ -64,6 +71,8 @@ pub(crate) const BINDINGS: &[KeyBinding] = &[
     command_binding(&[Char('o')], "queues", "reopen", "queue reopen {one}"),
     command_binding(&[Char('m')], "contacts", "move", "contact move {one} --to _"),
     command_binding(&[Char('x')], "contacts", "remove", "contact remove {one}"),
+    command_binding(&[Char('c')], "contacts", "close", "queue close {queue} --until _"),
+    command_binding(&[Char('o')], "contacts", "reopen", "queue reopen {queue}"),
     binding(
         &[Char(' ')],
         BindingScope::View("agents"),
@@ -102,6 +111,35 @@ pub(crate) const BINDINGS: &[KeyBinding] = &[
     command_binding(&[Char('d')], "nodes", "demote", "node demote {one}"),
     command_binding(&[Char('w')], "nodes", "witness", "node witness {one}"),
     command_binding(&[Char('x')], "nodes", "remove", "node remove {one}"),
+    command_binding(&[Char('s')], "nodes", "safe to restart?", "node wait"),
+    binding(
+        &[Char('r')],
+        BindingScope::View("incidents"),
+        KeyAction::Report,
+        "report",
+        "Show the post-mortem; press y there to copy it as Markdown.",
+    ),
+    binding(
+        &[Char('a')],
+        BindingScope::View("incidents"),
+        KeyAction::AddNote,
+        "add note",
+        "Add a note to the incident. It needs no write access, and cannot be changed.",
+    ),
+    binding(
+        &[Char(']')],
+        BindingScope::View("incidents"),
+        KeyAction::MoveIncidentEvent(1),
+        "next event",
+        "Select the incident's next event; t shows the overview at that moment.",
+    ),
+    binding(
+        &[Char('[')],
+        BindingScope::View("incidents"),
+        KeyAction::MoveIncidentEvent(-1),
+        "previous event",
+        "Select the incident's previous event.",
+    ),
     binding(
         &[Char('u'), Char('c')],
         BindingScope::View("operations"),
@@ -296,6 +334,12 @@ pub(crate) const BINDINGS: &[KeyBinding] = &[
         "previous queue",
         "Chart the previous queue.",
     ),
+    timeline_binding(
+        &[Char('i')],
+        TimelineMove::PreviousIncident,
+        "previous incident",
+        "Jump to the latest incident before the cursor.",
+    ),
     timeline_binding(&[Char('H')], TimelineMove::Cells(-10), "jump back", "Ten steps back."),
     timeline_binding(&[Char('L')], TimelineMove::Cells(10), "jump ahead", "Ten steps later."),
     timeline_binding(&[Char(' ')], TimelineMove::There, "there", "Go to the time of the event."),
@@ -331,7 +375,7 @@ pub(crate) const BINDINGS: &[KeyBinding] = &[
         BindingScope::Anywhere,
         KeyAction::Help,
         "help",
-        "List the keys for this view and row, all other keys, and every command.",
+        "List the keys of this view; press again for all keys and commands.",
     ),
     binding(
         &[Char(':')],
@@ -414,6 +458,13 @@ pub(crate) const BINDINGS: &[KeyBinding] = &[
     ),
     binding(&[Char('7')], BindingScope::Anywhere, KeyAction::Go(6), "alarms", "Current alarms."),
     binding(&[Char('8')], BindingScope::Anywhere, KeyAction::Go(7), "audit", "Audit log."),
+    binding(
+        &[Char('0')],
+        BindingScope::Anywhere,
+        KeyAction::Go(8),
+        "incidents",
+        "Outages and service-level breaches, with their causes and post-mortems.",
+    ),
     binding(
         &[Char('q'), Ctrl('c')],
         BindingScope::Anywhere,

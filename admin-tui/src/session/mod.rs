@@ -8,6 +8,7 @@ use std::collections::VecDeque;
 use std::future::{pending, ready};
 use std::io;
 use std::pin::pin;
+use std::sync::Arc;
 use std::time::Duration;
 
 use cli::audit_log::recent_entries;
@@ -26,7 +27,7 @@ use i18n::{localise_received, tr};
 use proto::api::v1 as api;
 use tokio::runtime::Builder;
 use tokio::signal::unix::{SignalKind, signal};
-use tokio::sync::{mpsc, watch};
+use tokio::sync::{Notify, mpsc, watch};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep_until, timeout};
 
@@ -155,6 +156,7 @@ async fn serve(
     model.last_subscription = model.subscription();
     let (subscription, wanted) = watch::channel(model.last_subscription.clone());
     let (client, members, island) = (nodes.client(), nodes.members(), nodes.island());
+    let island_toggle = nodes.island_toggle.clone();
     let mut following = tokio::spawn(feed::run_feed(nodes, started, wanted, sender.clone()));
     let note_forwarder = forward_notes(notes, sender.clone());
     let mut over = None;
@@ -176,6 +178,7 @@ async fn serve(
         client,
         members,
         island,
+        island_toggle,
         sender,
         pending_prompts,
         subscription,
@@ -311,6 +314,7 @@ struct EffectExecutor {
     members: watch::Receiver<Client>,
     /// The island on screen, or `None` for the cluster.
     island: watch::Receiver<Option<IslandConnection>>,
+    island_toggle: Arc<Notify>,
     sender: mpsc::Sender<Message>,
     pending_prompts: PendingPrompts,
     subscription: watch::Sender<api::FollowRequest>,
@@ -329,6 +333,9 @@ impl EffectExecutor {
                 worker::spawn_command(&options, elevation, task, line, reason, sender, waiting);
             }
             Effect::Answer { task, text } => self.pending_prompts.answer(task, text),
+            Effect::Confirm { task, text, reason } => {
+                self.pending_prompts.confirm(task, text, reason)
+            }
             Effect::ReadPage { number, lines, observations } => {
                 self.spawn_request(move |options| {
                     let options = &Options { watched: observations, ..options.clone() };
@@ -357,6 +364,13 @@ impl EffectExecutor {
                     .and_then(|conversation| last_drills(&conversation));
                 Some(Message::Drills { number, drills })
             }),
+            Effect::ReadIncidents(request) => self.spawn_read(move |client| async move {
+                Message::Incidents(client.ask(request).await.map(Box::new).map_err(Failure::from))
+            }),
+            Effect::ReadIncident(request) => self.spawn_read(move |client| async move {
+                Message::Incident(client.ask(request).await.map(Box::new).map_err(Failure::from))
+            }),
+            Effect::ToggleIsland => self.island_toggle.notify_waiters(),
             Effect::ReadIslands => {
                 let (client, sender) = (self.members.borrow().clone(), self.sender.clone());
                 tokio::spawn(async move {

@@ -9,7 +9,7 @@ use acd::text::Label;
 use clap::Parser;
 use cli::records::FindOutput;
 use cli::runner::dispatch;
-use cli::terminal::Terminal;
+use cli::terminal::{ConfirmationDialog, Confirmed, Terminal};
 use cli::{Cli, ErrorCode, Failure, Options, Output, failure};
 use futures::executor::block_on;
 use i18n::{Language, tr};
@@ -20,9 +20,10 @@ use crate::command_line::explanation::explanation_for;
 use crate::components::text_input::TextInput;
 use crate::state::message::Message;
 use crate::state::model::{CommandPrompt, PromptAnswer};
+use crate::state::reason_field::ReasonField;
 
 /// Sends a prompt's answer to a command. `None` means no answer.
-type AnswerSender = answers::Sender<Option<String>>;
+type AnswerSender = answers::Sender<Option<Confirmed>>;
 
 /// The commands waiting for an answer from the operator.
 #[derive(Clone, Default)]
@@ -31,10 +32,19 @@ pub(crate) struct PendingPrompts(Arc<Mutex<Vec<(u64, AnswerSender)>>>);
 impl PendingPrompts {
     /// Answers a command's prompt. `None` means no answer.
     pub(crate) fn answer(&self, task: u64, text: Option<String>) {
+        self.send(task, text.map(|answer| Confirmed { answer, reason: None }));
+    }
+
+    /// Answers a command's confirmation, with the reason for the audit log.
+    pub(crate) fn confirm(&self, task: u64, answer: String, reason: Option<Label>) {
+        self.send(task, Some(Confirmed { answer, reason }));
+    }
+
+    fn send(&self, task: u64, answer: Option<Confirmed>) {
         let mut waiting = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(at) = waiting.iter().position(|(other, _)| *other == task) {
             // Fails only if the command has already ended.
-            _ = waiting.remove(at).1.send(text);
+            _ = waiting.remove(at).1.send(answer);
         }
     }
 
@@ -43,7 +53,7 @@ impl PendingPrompts {
         self.0.lock().unwrap_or_else(PoisonError::into_inner).clear();
     }
 
-    fn register(&self, task: u64) -> answers::Receiver<Option<String>> {
+    fn register(&self, task: u64) -> answers::Receiver<Option<Confirmed>> {
         let (sender, receiver) = answers::channel();
         self.0.lock().unwrap_or_else(PoisonError::into_inner).push((task, sender));
         receiver
@@ -75,12 +85,23 @@ impl DialogTerminal {
         question: &str,
         answer: PromptAnswer,
     ) -> io::Result<Option<String>> {
+        Ok(self.show_dialog(text, question, answer, None)?.map(|confirmed| confirmed.answer))
+    }
+
+    fn show_dialog(
+        &self,
+        text: &str,
+        question: &str,
+        answer: PromptAnswer,
+        reason: Option<ReasonField>,
+    ) -> io::Result<Option<Confirmed>> {
         let receiver = self.pending_prompts.register(self.task);
         let question = CommandPrompt {
             task: self.task,
             text: text.to_owned(),
             question: question.to_owned(),
             answer,
+            reason,
             scroll: 0,
             shown_at: None,
             non_latin_pressed: false,
@@ -121,6 +142,18 @@ impl Terminal for DialogTerminal {
 
     fn confirm(&mut self, text: &str, question: &str) -> io::Result<bool> {
         Ok(self.show_prompt(text, question, PromptAnswer::YesOrNo)?.is_some())
+    }
+
+    fn show_confirmation(
+        &mut self,
+        dialog: &ConfirmationDialog<'_>,
+    ) -> Option<io::Result<Option<Confirmed>>> {
+        let answer = match dialog.is_typed {
+            true => PromptAnswer::Text(TextInput::default()),
+            false => PromptAnswer::YesOrNo,
+        };
+        let reason = ReasonField::new(self.reason.clone(), dialog.needs_reason);
+        Some(self.show_dialog(dialog.plan, dialog.question, answer, Some(reason)))
     }
 
     fn say(&mut self, line: &str) {

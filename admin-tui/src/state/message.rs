@@ -78,6 +78,10 @@ pub(crate) enum Message {
         number: u64,
         drills: Result<Vec<api::DrillReport>, Failure>,
     },
+    /// The recent incidents.
+    Incidents(Result<Box<api::ListIncidentsResponse>, Failure>),
+    /// One incident in full.
+    Incident(Result<Box<api::GetIncidentResponse>, Failure>),
     /// Island status reported by the nodes.
     Islands(Islands),
     /// New audit entries, newest first.
@@ -156,6 +160,12 @@ pub(crate) enum Effect {
         task: u64,
         text: Option<String>,
     },
+    /// Answers a confirmation that has a reason field.
+    Confirm {
+        task: u64,
+        text: String,
+        reason: Option<Label>,
+    },
     /// Reads the content of a text view by running the commands in `lines`. `observations` holds
     /// what this console observed of a drill.
     ReadPage {
@@ -165,6 +175,10 @@ pub(crate) enum Effect {
     },
     /// Reads recent drill reports.
     ReadDrills(u64),
+    ReadIncidents(api::ListIncidentsRequest),
+    ReadIncident(api::GetIncidentRequest),
+    /// Switches the snapshot feed from the cluster to a serving island, or back.
+    ToggleIsland,
     /// Queries all nodes for sites in island mode.
     ReadIslands,
     /// Runs a search command.

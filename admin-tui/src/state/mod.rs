@@ -7,6 +7,7 @@ pub(crate) mod demo;
 pub(crate) mod islands;
 pub(crate) mod message;
 pub(crate) mod model;
+pub(crate) mod reason_field;
 pub(crate) mod refresh;
 mod tasks;
 pub(crate) mod verdict;

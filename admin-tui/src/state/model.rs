@@ -20,6 +20,7 @@ use crate::data::backlog::BacklogTracker;
 use crate::data::dashboard::Dashboard;
 use crate::data::drill_observations::DrillObservations;
 use crate::data::failover::{FailoverProgress, Loss};
+use crate::data::incidents::Incidents;
 use crate::data::operations::{Operation, operations};
 use crate::data::outage::OutageTracker;
 use crate::data::queue_problems::QueueProblems;
@@ -81,6 +82,8 @@ pub(crate) struct Page {
     /// The response time of the last request.
     pub latency: Duration,
     pub scroll: usize,
+    /// Whether the help lists all keys and commands, rather than only those of one view.
+    pub is_expanded: bool,
     /// How many columns tables are scrolled to the right.
     pub scroll_right: usize,
 }
@@ -164,6 +167,7 @@ pub(crate) struct Model {
     /// The most recent search, if any.
     pub search: Option<SearchResults>,
     pub timeline: Timeline,
+    pub incidents: Incidents,
     pub backlog: BacklogTracker,
     pub drill_observations: DrillObservations,
     /// Recent drills, oldest first.
@@ -225,6 +229,7 @@ impl Model {
             queue_problems: QueueProblems::default(),
             search: None,
             timeline: Timeline::default(),
+            incidents: Incidents::default(),
             backlog: BacklogTracker::default(),
             drill_observations: DrillObservations::default(),
             drills: Vec::new(),
@@ -255,6 +260,7 @@ impl Model {
             // ones. The elevation belongs to the old epoch too.
             (self.audit_log, self.recent_events) = (None, RecentEvents::default());
             (self.series, self.elevation) = (SeriesCache::default(), None);
+            self.incidents.expire();
         }
         self.series.record(&dashboard);
         dashboard.active_ms =

@@ -9,6 +9,7 @@ use cli::{ErrorCode, Failure};
 use i18n::tr;
 
 use super::model::Model;
+use super::reason_field::ReasonField;
 use crate::components::text_input::TextInput;
 
 /// The maximum number of finished commands whose outcomes are kept.
@@ -45,6 +46,8 @@ pub(crate) struct CommandPrompt {
     pub text: String,
     pub question: String,
     pub answer: PromptAnswer,
+    /// The audit reason, if the prompt confirms a change whose command line gives none.
+    pub reason: Option<ReasonField>,
     /// The plan's scroll offset, in lines.
     pub scroll: usize,
     /// When the prompt became visible, if it has.

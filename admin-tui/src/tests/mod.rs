@@ -3,9 +3,11 @@
 mod alarms;
 mod cost;
 mod demo;
+mod details;
 mod failover;
 mod frame;
 mod frames;
+mod incidents;
 mod islands;
 mod keys;
 mod marks;

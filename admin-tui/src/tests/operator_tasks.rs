@@ -111,6 +111,9 @@ impl ConnectedSession {
                     );
                 }
                 Effect::Answer { task, text } => self.pending_prompts.answer(task, text),
+                Effect::Confirm { task, text, reason } => {
+                    self.pending_prompts.confirm(task, text, reason)
+                }
                 Effect::Elevate(duration, reason) => {
                     let elevated =
                         ClusterConnection::open(&self.options).and_then(|conversation| {
@@ -175,9 +178,8 @@ impl ConnectedSession {
         self.deliver_snapshot();
         self.press("      mg<tab>2h<enter>");
         self.wait_for_text("Move 6 agents to general for 2h?");
+        assert!(self.session.shows("Reason  rush hour"), "{}", self.session.text());
         self.press("y");
-        self.wait_for_text("press Enter for: rush hour");
-        self.press("<enter>");
         self.wait_for_text("v details");
         assert_eq!((self.moved_agents(), self.reasons()), (6, vec!["rush hour".to_owned(); 6]));
         self.deliver_snapshot();
@@ -195,15 +197,14 @@ impl ConnectedSession {
 fn temporary_move_of_six_agents_reverts_with_one_key() {
     let mut desk = ConnectedSession::open();
     desk.move_six_agents();
-    // With write access already granted, it takes 15 keys.
-    assert_eq!(desk.session.keys, 26);
+    // With write access already granted, it takes 14 keys.
+    assert_eq!(desk.session.keys, 25);
     desk.press("b");
     desk.wait_for_text("Move 6 agents back to their usual queues?");
     desk.press("y");
-    desk.wait_for_text("Reason for the audit log");
-    desk.press("<enter>");
+
     desk.wait_for_text("v details");
-    assert_eq!((desk.moved_agents(), desk.session.keys), (0, 29));
+    assert_eq!((desk.moved_agents(), desk.session.keys), (0, 27));
 }
 
 #[test]
@@ -223,10 +224,10 @@ fn multi_command_action_is_one_row_and_one_undo() {
     assert!(desk.session.shows("  6 agents to "), "{}", desk.session.text());
     desk.press("u");
     desk.wait_for_text("Undo 6 changes?");
+    desk.press("<tab>yes, a mistake<enter>");
     desk.press("y");
-    desk.wait_for_text("Reason for the audit log");
-    desk.press("a mistake<enter>");
     desk.wait_for_text("v details");
+    assert_eq!(desk.reasons().last().map(String::as_str), Some("yes, a mistake"));
     assert_eq!(desk.moved_agents(), 0);
 }
 
@@ -245,10 +246,9 @@ fn queue_closes_until_time_in_centre_zone() {
     desk.wait_for_text("Close billing until ");
     assert!(desk.session.shows(" 18:00:00+0"), "{}", desk.session.text());
     desk.press("y");
-    desk.wait_for_text("Reason for the audit log");
-    desk.press("<enter>");
+
     desk.wait_for_text("v details");
-    assert_eq!(desk.session.keys, 18);
+    assert_eq!(desk.session.keys, 17);
     let billing = QueueId::new("billing").expect("a slug");
     let closure = desk.node.state().centre.queue(&billing).expect("there").closure;
     let until: LogTime = closure.expect("the closure is in effect").until;
@@ -286,13 +286,12 @@ fn unserved_queue_is_fixed_by_readying_agents() {
     assert!(desk.session.shows("read-only session: press E"), "{}", desk.session.text());
     desk.press("Enobody is there<enter>");
     desk.wait_for_text("Set 3 agents to ready?");
-    desk.press("y");
     // The reason defaults to that of the elevation.
-    desk.wait_for_text("press Enter for: nobody is there");
-    desk.press("<enter>");
+    assert!(desk.session.shows("Reason  nobody is there"), "{}", desk.session.text());
+    desk.press("y");
     desk.wait_for_text("v details");
-    // With write access already granted, it takes four keys: 7, d, y and Enter.
-    assert_eq!(desk.session.keys, 21);
+    // With write access already granted, it takes three keys: 7, d and y.
+    assert_eq!(desk.session.keys, 20);
 
     let dashboard = desk.node.state().centre.board();
     assert!(dashboard.queue_rows(None).iter().all(|queue| queue.unserved == 0));

@@ -2,6 +2,7 @@
 
 use std::process::ExitCode;
 
+use acd::text::Label;
 use clap::Parser;
 use cli::Cli;
 use i18n::{Language, tr};
@@ -12,6 +13,7 @@ use super::{Session, sample, terminals};
 use crate::components::text_input::TextInput;
 use crate::state::message::Message;
 use crate::state::model::{CommandPrompt, PromptAnswer};
+use crate::state::reason_field::ReasonField;
 
 /// Runs a command as the initial operator, asserts that it succeeds, and returns its output.
 fn run_cli(node: &TestNode, args: &[&str]) -> String {
@@ -57,6 +59,7 @@ fn plan_renders_at_every_size() {
                         name = "kyiv",
                         deed = tr!("site-confirm-drain")
                     ),
+                    reason: Some(ReasonField::new(Label::new("night shift").ok(), true)),
                     scroll,
                     ..sample::drain_prompt(1, answer)
                 };

@@ -25,8 +25,7 @@ pub(super) fn drain_prompt(task: u64, answer: PromptAnswer) -> CommandPrompt {
                reachable elsewhere\n"
             .into(),
         question: "Type dnipro to drain the site:".into(),
-        answer,
-        scroll: 0,
+        answer, reason: None, scroll: 0,
         shown_at: None,
         non_latin_pressed: false,
     }

@@ -6,11 +6,12 @@ use cli::audit_log::shell_quote;
 use i18n::tr;
 
 use super::demo::inject_fault;
+use super::dialog::on_answer_key;
 use super::navigation::{
     close_view, go, go_back, move_cursor, navigate_timeline, open, open_selected, open_timeline,
     reject_without_row, row_under_cursor, sort,
 };
-use super::{first_step, marks};
+use super::{first_step, incidents, marks};
 use crate::command_line::partial_command;
 use crate::command_line::prompt::{self, PromptLine};
 use crate::components::key::KeyPress;
@@ -25,8 +26,6 @@ use crate::state::message::Effect;
 use crate::state::model::{CommandPrompt, InputLine, Model, PromptAnswer, RecalledCommand};
 use crate::view;
 
-/// How long a plan must be visible before a single key can confirm it.
-const CONFIRM_DELAY: Duration = Duration::from_millis(400);
 /// How long keystrokes are buffered after a confirmation, in case the command then prompts for a
 /// reason.
 const REASON_PROMPT_TIMEOUT: Duration = Duration::from_secs(1);
@@ -64,6 +63,10 @@ pub(super) fn on_paste(model: &mut Model, text: &str) {
         return;
     }
     if is_prompt_visible(model) {
+        let reason = model.prompts.front_mut().and_then(|question| question.reason.as_mut());
+        if let Some(field) = reason.filter(|field| field.has_focus) {
+            return field.input.paste(text);
+        }
         let answer = model.prompts.front_mut().map(|question| &mut question.answer);
         if let Some(PromptAnswer::Text(typing) | PromptAnswer::Secret(typing)) = answer {
             typing.paste(text);
@@ -81,51 +84,6 @@ pub(super) fn on_paste(model: &mut Model, text: &str) {
         }
         None => {}
     }
-}
-
-/// Handles a key for the current prompt, which captures all keys until it is answered.
-fn on_answer_key(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
-    let Some(mut question) = model.prompts.pop_front() else { return };
-    let task = question.task;
-    let seen = question.shown_at.map(|since| model.now.saturating_sub(since));
-    let is_read = seen.is_some_and(|seen| seen >= CONFIRM_DELAY);
-    let is_plan = !question.text.is_empty();
-    let mut respond = |text: Option<String>| {
-        model.last_answered = text.is_some().then_some(task);
-        let asks_why = is_plan && model.last_answered.is_some() && !model.has_reason(task);
-        model.reason_expected_at = asks_why.then_some(model.now);
-        effects.push(Effect::Answer { task, text });
-    };
-    match (&mut question.answer, key) {
-        (_, KeyPress::Esc | KeyPress::Ctrl('c')) => return respond(None),
-        (_, KeyPress::Up) => question.scroll = question.scroll.saturating_sub(1),
-        (_, KeyPress::Down) => question.scroll += 1,
-        (_, KeyPress::PageUp) => question.scroll = question.scroll.saturating_sub(10),
-        (_, KeyPress::PageDown) => question.scroll += 10,
-        // Too early: the key was probably meant for something else.
-        (PromptAnswer::YesOrNo, KeyPress::Char('y' | 'Y') | KeyPress::Enter) if !is_read => {}
-        (PromptAnswer::Text(typing) | PromptAnswer::Secret(typing), KeyPress::Enter)
-            if !is_read && typing.text().is_empty() => {}
-        (PromptAnswer::YesOrNo, KeyPress::Char('y' | 'Y')) => return respond(Some("yes".into())),
-        // Enter defaults to no.
-        (PromptAnswer::YesOrNo, KeyPress::Char('n' | 'N') | KeyPress::Enter) => {
-            return respond(None);
-        }
-        // On a Cyrillic layout the `y` key types the first letter of "no", so the intent is
-        // ambiguous.
-        (PromptAnswer::YesOrNo, KeyPress::Char(c)) if !c.is_ascii() => {
-            question.non_latin_pressed = true
-        }
-        (PromptAnswer::YesOrNo, _) => {}
-        // The view shows that the text is too long, and by how much.
-        (PromptAnswer::Text(typing), KeyPress::Enter) if typing.excess_bytes() > 0 => {}
-        (PromptAnswer::Text(typing) | PromptAnswer::Secret(typing), KeyPress::Enter) => {
-            return respond(Some(typing.text().to_owned()));
-        }
-        (PromptAnswer::Text(typing) | PromptAnswer::Secret(typing), key) => _ = typing.on_key(key),
-    }
-    question.scroll = question.scroll.min(view::scroll_max(model, &question));
-    model.prompts.push_front(question);
 }
 
 /// Replays the keystrokes buffered since the last confirmation, once the prompt for a reason
@@ -304,11 +262,15 @@ fn reject_read_only(model: &mut Model) {
     model.refuse(tr!("console-read-only"));
 }
 
-/// Returns whether the session may run a command. Acknowledging an alarm hides nothing, and so
-/// needs no elevation.
+/// Returns whether the session may run a command. Acknowledgements, notes and waiting change no
+/// routing, and so need no elevation.
 fn can_run_command(model: &Model, args: &[String]) -> bool {
+    let command: Vec<_> = args.iter().take(2).map(String::as_str).collect();
     model.elevation_left_ms().is_some()
-        || matches!(args, [noun, verb, ..] if noun == "alarm" && (verb == "acknowledge" || verb == "ack"))
+        || matches!(
+            command[..],
+            ["alarm", "acknowledge" | "ack"] | ["incident", "note"] | ["node", "wait"]
+        )
 }
 
 /// Starts the command whose plan is open. The command shows a fresh plan and asks for confirmation.
@@ -330,7 +292,8 @@ fn start_command(model: &mut Model, words: Vec<String>, effects: &mut Vec<Effect
         (model.last_answered, model.reason_expected_at) = (Some(task), Some(model.now));
     }
     let elevation = model.elevation.map_or(0, |elevated| elevated.number);
-    let reason = model.elevation_reason.clone();
+    // A drill's reason is printed in its report, so it must be the drill's own.
+    let reason = model.elevation_reason.clone().filter(|_| !line.starts_with("drill run "));
     effects.push(Effect::Run { task, line: words, elevation, reason });
 }
 
@@ -343,6 +306,9 @@ fn on_shortcut(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
     model.copied = model.copied.take().filter(|_| action.action == KeyAction::Copy);
     match action.action {
         KeyAction::Go(at) => go(model, View::MAIN[at].clone(), effects),
+        KeyAction::Help if *model.view() == View::Help => {
+            (model.page.is_expanded, model.page.scroll) = (!model.page.is_expanded, 0)
+        }
         KeyAction::Help => open(model, View::Help, effects),
         KeyAction::CommandLine => {
             model.input = Some(InputLine::Command(TextInput::default(), None))
@@ -396,6 +362,10 @@ fn on_shortcut(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
             let loss = model.latest().and_then(current_outage).unwrap_or(Loss::Drill(LAST_DRILL));
             open(model, View::Failover(loss), effects);
         }
+        KeyAction::AddNote => incidents::start_note(model),
+        KeyAction::MoveIncidentEvent(rows) => model.incidents.move_cursor(rows),
+        KeyAction::ToggleIsland => effects.push(Effect::ToggleIsland),
+        KeyAction::Report if *model.view() == View::Incidents => open_selected(model, effects),
         KeyAction::Report => {
             if let Some(report) = view::report_view(model) {
                 open(model, report, effects);
@@ -407,7 +377,15 @@ fn on_shortcut(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
 /// Runs the command line bound to a shortcut key, or opens it at the prompt for the operator to
 /// complete.
 fn run_or_prefill_command(model: &mut Model, line: &str, effects: &mut Vec<Effect>) {
-    let filled = actions::fill_template(line, model.selected().as_deref(), &model.marked());
+    let queue = model.breadcrumbs().iter().find_map(|view| match view {
+        View::Contacts(queue) => Some(queue.as_str()),
+        _ => None,
+    });
+    let line = &line.replace("{queue}", queue.unwrap_or_default());
+    let filled = match model.view().subject() {
+        Some((_, id)) => actions::fill_template(line, Some(id), &[id.to_owned()]),
+        None => actions::fill_template(line, model.selected().as_deref(), &model.marked()),
+    };
     let Some(FilledTemplate { words, after_placeholder }) = filled else {
         return reject_without_row(model);
     };
@@ -479,6 +457,9 @@ fn copy_text(model: &mut Model, text: Option<String>, effects: &mut Vec<Effect>)
 
 /// Starts the command that undoes the selected row, with the usual plan and confirmation.
 fn undo(model: &mut Model, effects: &mut Vec<Effect>) {
+    if let Some(("audit", request)) = model.view().subject() {
+        return run(model, ["audit", "undo", request].map(str::to_owned).to_vec(), effects);
+    }
     let Some(selected) = model.selected() else { return reject_without_row(model) };
     match view::row_undo_command(model, &selected) {
         Some(line) => _ = execute_line(model, &line, effects),

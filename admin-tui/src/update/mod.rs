@@ -4,8 +4,10 @@
 //! screen.
 
 mod demo;
+mod dialog;
 mod first_step;
 pub(crate) mod frames;
+mod incidents;
 mod key_handling;
 mod marks;
 mod mouse;
@@ -39,6 +41,8 @@ use crate::view;
 const IDLE_TIMEOUT: Duration = Duration::from_secs(300);
 /// How long a notice stays on the unattended wall display.
 const WALL_NOTICE_DURATION: Duration = Duration::from_secs(60);
+/// How long after the operations view opens its rows may still be regrouped.
+const REGROUPING_TIME: Duration = Duration::from_secs(3);
 /// Interval between lookups of an unknown outcome.
 const LOOKUP_INTERVAL: Duration = Duration::from_secs(5);
 /// The maximum age of a request; the cluster rejects one that arrives later.
@@ -88,6 +92,7 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
         Message::TaskProgress { task, text: words } => model.add_task_message(task, words),
         Message::TaskFinished { task, text, failure } => {
             model.finish_task(task, text, failure);
+            model.incidents.expire();
             model.recent_events.expire();
         }
         Message::PageText { number, text } => {
@@ -139,6 +144,14 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
                 model.store_drills(drills);
             }
         }
+        Message::Incidents(list) => {
+            model.incidents.store_list(list.map(|list| *list));
+            // The provisional incident is replaced when the quorum returns.
+            if *model.view() == View::Incidents {
+                model.set_list_state(ListState { is_new: true, ..model.list_state() });
+            }
+        }
+        Message::Incident(detail) => model.incidents.store_detail(detail.map(|detail| *detail)),
         Message::Islands(islands) => model.store_islands(islands),
         Message::AuditLog { number, entries } => {
             let is_awaited = model.page.complete_request(number);
@@ -220,6 +233,7 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
         effects.push(Effect::Subscribe(model.last_subscription.clone()));
     }
     read_for_selection(model, &mut effects);
+    incidents::read(model, &mut effects);
     effects
 }
 
@@ -249,6 +263,10 @@ fn running_drill(model: &Model) -> Option<&stored::Drill> {
 /// Keeps the cursor on the selected object as rows move.
 fn track_selection(model: &mut Model) {
     let mut place = model.list_state();
+    // Operations are regrouped when the audit log arrives, shortly after the view opens.
+    place.is_new |= *model.view() == View::Operations
+        && model.now.saturating_sub(model.view_opened_at) < REGROUPING_TIME
+        && model.last_input_at <= model.view_opened_at;
     let height = usize::from(view::list_area(model).height).saturating_sub(1);
     match view::listing(model, model.view(), &place) {
         Some(listing) if listing.is_loaded() => place.track_selection(&listing, height),

@@ -84,6 +84,9 @@ pub(super) fn on_mouse(model: &mut Model, action: MouseAction, effects: &mut Vec
                 },
             }
         }
+        MouseAction::Click(x, y) if *model.view() == View::Incidents => {
+            click_row(model, view::incident_list_position(model, (x, y)), effects)
+        }
         MouseAction::Click(x, y) => click_row(model, (x, y), effects),
     }
 }

@@ -3,7 +3,7 @@
 use i18n::tr;
 
 use super::subscription::node_sorted_columns;
-use super::{read_history, read_view};
+use super::{incidents, read_history, read_view};
 use crate::components::list::ListState;
 use crate::data::time_series::SeriesKey;
 use crate::data::views::{OverviewRow, View};
@@ -15,6 +15,10 @@ use crate::view;
 pub(super) fn go(model: &mut Model, view: View, effects: &mut Vec<Effect>) {
     unfreeze(model);
     model.open_top_level(view);
+    // These lists start with the row that most needs attention.
+    if matches!(model.view(), View::Alarms | View::Incidents) {
+        model.set_list_state(ListState { selected: None, selected_index: 0, ..model.list_state() });
+    }
     read_view(model, effects);
 }
 
@@ -148,7 +152,7 @@ fn sortable_columns(model: &Model, list_state: &ListState) -> &'static [usize] {
     node_sorted_columns(model.view()).or_else(own).unwrap_or_default()
 }
 
-/// Opens the timeline at the current time.
+/// Opens the timeline at the current time, or at the selected event of an incident.
 pub(super) fn open_timeline(model: &mut Model, effects: &mut Vec<Effect>) {
     let now_ms = model.now_ms();
     let span_ms = model.series.get(&SeriesKey::default()).live_span_ms(now_ms);
@@ -156,6 +160,11 @@ pub(super) fn open_timeline(model: &mut Model, effects: &mut Vec<Effect>) {
     model.timeline.open(now_ms, span_ms, 1);
     if let Some((View::Queues, queue)) = &model.overview_cursor {
         model.timeline.queue = Some(queue.clone());
+    }
+    if let Some(incident) = incidents::selected(model).cloned() {
+        let at_ms =
+            model.incidents.selected_event().map_or(incident.started_ms, |event| event.at_ms);
+        incidents::show_in_timeline(model, &incident, at_ms);
     }
     open(model, View::Timeline, effects);
 }
@@ -179,6 +188,7 @@ pub(super) fn navigate_timeline(
                 None => return reject_without_row(model),
             }
         }
+        TimelineMove::PreviousIncident => incidents::go_to_previous(model),
         TimelineMove::ReturnToPresent => return go(model, View::Overview, effects),
     }
     read_history(model, effects);

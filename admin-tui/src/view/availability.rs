@@ -1,6 +1,7 @@
 //! Which key bindings apply to the rows on screen.
 
 use super::overview::selected_alarm;
+use crate::data::views::View;
 use crate::keymap::actions::{BindingScope, KeyAction, KeyBinding};
 use crate::state::model::Model;
 
@@ -8,6 +9,11 @@ impl KeyBinding {
     /// Returns whether the binding is currently available.
     pub(crate) fn is_available(&self, model: &Model) -> bool {
         match (self.on, self.action) {
+            (_, KeyAction::ToggleIsland) => !model.islands.active().is_empty(),
+            // A contact's own page does not know its queue.
+            (_, KeyAction::Command(line)) if line.contains("{queue}") => {
+                model.breadcrumbs().iter().any(|view| matches!(view, View::Contacts(_)))
+            }
             (BindingScope::Demo, _) => model.demo.is_some(),
             // The overview has other rows besides alarms.
             (BindingScope::View("overview"), KeyAction::FirstStep) => {

@@ -1,5 +1,6 @@
 //! The confirmation dialog, which shows a command's plan and its prompt.
 
+use acd::text::Label;
 use cli::audit_log::shell_line;
 use i18n::{localise_static, tr};
 use ratatui::layout::{Margin, Rect};
@@ -10,7 +11,9 @@ use crate::components::pane::{Border, Pane};
 use crate::components::rich_text::{RichText, cells, key_hint, rich};
 use crate::components::theme::{Ground, Tone};
 use crate::components::wrap::{wrap, wrap_paragraph};
+use crate::data::format::NO_VALUE;
 use crate::state::model::{CommandPrompt, Model, PromptAnswer};
+use crate::state::reason_field::ReasonField;
 
 /// The minimum and maximum width of the dialog's text. Plans are made for 80 columns.
 const TEXT_WIDTH_MIN: u16 = 56;
@@ -50,14 +53,15 @@ impl Dialog {
             .flat_map(|line| wrap_paragraph(line, text_width, Tone::Title))
             .collect();
         // The frame and the input take three rows, and at least one line of the plan stays visible.
-        let room = usize::from(height - 3);
+        let reason_height = u16::from(prompt.reason.is_some());
+        let room = usize::from(height - 3 - reason_height);
         if question.len() >= room {
             question.truncate(room - 1);
             let last = question.pop().unwrap_or_default();
             question.push(last.and(" …", Tone::Title));
         }
         let plan_height = plan.len().min(room - question.len()) as u16;
-        let text_height = plan_height + question.len() as u16 + 1;
+        let text_height = plan_height + reason_height + question.len() as u16 + 1;
         let padding = Margin::new(side, (text_height + 5 <= height).into());
         let size = (
             text_width + 2 + 2 * side,
@@ -94,13 +98,15 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, prompt: &CommandPromp
     let Dialog { plan, question, plan_height, padding, area } = Dialog::new(model, prompt);
     let from = prompt.scroll.min(plan.len() - usize::from(plan_height));
     let below = plan.len() - from - usize::from(plan_height);
+    let edited_reason = prompt.reason.as_ref().filter(|field| field.has_focus);
     let surplus = match &prompt.answer {
         PromptAnswer::Text(input) => input.excess_bytes(),
         PromptAnswer::YesOrNo | PromptAnswer::Secret(_) => 0,
     };
+    let surplus = edited_reason.map_or(surplus, |field| field.input.excess_bytes());
     let keys = match &prompt.answer {
         _ if surplus > 0 => rich(tr!("console-dialog-too-long", surplus), Tone::Warning),
-        PromptAnswer::YesOrNo => RichText::join(
+        PromptAnswer::YesOrNo if edited_reason.is_none() => RichText::join(
             [key_hint("y", tr!("word-yes")), key_hint("Enter", tr!("word-no"))],
             "   ",
         ),
@@ -126,10 +132,36 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, prompt: &CommandPromp
     let mut lines: Vec<_> =
         visible.map(|line| plan_line(line).unwrap_or_else(|| rich(line, Tone::Plain))).collect();
     lines.extend((plan_height > 0 && padding.vertical > 0).then(RichText::default));
+    let width = canvas.area.width;
+    if let Some(field) = &prompt.reason {
+        draw_reason(&mut canvas.region(0, lines.len() as u16, width, 1), field);
+        lines.push(RichText::default());
+    }
     lines.extend(question);
     canvas.put_lines(&lines);
-    let width = canvas.area.width;
-    draw_answer(&mut canvas.region(0, lines.len() as u16, width, 1), prompt);
+    if edited_reason.is_none() {
+        draw_answer(&mut canvas.region(0, lines.len() as u16, width, 1), prompt);
+    }
+}
+
+fn draw_reason(row: &mut Canvas<'_>, field: &ReasonField) {
+    let width = row.area.width;
+    let x = row.text(0, 0, width, tr!("console-dialog-reason"), Tone::Dim) + 2;
+    if field.has_focus {
+        let input = &mut row.region(x, 0, width - x, 1);
+        input.draw_input_line(0, "> ", field.input.before_cursor(), field.input.text());
+        if let Some(inherited) = field.inherited.as_ref().filter(|_| field.input.text().is_empty())
+        {
+            input.text(4, 0, width, inherited.as_str(), Tone::Dim);
+        }
+        return input.paint(Ground::Selection);
+    }
+    let hint = key_hint("Tab", tr!("console-dialog-edit"));
+    let room = width.saturating_sub(x + hint.width() + 2);
+    let reason = field.value();
+    let end =
+        x + row.text(x, 0, room, reason.as_ref().map_or(NO_VALUE, Label::as_str), Tone::Plain);
+    row.put(end + 2, 0, &hint);
 }
 
 fn draw_answer(field: &mut Canvas<'_>, prompt: &CommandPrompt) {

@@ -1,5 +1,5 @@
-//! The help view, generated from the key and command tables. It lists the keys of the originating
-//! view and row first, then all other keys and commands.
+//! The help view, generated from the key and command tables. It lists the actions of the originating
+//! view and row. Expanded or filtered, it also explains all other keys and commands.
 
 use i18n::{localise_static, tr};
 
@@ -7,9 +7,10 @@ use super::{display_name, overview};
 use crate::command_line::partial_command::commands;
 use crate::components::canvas::StyledLine;
 use crate::components::key::KeyPress;
+use crate::components::rich_text::cells;
 use crate::components::theme::Tone;
 use crate::data::views::View;
-use crate::keymap::actions::{BindingScope, KeyBinding, bindings_for};
+use crate::keymap::actions::{BindingScope, KeyAction, KeyBinding, bindings_for};
 use crate::keymap::bindings::BINDINGS;
 use crate::state::model::Model;
 
@@ -24,7 +25,10 @@ fn origin_view(model: &Model) -> (View, Option<String>) {
     let row = match &view {
         View::Overview => model.overview_cursor.clone().or_else(|| overview::selected_row(model)),
         // Rows in these views are moments and phases, not objects.
-        View::Timeline | View::Failover(_) => None,
+        View::Timeline | View::Failover(_) if view.subject().is_none() => None,
+        page if page.subject().is_some() => {
+            return (view.clone(), view.subject().map(|(_, id)| id.to_owned()));
+        }
         list => model.list_state_for(list).selected.map(|id| (list.clone(), id)),
     };
     let row = row.map(|(list, id)| display_name(model, &list, &id).unwrap_or(id));
@@ -41,6 +45,23 @@ fn binding_line(
     (format!("  {:<14} {name:<14} {help}", keys.join(" ")).into(), Tone::Plain)
 }
 
+/// Lays out keys and their names, without explanations, in as many columns as fit.
+fn key_grid(model: &Model, view: &View, bindings: &[&KeyBinding]) -> Vec<StyledLine<'static>> {
+    let hint =
+        |it: &&KeyBinding| Some(format!("{} {}", it.keys_in(view).next()?.name(), it.name()));
+    let hints: Vec<_> = bindings.iter().filter_map(hint).collect();
+    let width = hints.iter().map(|hint| cells(hint) + 2).max().unwrap_or(1);
+    let columns = (model.size.0.saturating_sub(6) / width).clamp(1, 6);
+    let row = |hints: &[String]| {
+        let cell = |hint: &String| format!("{hint}{}", " ".repeat((width - cells(hint)).into()));
+        (
+            format!("  {}", hints.iter().map(cell).collect::<String>().trim_end()).into(),
+            Tone::Accent,
+        )
+    };
+    hints.chunks(columns.into()).map(row).collect()
+}
+
 pub(super) fn lines(model: &Model) -> Vec<StyledLine<'static>> {
     let (view, row) = origin_view(model);
     let is_available = |action: &&KeyBinding| action.is_available(model);
@@ -53,6 +74,31 @@ pub(super) fn lines(model: &Model) -> Vec<StyledLine<'static>> {
     };
     let heading = |title: &str| -> StyledLine<'static> { (title.to_owned().into(), Tone::Title) };
     let mut all = vec![heading(&title)];
+    if !model.page.is_expanded && model.list_state().filter.is_empty() {
+        let is_brief = |it: &&KeyBinding| {
+            matches!(it.on, BindingScope::Lists | BindingScope::SortableLists)
+                && it.action != KeyAction::Open
+        };
+        let (in_lists, mut actions): (Vec<_>, Vec<_>) =
+            view_specific.into_iter().partition(is_brief);
+        // The demo's keys apply everywhere, but matter only on the overview.
+        actions.retain(|it| it.on != BindingScope::Demo || view == View::Overview);
+        actions.sort_by_key(|it| it.on == BindingScope::Demo);
+        all.extend(
+            actions.into_iter().map(|it| binding_line(it, it.keys_in(&view), row.as_deref())),
+        );
+        all.extend(key_grid(model, &view, &in_lists));
+        all.push(heading(tr!("console-help-global")));
+        // The tab bar shows the keys of the tabs.
+        let global: Vec<_> = everywhere
+            .into_iter()
+            .filter(|it| !matches!(it.action, KeyAction::Go(_) | KeyAction::Help))
+            .collect();
+        all.extend(key_grid(model, &view, &global));
+        all.extend(model.welcome.iter().map(|line| (line.clone().into(), Tone::Plain)));
+        all.push((tr!("console-help-expand").into(), Tone::Dim));
+        return all;
+    }
     all.extend(
         view_specific.into_iter().map(|it| binding_line(it, it.keys_in(&view), row.as_deref())),
     );

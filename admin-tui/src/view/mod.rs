@@ -6,6 +6,7 @@ mod dialog;
 mod frame;
 mod heading;
 mod help;
+mod incidents;
 mod list_view;
 mod overview;
 mod page;
@@ -31,6 +32,7 @@ use crate::state::model::Model;
 
 pub(crate) use self::dialog::scroll_max;
 pub(crate) use self::frame::{TAB_BAR_ROW, draw, tab_at};
+pub(crate) use self::incidents::list_position as incident_list_position;
 pub(crate) use self::overview::{
     adjacent_queue, cell_at, chart_width, list_at, selectable_rows, selected_alarm, selected_row,
 };
@@ -62,6 +64,7 @@ pub(crate) fn listing<'a>(
             Some(entries) => audit::listing(entries, list_state, model.size.0),
             None => Listing::empty(list_state),
         },
+        View::Incidents => incidents::listing(model, list_state),
         View::Timeline => events::listing(model, list_state),
         View::Found(line) => match model.search.as_ref().filter(|it| it.line == *line) {
             Some(SearchResults { found: Some(found), .. }) => {
@@ -89,6 +92,7 @@ impl Model {
 pub(crate) fn list_area(model: &Model) -> Rect {
     match model.view() {
         View::Timeline => overview::event_list_area(model),
+        View::Incidents => incidents::list_area(model),
         view if view.is_text() => page::text_area(model),
         _ => list_view::list_area(model),
     }
@@ -145,6 +149,7 @@ pub(crate) fn detail_view(model: &Model, view: &View, id: &str) -> Option<View> 
             page(&["audit", "list", "--request", audit::request_id(entry)?])
         }
         View::Timeline | View::Overview => events::find(model, id)?.object.clone()?,
+        View::Incidents => View::for_incident_report(id),
         View::Found(_) => search_results::object(model, id)?,
         View::Failover(_) => failover::related_view(model, id)?,
         View::WallDisplay | View::Help | View::Page(_) | View::Outcome(_) => return None,

@@ -202,6 +202,7 @@ fn hint_rank(model: &Model, binding: &KeyBinding) -> Option<u8> {
         }
         Timeline | CommandLine if is_no_quorum_screen(model) => Some(2),
         _ if is_no_quorum_screen(model) => None,
+        KeyAction::ToggleIsland => Some(0),
         InjectFault(_) => is_overview.then_some(0),
         Failover => (is_overview && model.site_outage.loss().is_some()).then_some(1),
         // There are no rows before the first snapshot.
@@ -210,6 +211,7 @@ fn hint_rank(model: &Model, binding: &KeyBinding) -> Option<u8> {
         MoveTimeline(
             TimelineMove::Cells(-1 | 1)
             | TimelineMove::Queues(1)
+            | TimelineMove::PreviousIncident
             | TimelineMove::ReturnToPresent
             | TimelineMove::ZoomIn
             | TimelineMove::ZoomOut,
@@ -217,6 +219,8 @@ fn hint_rank(model: &Model, binding: &KeyBinding) -> Option<u8> {
         Find => Some(if is_overview { 3 } else { 7 }),
         Filter => Some(3),
         CommandLine | Elevate => Some(4),
+        Timeline if *model.view() == View::Incidents => Some(2),
+        KeyAction::MoveIncidentEvent(_) => None,
         Timeline => is_overview.then_some(4),
         WallDisplay => is_overview.then_some(6),
         Copy => (!is_overview).then_some(6),

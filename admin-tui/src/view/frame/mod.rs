@@ -20,7 +20,7 @@ use ratatui::layout::Rect;
 pub(crate) use self::tab_bar::{TAB_BAR_ROW, tab_at};
 use super::banner::{FrameAreas, banner, is_no_quorum_screen};
 use super::tabs::alarms;
-use super::{dialog, list_view, listing, overview, page, wall_display};
+use super::{dialog, incidents, list_view, listing, overview, page, wall_display};
 use crate::components::canvas::Canvas;
 use crate::components::layout::{HEIGHT_MIN, WIDTH_MIN, is_too_small};
 use crate::components::theme::{Ground, Tone};
@@ -94,6 +94,9 @@ fn draw_view(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard) {
     let list_state = model.list_state();
     match (model.view(), listing(model, model.view(), &list_state)) {
         (View::Timeline, Some(events)) => overview::draw_past(canvas, model, &events, &list_state),
+        (View::Incidents, Some(listing)) => {
+            incidents::draw(canvas, model, dashboard, &listing, &list_state)
+        }
         (_, Some(listing)) => list_view::draw(canvas, model, dashboard, &listing, &list_state),
         (View::Overview, _) => overview::draw(canvas, model, dashboard),
         (View::WallDisplay, _) => wall_display::draw(canvas, model, dashboard),

@@ -11,11 +11,19 @@ use crate::components::rich_text::{RichText, rich};
 use crate::components::theme::{Ground, Tone};
 use crate::data::dashboard::Dashboard;
 use crate::data::views::View;
+use crate::keymap::actions::KeyAction;
+use crate::keymap::bindings::BINDINGS;
 use crate::state::model::Model;
 use crate::view::heading::{position, title};
 
 /// The screen row of the tab bar.
 pub(crate) const TAB_BAR_ROW: u16 = 1;
+
+/// Returns the key that opens tab `at`.
+fn tab_key(at: usize) -> String {
+    let binding = BINDINGS.iter().find(|binding| binding.action == KeyAction::Go(at));
+    binding.map(|binding| binding.keys[0].name()).unwrap_or_default()
+}
 
 struct Tab {
     view: View,
@@ -51,7 +59,7 @@ fn tabs(model: &Model, dashboard: &Dashboard) -> Vec<Tab> {
 fn lay_out(model: &Model, dashboard: &Dashboard, abbreviation: Abbreviation) -> Vec<Tab> {
     let mut x = 0;
     let tab = |(at, view): (usize, View)| {
-        let (key, is_active) = (((at + 1) % 10).to_string(), view == *active_view(model));
+        let (key, is_active) = (tab_key(at), view == *active_view(model));
         let name = match view {
             _ if at >= abbreviation.named && !is_active => String::new(),
             View::Operations if abbreviation.has_short_names => {

@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use acd::metrics::Ratio;
+use cli::commands::incident::IncidentRow;
 use cli::output::duration;
 use i18n::tr;
 use ratatui::layout::Rect;
@@ -14,6 +15,7 @@ use crate::components::rich_text::{RichText, rich};
 use crate::components::theme::Tone;
 use crate::data::dashboard::Dashboard;
 use crate::data::format::{NO_VALUE, clock_minutes, clock_seconds, date_and_time, whole_percent};
+use crate::data::incidents::{self, severity};
 use crate::data::kpi::centre_target;
 use crate::data::past_event::PastEvent;
 use crate::data::time_series::{Metric, SeriesKey};
@@ -107,6 +109,11 @@ pub(in crate::view) fn build(
         .map(|rate| tr!("console-chart-per-minute", count = rate.round() as u64));
     let own_target =
         queue.and_then(|queue| dashboard.queue(queue)).map(|queue| queue.target.percent);
+    let is_shown = |row: &&IncidentRow| {
+        let Range { start, end } = incidents::period(row);
+        window.is_some() && start < period.end && end >= period.start
+    };
+    let incidents = || model.incidents.rows.iter().flatten().filter(is_shown);
     TimeChart {
         line: Series {
             values: values(Metric::ServiceLevel),
@@ -131,8 +138,20 @@ pub(in crate::view) fn build(
             clock_minutes
         },
         end_label: window.is_none().then_some(tr!("console-time-now")),
-        shaded: model.series.get(&series_key(model, None)).outages(),
-        marks: if window.is_some() { problem_marks(model) } else { Vec::new() },
+        shaded: model
+            .series
+            .get(&series_key(model, None))
+            .outages()
+            .into_iter()
+            .chain(incidents().map(incidents::period))
+            .collect(),
+        marks: match window {
+            Some(_) => problem_marks(model)
+                .into_iter()
+                .chain(incidents().rev().map(|row| incident_mark(row, &period)))
+                .collect(),
+            None => Vec::new(),
+        },
         cursor: window.map(|window| (window.at_ms, clock_seconds(window.at_ms))),
         period,
     }
@@ -143,6 +162,13 @@ pub(in crate::view) fn build(
 fn live_period(now_ms: u64, span_ms: u64, columns: u16) -> Range<u64> {
     let end = now_ms.next_multiple_of((span_ms / u64::from(columns)).max(1)).max(span_ms);
     end - span_ms..end
+}
+
+/// Returns the mark at an incident's start, or at the start of `period` if that is later.
+fn incident_mark(row: &IncidentRow, period: &Range<u64>) -> Mark {
+    let number = row.summary.id.map(|id| format!("#{id} ")).unwrap_or_default();
+    let label = rich(severity(row).flag(&format!("{number}{} ", row.title)), severity(row));
+    Mark { at_ms: row.started_ms.max(period.start), label }
 }
 
 /// Returns a mark for each known warning and critical event, the critical ones last.

@@ -40,6 +40,9 @@ pub(crate) fn undo_command(entry: &AuditRow) -> Option<String> {
 fn subject(entry: &AuditRow) -> Cow<'_, str> {
     match entry.others.len() {
         0 => Cow::Borrowed(&entry.subject),
+        others if !entry.command.starts_with("agent ") => {
+            format!("{} +{others}", entry.subject).into()
+        }
         others => {
             let all = tr!("agent-count", count = others + 1);
             entry.subject.replacen(&entry.about, &all, 1).into()

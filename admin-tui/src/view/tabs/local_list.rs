@@ -31,13 +31,13 @@ pub(crate) fn elapsed_text(model: &Model, ms: u64) -> String {
 
 /// The value by which a list row is sorted for a given column.
 #[derive(Clone, Debug)]
-pub(super) enum SortKey {
+pub(in crate::view) enum SortKey {
     Number(u64),
     Text(String),
 }
 
 /// The definition of a fully loaded list.
-pub(super) struct ListSpec<T: 'static> {
+pub(in crate::view) struct ListSpec<T: 'static> {
     pub columns: Columns,
     pub empty_text: &'static str,
     pub id: fn(&T) -> String,
@@ -52,7 +52,7 @@ pub(super) struct ListSpec<T: 'static> {
 impl<T> ListSpec<T> {
     /// Returns the matching rows, sorted. Without a filter, `cells` is called only for visible
     /// rows.
-    pub(super) fn build_listing<'a>(
+    pub(in crate::view) fn build_listing<'a>(
         &self,
         items: impl IntoIterator<Item = &'a T>,
         list_state: &ListState,

@@ -10,7 +10,7 @@ use crate::failure::{ErrorCode, Failure};
 use crate::options::Options;
 use crate::options::values::parse_reason;
 use crate::output::format::Output;
-use crate::terminal::Terminal;
+use crate::terminal::{ConfirmationDialog, Terminal};
 
 /// Confirmation and audit reason options.
 #[derive(Debug, Args)]
@@ -60,6 +60,9 @@ impl Consent {
         terminal: &mut dyn Terminal,
     ) -> Result<Option<Label>, Failure> {
         if let Confirmation::NotNeeded = confirmation {
+            if self.yes {
+                return Ok(self.reason.clone());
+            }
             return obtain_reason(text, self.reason.as_ref(), false, terminal);
         }
         if self.yes {
@@ -76,17 +79,32 @@ impl Consent {
                 tr!("confirm-no-terminal-remedy"),
             ));
         }
-        let consents = match confirmation {
+        let (question, expected) = match confirmation {
+            // The name comes first, because a narrow screen cuts off the end.
             Confirmation::Name { name, action } => {
-                // The name comes first, because a narrow screen cuts off the end.
-                let prompt = tr!("confirm-type-name", name, deed = action);
-                terminal.prompt(text, &prompt).map(|answer| answer == *name)
+                (tr!("confirm-type-name", name, deed = action), Some(name))
             }
-            Confirmation::Phrase { phrase, prompt } => {
-                terminal.prompt(text, prompt).map(|answer| answer == *phrase)
-            }
-            Confirmation::YesOrNo(prompt) => terminal.confirm(text, prompt),
-            Confirmation::NotNeeded => Ok(true),
+            Confirmation::Phrase { phrase, prompt } => (prompt.clone(), Some(phrase)),
+            Confirmation::YesOrNo(prompt) => (prompt.clone(), None),
+            Confirmation::NotNeeded => return Ok(self.reason.clone()),
+        };
+        let is_expected = |answer: &str| expected.is_none_or(|expected| answer.trim() == expected);
+        let dialog = ConfirmationDialog {
+            plan: text,
+            question: &question,
+            is_typed: expected.is_some(),
+            needs_reason,
+        };
+        if self.reason.is_none()
+            && let Some(answer) = terminal.show_confirmation(&dialog)
+        {
+            let confirmed = answer.map_err(|error| prompt_failed(&error))?;
+            let confirmed = confirmed.filter(|confirmed| is_expected(&confirmed.answer));
+            return Ok(confirmed.ok_or_else(|| not_confirmed(tr!("confirm-declined")))?.reason);
+        }
+        let consents = match expected {
+            Some(_) => terminal.prompt(text, &question).map(|answer| is_expected(&answer)),
+            None => terminal.confirm(text, &question),
         };
         if !consents.map_err(|error| prompt_failed(&error))? {
             return Err(not_confirmed(tr!("confirm-declined")));

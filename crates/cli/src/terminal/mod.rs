@@ -20,6 +20,23 @@ pub fn is_dumb() -> bool {
     std::env::var_os("TERM").is_some_and(|term| term == "dumb")
 }
 
+/// A plan to confirm together with its audit reason.
+#[derive(Debug)]
+pub struct ConfirmationDialog<'a> {
+    pub plan: &'a str,
+    pub question: &'a str,
+    /// Whether the answer is a name or phrase to type, rather than yes or no.
+    pub is_typed: bool,
+    pub needs_reason: bool,
+}
+
+/// The answer to a [`ConfirmationDialog`] that was not declined.
+#[derive(Debug)]
+pub struct Confirmed {
+    pub answer: String,
+    pub reason: Option<Label>,
+}
+
 /// The user's terminal.
 pub trait Terminal {
     /// Returns whether a user is available to answer prompts.
@@ -55,6 +72,15 @@ pub trait Terminal {
     /// Shows `text` and asks a yes/no `question`. Returns `true` for yes.
     fn confirm(&mut self, text: &str, question: &str) -> io::Result<bool> {
         Ok(is_yes(&self.prompt(text, &tr!("prompt-yes-no", question))?))
+    }
+
+    /// Shows the plan, the reason and the question in one dialog, and returns the answer unless it is
+    /// declined. Returns `None` if this terminal can only prompt line by line.
+    fn show_confirmation(
+        &mut self,
+        _dialog: &ConfirmationDialog<'_>,
+    ) -> Option<io::Result<Option<Confirmed>>> {
+        None
     }
 
     /// Prints a line, even when non-interactive.

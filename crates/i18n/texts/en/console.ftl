@@ -86,7 +86,9 @@ console-demo-site-still-down = { $site } is still down
 console-dialog-cancel = cancel
 console-dialog-continue = continue
 console-dialog-default-no = [y/N]
+console-dialog-edit = edit
 console-dialog-latin-layout = use a Latin layout: y or n
+console-dialog-reason = Reason
 console-dialog-scroll = { $from ->
     [one] { $from } line above, { $below } below: Up/Down
    *[other] { $from } lines above, { $below } below: Up/Down
@@ -144,6 +146,7 @@ console-flows-contacts = Contacts: entry site → handled at
 console-header-term = term { $term }
 console-help-command-list = commands, after `:` (Tab completes)
 console-help-commands = Action keys run CLI commands and show the plan first. You can also type the command after `:`.
+console-help-expand = Press ? for all keys and commands, or / to search them.
 console-help-freshness = Dashboards and lists show one node's replica; the status line gives the data's age. Pages state their own.
 console-help-global = global
 console-help-in-lists = in lists
@@ -152,10 +155,18 @@ console-help-in-view = in { $view }
 console-help-prompt = At the prompt, Up recalls earlier commands and Tab moves to the next missing argument. Quoting works as in a shell.
 console-hint-complete = complete
 console-hint-scroll = scroll sideways
+console-incident-changes = Changes
+console-incident-counts = changes: { $changes }, notes: { $notes }
+console-incident-none = No incidents. Every site loss, island, loss of quorum and sustained service-level breach is listed here with its likely cause.
+console-incident-none-earlier = no earlier incident
+console-incident-notes = Notes
+console-incident-select = select
+console-incident-today = today
 console-island-merged = { $calls ->
     [one] merged { $calls } call
    *[other] merged { $calls } calls
 }
+console-island-unreachable = no island is reachable from this console
 console-key-back-to-overview-help = Clear the filter, then go back one view at a time to the overview.
 console-key-history-help = Show the overview at a past moment, with its events.
 console-key-live-help = Return to the live overview.

@@ -81,7 +81,9 @@ console-demo-site-still-down = { $site } ещё не работает
 console-dialog-cancel = отмена
 console-dialog-continue = дальше
 console-dialog-default-no = y — да; иначе нет
+console-dialog-edit = изменить
 console-dialog-latin-layout = переключитесь на латиницу: y или n
+console-dialog-reason = Причина
 console-dialog-scroll = строк выше { $from }, ниже { $below }: ↑ и ↓
 console-dialog-too-long = лишних байтов: { $surplus } — сократите текст
 console-drain-deadline = срок через { $time }
@@ -134,6 +136,7 @@ console-flows-contacts = Обращения: вход → где обрабат�
 console-header-term = терм { $term }
 console-help-command-list = команды после `:` (Tab дополняет)
 console-help-commands = Клавиши действий выполняют команды CLI, сначала показав план; команду можно и набрать после `:`.
+console-help-expand = Нажмите ?, чтобы увидеть все клавиши и команды, или / для поиска.
 console-help-freshness = Обзор и списки показывают копию одного узла; давность данных — в строке состояния. Страницы указывают свою.
 console-help-global = везде
 console-help-in-lists = в списках
@@ -142,11 +145,19 @@ console-help-in-view = экран «{ $view }»
 console-help-prompt = В строке команд ↑ возвращает прошлые команды, а Tab ведёт к недостающему аргументу; кавычки действуют, как в оболочке.
 console-hint-complete = дополнить
 console-hint-scroll = прокрутить вбок
+console-incident-changes = Изменения
+console-incident-counts = изменений: { $changes }, заметок: { $notes }
+console-incident-none = Инцидентов нет. Здесь появляется каждая потеря площадки или кворума, автономный режим и длительное падение уровня обслуживания с вероятной причиной.
+console-incident-none-earlier = более ранних инцидентов нет
+console-incident-notes = Заметки
+console-incident-select = выбрать
+console-incident-today = сегодня
 console-island-merged = { $calls ->
     [one] слияние: { $calls } звонок
     [few] слияние: { $calls } звонка
    *[other] слияние: { $calls } звонков
 }
+console-island-unreachable = из этой консоли не видно ни одной площадки в автономном режиме
 console-key-back-to-overview-help = Сбросить фильтр, затем возвращаться по одному экрану к обзору
 console-key-history-help = Показать обзор на момент в прошлом и его события
 console-key-live-help = Вернуться к текущему обзору

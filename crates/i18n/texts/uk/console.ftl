@@ -81,7 +81,9 @@ console-demo-site-still-down = { $site } ще не працює
 console-dialog-cancel = скасувати
 console-dialog-continue = далі
 console-dialog-default-no = y — так; типово ні
+console-dialog-edit = змінити
 console-dialog-latin-layout = перемкніть на латиницю: y або n
+console-dialog-reason = Причина
 console-dialog-scroll = рядків вище { $from }, нижче { $below }: ↑ і ↓
 console-dialog-too-long = зайвих байтів: { $surplus } — скоротіть текст
 console-drain-deadline = строк через { $time }
@@ -134,6 +136,7 @@ console-flows-contacts = Звернення: вхід → де обробляю�
 console-header-term = терм { $term }
 console-help-command-list = команди після `:` (Tab доповнює)
 console-help-commands = Клавіші дій виконують команди CLI і спершу показують план; команду можна й набрати після `:`.
+console-help-expand = Натисніть ?, щоб побачити всі клавіші й команди, або / для пошуку.
 console-help-freshness = Огляд і списки показують копію одного вузла; давність даних — у рядку стану. Сторінки вказують власну.
 console-help-global = скрізь
 console-help-in-lists = у списках
@@ -142,11 +145,19 @@ console-help-in-view = екран «{ $view }»
 console-help-prompt = У рядку команд ↑ повертає попередні команди, а Tab веде до пропущеного аргументу; лапки діють, як в оболонці.
 console-hint-complete = доповнити
 console-hint-scroll = прокрутити вбік
+console-incident-changes = Зміни
+console-incident-counts = змін: { $changes }, нотаток: { $notes }
+console-incident-none = Інцидентів немає. Тут з’являється кожна втрата майданчика чи кворуму, автономний режим і тривале падіння рівня обслуговування з імовірною причиною.
+console-incident-none-earlier = давніших інцидентів немає
+console-incident-notes = Нотатки
+console-incident-select = вибрати
+console-incident-today = сьогодні
 console-island-merged = { $calls ->
     [one] злиття: { $calls } дзвінок
     [few] злиття: { $calls } дзвінки
    *[other] злиття: { $calls } дзвінків
 }
+console-island-unreachable = з цієї консолі не видно жодного майданчика в автономному режимі
 console-key-back-to-overview-help = Скинути фільтр, потім повертатися по одному екрану до огляду
 console-key-history-help = Показати огляд на момент у минулому та його події
 console-key-live-help = Повернутися до поточного огляду

@@ -153,14 +153,14 @@ fn console_supports_night_shift_workflow() {
     pane.press("    m");
     pane.wait_for_text(&["agent move agent-0 agent-1 agent-2 agent-3 agent-4 --to"]);
     pane.press("billing\r1h\r");
+    pane.give_reason("a flood of bills");
     pane.confirm_plan();
-    pane.answer_prompt("Reason for the audit log", "a flood of bills\r");
     pane.wait_for_text(&["billing 1", "in 59m"]);
 
     // A drain is cluster state and outlives the terminal.
     pane.press("2/lviv\rd");
     pane.answer_prompt("Type lviv to drain the site", "lviv\r");
-    pane.answer_prompt("Reason for the audit log", "works\r");
+
     pane.wait_for_text(&["▲ drain"]);
     pane.hang_up();
     // Write access does not outlive the terminal.
@@ -175,7 +175,7 @@ fn console_supports_night_shift_workflow() {
     pane.wait_for_text(&["READ-WRITE 14m"]);
     pane.press(":site return lviv\r");
     pane.answer_prompt("Type lviv to", "lviv\r");
-    pane.answer_prompt("Reason for the audit log", "works are over\r");
+    pane.wait_for_text(&["v details"]);
     pane.press("2");
     pane.wait_for_text(&["lviv", "● active"]);
 
@@ -184,7 +184,7 @@ fn console_supports_night_shift_workflow() {
     operator.retry_until(&kyiv, |output| output.status.success());
     pane.press("/dnipro\rL");
     pane.confirm_plan();
-    pane.answer_prompt("Reason for the audit log", "rehearsal\r");
+
     pane.wait_for_text(&["dnipro", "leader"]);
     cluster.kill(3);
     pane.wait_for_text(&["✖ lost"]);
@@ -215,6 +215,15 @@ fn console_supports_night_shift_workflow() {
         json["leader"].is_u64() && json["sites"].as_array().is_some_and(|all| all.iter().all(well))
     });
 
+    // The outage is an incident, which takes a note and has a post-mortem.
+    pane.press("0");
+    pane.wait_for_text(&["Likely cause", "dnipro was declared lost"]);
+    pane.press("athe carrier's fault\r");
+    pane.wait_for_text(&["operator  the carrier's fault"]);
+    pane.press("r");
+    pane.wait_for_text(&["incident report", "Incident "]);
+    pane.press("1");
+
     // View the overview screen as it was at that time.
     pane.press("t");
     pane.wait_for_text(&["HISTORY"]);
@@ -228,8 +237,8 @@ fn console_supports_night_shift_workflow() {
     // Run a drill and check its phases and report.
     pane.press(":drill run site-loss --site lviv --duration 10s\r");
     pane.answer_prompt("Objective of the drill", "nobody is lost\r");
-    pane.answer_prompt("Type lviv to take the site down for the drill", "lviv\r");
-    pane.answer_prompt("Reason for the audit log", "twice a year\r");
+    // A drill does not inherit the reason for write access, so the reason field has the focus.
+    pane.answer_prompt("Type lviv to take the site down for the drill", "twice a year\rlviv\r");
     pane.wait_for_text(&["DRILL 1: lviv: simulated failure"]);
     pane.press("f");
     pane.wait_until("the phases of the drill", |text| {

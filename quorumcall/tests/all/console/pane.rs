@@ -178,6 +178,11 @@ impl Pane {
         self.confirm("[y/N]", "y");
     }
 
+    /// Waits for a confirmation dialog, and replaces its reason.
+    pub fn give_reason(&mut self, reason: &str) {
+        self.answer_prompt("Tab edit", &format!("\t{reason}\r"));
+    }
+
     /// Waits for `prompt`, and confirms it with `keys`.
     ///
     /// To guard against type-ahead, the console ignores a confirmation for the first 400 ms of a

@@ -23,11 +23,7 @@ fn count_keystrokes(pane: &mut Pane, steps: &[(&str, &str)]) -> usize {
     pane.wait_for_text(&["Service level"]);
     for (keys, then) in steps {
         match *keys {
-            "y\r" => {
-                pane.confirm_plan();
-                // Accept the elevation's reason as the default.
-                pane.confirm("Reason for the audit log", "\r");
-            }
+            "y" => pane.confirm_plan(),
             keys => pane.press(keys),
         }
         pane.wait_for_text(&[then]);
@@ -68,23 +64,23 @@ fn five_routine_tasks_take_few_keystrokes() {
     pane.press("Enight shift\r");
     pane.wait_for_text(&["READ-WRITE"]);
     let mend =
-        [("7", "agent ready --queue post"), ("d", "Set 6 agents to ready?"), ("y\r", "v details")];
-    assert_eq!(count_keystrokes(&mut pane, &mend), 4);
+        [("7", "agent ready --queue post"), ("d", "Set 6 agents to ready?"), ("y", "v details")];
+    assert_eq!(count_keystrokes(&mut pane, &mend), 3);
     operator.watch_until(&["alarm", "list"], |json| !json.to_string().contains(alarm));
 
     let move_and_back = [
         // The list loads asynchronously. Wait for a name, since the overview also shows agent IDs.
         ("4", "Agent 5"),
         ("*mb\t2h\r", "Move 6 agents to billing for 2h?"),
-        ("y\r", "in 1h 59m"),
+        ("y", "in 1h 59m"),
         ("b", "Move 6 agents back to their usual queues?"),
-        ("y\r", "v details"),
+        ("y", "v details"),
     ];
-    assert_eq!(count_keystrokes(&mut pane, &move_and_back), 13);
+    assert_eq!(count_keystrokes(&mut pane, &move_and_back), 11);
     operator.watch_until(&["agent", "list"], |json| !json.to_string().contains("billing"));
 
-    let close = [("3", "Рахунки"), ("c18:00\r", "Close billing until "), ("y\r", "v details")];
-    assert_eq!(count_keystrokes(&mut pane, &close), 10);
+    let close = [("3", "Рахунки"), ("c18:00\r", "Close billing until "), ("y", "v details")];
+    assert_eq!(count_keystrokes(&mut pane, &close), 9);
     let listed = operator.run_ok(&["queue", "list"]);
     assert!(listed.contains(" 18:00:00"), "{listed}");
     assert!(pane.quit());

@@ -56,7 +56,6 @@ pub fn check_separate_identities(world: &World, sshd: &Sshd) {
     }
     for console in &mut consoles {
         console.confirm_plan();
-        console.answer_prompt("Reason for the audit log", "a flood of letters\r");
     }
     for console in &consoles {
         console.wait_for_text(&["v details"]);

@@ -39,7 +39,7 @@ fn session_fails_over_to_other_nodes() {
     olena.wait_for_text(&["READ-WRITE"]);
     olena.press(":queue close billing --for 1h\r");
     olena.confirm_plan();
-    olena.answer_prompt("Reason for the audit log", "nobody is there\r");
+
     olena.wait_for_text(&["v details"]);
     assert!(olena.quit());
     let operator = Operator::at(world.identity.clone());

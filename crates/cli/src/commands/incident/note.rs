@@ -82,6 +82,8 @@ pub(super) fn append(
         needs_reason: false,
         command: IncidentCommand::Note { incident, text: text.clone() }.into(),
     };
+    // A note explains itself, so not even the console prompts for a reason.
+    let consent = &Consent { reason: consent.reason.clone(), yes: true, dry_run: consent.dry_run };
     let flow = ChangeFlow { options, consent, terminal, out: &mut io::sink() };
     flow.send(connection, NotePlan { incident, text: text.as_str().to_owned() }, planned)
 }
