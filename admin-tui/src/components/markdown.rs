@@ -1,8 +1,10 @@
 //! Lays out the Markdown of the product's own reports for a terminal.
 //!
-//! Only block structure is interpreted: headings, list items and tables. Inline markup stays as it
-//! is, because reports quote user text, which must not be altered.
+//! Headings, lists, quotations and tables are laid out. Emphasis is dropped, and HTML stays text.
 
+use std::mem::take;
+
+use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 use unicode_width::UnicodeWidthStr;
 
 use super::wrap::wrap;
@@ -29,29 +31,67 @@ pub(crate) fn is_report<'a>(mut lines: impl Iterator<Item = &'a str>) -> bool {
 
 /// Converts Markdown source lines to display lines.
 pub(crate) fn lay_out(source: &[&str]) -> Vec<ReportLine> {
-    let is_table = |line: &str| line.starts_with('|');
-    let mut lines = Vec::new();
-    for block in source.chunk_by(|above, below| is_table(above) && is_table(below)) {
-        let line = block[0];
-        let follows_heading = matches!(lines.last(), Some(ReportLine::Heading(_)));
-        match line.split_once(' ') {
-            _ if is_table(line) => lines.extend(table(block)),
-            _ if line.is_empty() && follows_heading => {}
-            Some(("#" | "##" | "###", title)) => lines.push(ReportLine::Heading(title.into())),
-            Some(("-", item)) => lines.push(ReportLine::Paragraph(format!("  • {item}"))),
-            _ => lines.push(ReportLine::Paragraph(line.into())),
+    let (mut lines, mut rows, mut text) = (Vec::new(), Vec::<Vec<String>>::new(), String::new());
+    let (mut depth, mut is_quote) = (0, false);
+    let source = source.join("\n");
+    for event in Parser::new_ext(&source, Options::ENABLE_TABLES) {
+        match event {
+            Event::Start(tag) => {
+                // Blocks are set apart by a blank line, but follow their heading directly.
+                if depth == 0 && !matches!(lines.last(), None | Some(ReportLine::Heading(_))) {
+                    lines.push(ReportLine::Paragraph(String::new()));
+                }
+                depth += 1;
+                match tag {
+                    Tag::Item => {
+                        flush(&mut lines, &mut text, "");
+                        text.push_str("  • ");
+                    }
+                    Tag::BlockQuote(_) => is_quote = true,
+                    Tag::TableHead | Tag::TableRow => rows.push(Vec::new()),
+                    _ => {}
+                }
+            }
+            Event::End(tag) => {
+                depth -= 1;
+                match tag {
+                    TagEnd::Heading(_) => lines.push(ReportLine::Heading(take(&mut text))),
+                    TagEnd::TableCell => {
+                        rows.last_mut().into_iter().for_each(|row| row.push(take(&mut text)))
+                    }
+                    TagEnd::Table => lines.extend(table(&take(&mut rows))),
+                    TagEnd::BlockQuote(_) => is_quote = false,
+                    TagEnd::CodeBlock => flush(&mut lines, &mut text, "  "),
+                    TagEnd::Paragraph | TagEnd::Item | TagEnd::HtmlBlock => {
+                        flush(&mut lines, &mut text, if is_quote { "  │ " } else { "" });
+                    }
+                    _ => {}
+                }
+            }
+            Event::Text(part) | Event::Code(part) | Event::Html(part) | Event::InlineHtml(part) => {
+                text.push_str(&part)
+            }
+            Event::SoftBreak | Event::HardBreak => text.push('\n'),
+            _ => {}
         }
     }
     lines
 }
 
-fn table(source: &[&str]) -> Vec<ReportLine> {
-    let is_delimiter = |line: &&&str| line.chars().all(|c| "|-: ".contains(c));
-    let cells = |line: &&str| -> Vec<Vec<String>> {
-        let texts = line.trim().trim_matches('|').split('|');
-        texts.map(|text| wrap(text.trim(), COLUMN_WIDTH_MAX, "  ")).collect()
+/// Moves the lines of `text` to `lines`, each after `prefix`.
+fn flush(lines: &mut Vec<ReportLine>, text: &mut String, prefix: &str) {
+    lines.extend(take(text).lines().map(|line| ReportLine::Paragraph(format!("{prefix}{line}"))));
+}
+
+fn table(rows: &[Vec<String>]) -> Vec<ReportLine> {
+    // Tables with few columns have room for longer cells.
+    let width_max = if rows.iter().all(|row| row.len() <= 3) {
+        COLUMN_WIDTH_MAX * 3 / 2
+    } else {
+        COLUMN_WIDTH_MAX
     };
-    let rows: Vec<_> = source.iter().filter(|line| !is_delimiter(line)).map(cells).collect();
+    let cells = |row: &Vec<String>| row.iter().map(|text| wrap(text, width_max, "  ")).collect();
+    let rows: Vec<Vec<Vec<String>>> = rows.iter().map(cells).collect();
     let width = |column: usize| {
         let lines = rows.iter().filter_map(|row| row.get(column)).flatten();
         lines.map(|line| line.width()).max().unwrap_or(0)
@@ -85,11 +125,16 @@ mod tests {
         let source = [
             "# Drill 3",
             "",
-            "- Run by: *olena* <b>",
+            r"- Run by: \*olena\* <b>",
             "## Timeline",
             "| step | after |",
             "|---|---|",
-            "| leader elected | 0.5s |",
+            r"| leader elected | a \| b |",
+            "",
+            "**petro**:",
+            "",
+            "> one",
+            "> two",
         ];
         assert!(is_report(source.into_iter()) && !is_report(["# a comment", "id = 1"].into_iter()));
         assert_eq!(
@@ -97,9 +142,15 @@ mod tests {
             [
                 Heading("Drill 3".into()),
                 Paragraph("  • Run by: *olena* <b>".into()),
+                Paragraph(String::new()),
                 Heading("Timeline".into()),
                 TableHeader("  step            after".into()),
-                TableRow("  leader elected  0.5s".into()),
+                TableRow("  leader elected  a | b".into()),
+                Paragraph(String::new()),
+                Paragraph("petro:".into()),
+                Paragraph(String::new()),
+                Paragraph("  │ one".into()),
+                Paragraph("  │ two".into()),
             ]
         );
     }

@@ -10,6 +10,7 @@ use proto::api::v1 as api;
 use ratatui::style::{Color, Modifier};
 
 use super::{Session, sample};
+use crate::components::key::KeyPress;
 use crate::components::theme::{Appearance, Theme};
 use crate::state::message::Message;
 use crate::terminal::screen::Screen;
@@ -274,4 +275,54 @@ fn what_a_console_costs() {
         let [usual, low] = [false, true].map(|is_low_bandwidth| paced_cost(key, is_low_bandwidth));
         println!("{view}, 200 busy queues: {usual} bytes a second, or {low} with --low-bandwidth");
     }
+}
+
+/// Measures the time from a key to its finished frame, while a busy centre's snapshots arrive.
+#[test]
+#[ignore = "benchmark: `chaos-tests/before-release` runs it"]
+fn measure_key_latency() {
+    const KEYS: &str = "1jjj\t2j3jjj>4jjj/a7\r5j60t1?\x1b:site drain kyiv\x1b";
+    let size = (200, 50);
+    let mut session = Session::new(Appearance::new(Theme::Default, true), size);
+    let mut screen = Screen::new(io::sink(), size);
+    let mut times = Vec::new();
+    for (second, key) in (0..1_000).zip(KEYS.chars().cycle()) {
+        session.now += Duration::from_secs(1);
+        let snapshot = session.snapshot_message(busy_snapshot(second));
+        let key = match key {
+            '\t' => KeyPress::Tab,
+            '\r' => KeyPress::Enter,
+            '\x1b' => KeyPress::Esc,
+            key => KeyPress::Char(key),
+        };
+        // In the worst case, the key waits for a snapshot to be processed and drawn.
+        let started = Instant::now();
+        for message in [snapshot, Message::Key(key)] {
+            session.deliver(message);
+            screen.draw(&session.model).expect("the operation is infallible");
+        }
+        times.push(started.elapsed());
+        session.effects.clear();
+    }
+    times.sort();
+    let (median, p99) = (times[times.len() / 2], times[times.len() * 99 / 100]);
+    println!("a key, 200x50, {AGENTS} agents, 200 queues: median {median:.1?}, p99 {p99:.1?}");
+
+    // The overview takes a snapshot every second, and draws every third.
+    session.press("<esc><esc>1");
+    let snapshots: Vec<_> =
+        (1_000..1_300).map(|second| session.snapshot_message(busy_snapshot(second))).collect();
+    let (mut frames, started) = (FrameScheduler::default(), Instant::now());
+    let seconds = snapshots.len() as f64;
+    for snapshot in snapshots {
+        session.now += Duration::from_secs(1);
+        frames.update(&mut session.model, session.now, snapshot);
+        frames.update(&mut session.model, session.now, Message::Tick);
+        if frames.next_at(&session.model).is_some_and(|at| at <= session.now) {
+            screen.draw(&session.model).expect("the operation is infallible");
+            frames.record_draw(session.now);
+        }
+    }
+    let percent = started.elapsed().as_secs_f64() * 100.0 / seconds;
+    println!("the overview, without its connection: {percent:.2} % of a core");
 }

@@ -71,7 +71,7 @@ fn k_kills_site_in_demo_only() {
     session.deliver(narration(1, NARRATION, true));
     session.press("K");
     assert_eq!(session.fault_count(), 2);
-    session.press("?");
+    session.press("1?");
     assert!(session.shows("Kill the nodes"), "{}", session.text());
 
     // A site is already lost for another reason.

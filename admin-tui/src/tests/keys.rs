@@ -240,8 +240,8 @@ fn read_only_session_keys_change_nothing() {
             session.press(&format!(":{}<enter>", view.name()));
             session.deliver_snapshot(sample::snapshot());
             session.deliver(Message::Key(action.keys[0]));
-            // Acknowledging an alarm hides nothing.
-            if action.name() == "acknowledge" {
+            // These actions change no routing.
+            if ["acknowledge", "safe to restart?"].contains(&action.name()) {
                 continue;
             }
             // Enter advances to the next missing value.

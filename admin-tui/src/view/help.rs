@@ -81,8 +81,7 @@ pub(super) fn lines(model: &Model) -> Vec<StyledLine<'static>> {
         };
         let (in_lists, mut actions): (Vec<_>, Vec<_>) =
             view_specific.into_iter().partition(is_brief);
-        // The demo's keys apply everywhere, but matter only on the overview.
-        actions.retain(|it| it.on != BindingScope::Demo || view == View::Overview);
+
         actions.sort_by_key(|it| it.on == BindingScope::Demo);
         all.extend(
             actions.into_iter().map(|it| binding_line(it, it.keys_in(&view), row.as_deref())),
