@@ -42,7 +42,7 @@ const USER_TALK_MS: (u64, u64) = (30_000, 60_000);
 const CUSTOMERS: u64 = 200;
 /// Hysteresis for the number of waiting customers: arrivals pause at the end of the range and
 /// resume below its start. A partitioned site is counted separately from the others.
-pub(super) const WAITING_WATERMARKS: Range<usize> = 11..15;
+pub(super) const WAITING_WATERMARKS: Range<usize> = 10..12;
 /// The delay before a simulated customer's arrival is retried while arrivals are paused because too
 /// many are waiting.
 const PAUSED_RETRY_DELAY: Duration = Duration::from_millis(50);
