@@ -38,6 +38,7 @@ VIEWS = (
     View("operations", ("6",)),
     View("alarms", ("7",)),
     View("audit", ("8",)),
+    View("incidents", ("0",)),
     View("history", ("t",), is_modal=True),
     View("wall", ("W",), is_modal=True),
     View("help", ("?",), is_modal=True),
