@@ -77,6 +77,7 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
                         before.is_some() && before != model.latest().map(Dashboard::site_states);
                     if is_news {
                         model.recent_events.expire();
+                        model.incidents.expire();
                         read_recent_events(model, &mut effects);
                         read_outage(model, &mut effects);
                     }

@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use cli::commands::incident::{IncidentDetail, SeriesRow};
+use cli::output::duration;
 use i18n::tr;
 use ratatui::layout::Rect;
 
@@ -60,10 +61,15 @@ fn build(detail: &IncidentDetail, cursor: usize, shown: Range<u64>, columns: u16
     let marks = marks.filter_map(|(event, letter)| {
         Some(Mark { at_ms: event.at_ms, label: rich(letter?, Tone::Title) })
     });
+    let letter = letters(&detail.timeline)
+        .nth(cursor)
+        .flatten()
+        .map(|letter| format!("{letter} "))
+        .unwrap_or_default();
     let target = detail.analysis.as_ref().and_then(|analysis| analysis.target_percent);
     TimeChart {
         line: series(
-            tr!("column-within-rolling-sl"),
+            &tr!("console-level-window", window = duration(acd::limits::INTERVAL.0)),
             |point| Some(point.sample.service_level? * 100.0),
             &|percent| format!("{}%", percent.floor()),
         ),
@@ -83,7 +89,7 @@ fn build(detail: &IncidentDetail, cursor: usize, shown: Range<u64>, columns: u16
         end_label: None,
         shaded: vec![period(&detail.row)],
         marks: marks.collect(),
-        cursor: shown.contains(&cursor_ms).then(|| (cursor_ms, clock_seconds(cursor_ms))),
+        cursor: shown.contains(&cursor_ms).then(|| (cursor_ms, letter + &clock_seconds(cursor_ms))),
         period: shown,
     }
 }
