@@ -100,7 +100,7 @@ const QUEUES: [&[(&str, u32)]; 4] = [
     &[("sales", 1), ("billing", 2)],
     &[("support", 1), ("sales", 2)],
     &[("billing", 1), ("support", 2)],
-    &[("web", 1), ("support", 2), ("sales", 3)],
+    &[("web", 1), ("support", 2), ("sales", 2)],
 ];
 /// The simulated agents' levels in the `tech` skill, repeating every four agents. 0 means that the
 /// agent lacks the skill.
