@@ -4,7 +4,7 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 
 use proto::stored::v1::{
-    IncidentEvent, IncidentEventKind as Kind, IncidentKind, QuorumObservation,
+    Incident, IncidentEvent, IncidentEventKind as Kind, IncidentKind, QuorumObservation,
 };
 
 use super::incident::{
@@ -22,6 +22,8 @@ use crate::time::Millis;
 
 /// Maximum age of an election or a suspicion that is attributed to a site loss.
 const PRECURSOR_AGE_MAX_MS: u64 = 30_000;
+/// Maximum time between two different failures of one outage.
+const CONTIGUOUS_GAP_MS_MAX: u64 = 30_000;
 /// Maximum time between an election and an event that is taken to coincide with it.
 const ELECTION_MARGIN_MS: u64 = 2_000;
 
@@ -136,7 +138,13 @@ impl Centre {
         if incidents.find(|incident| incident.timeline.iter().any(is_same)).is_some() {
             return;
         }
-        let at = match incidents.outage_near(from_ms, until_ms) {
+        let existing = match observation.ended_as_leader {
+            true => incidents.continued_outage(from_ms, until_ms, |incident| {
+                incident.kind() == IncidentKind::QuorumLoss
+            }),
+            false => incidents.outage_near(from_ms, until_ms),
+        };
+        let at = match existing {
             Some(at) => at,
             None if observation.ended_as_leader => incidents.create(from_ms),
             None => return,
@@ -151,6 +159,24 @@ impl Centre {
 impl Incidents {
     fn outage_near(&self, from_ms: u64, until_ms: u64) -> Option<usize> {
         self.find(|incident| adjoins_outage(incident, from_ms, until_ms))
+    }
+
+    /// Returns the position of the outage that a new failure belongs to: one that it overlaps or
+    /// directly follows, or a recent one of which it is a recurrence.
+    fn continued_outage(
+        &self,
+        from_ms: u64,
+        until_ms: u64,
+        is_recurrence: impl Fn(&Incident) -> bool,
+    ) -> Option<usize> {
+        let is_contiguous = |incident: &Incident| {
+            incident.sites.iter().any(|site| site.active)
+                || from_ms <= incident.outage_ended_ms.saturating_add(CONTIGUOUS_GAP_MS_MAX)
+        };
+        self.find(|incident| {
+            adjoins_outage(incident, from_ms, until_ms)
+                && (is_contiguous(incident) || is_recurrence(incident))
+        })
     }
 
     /// Returns the position of the incident in which `site` is still out of service.
@@ -193,7 +219,9 @@ impl Incidents {
             election.map(|election| election.at_ms.saturating_sub(election.duration_ms));
         let started_ms = failed_ms.map_or(suspected_ms, |failed_ms| failed_ms.min(suspected_ms));
 
-        let at = self.outage_near(started_ms, now_ms).unwrap_or_else(|| self.create(started_ms));
+        let existing =
+            self.continued_outage(started_ms, now_ms, |incident| is_listed(&incident.sites, site));
+        let at = existing.unwrap_or_else(|| self.create(started_ms));
         let incident = self.edit(at);
         add_condition(incident, IncidentKind::SiteLoss, started_ms);
         set_subject(&mut incident.sites, site, true);

@@ -127,6 +127,18 @@ fn flapping_site_keeps_one_bounded_incident() {
 }
 
 #[test]
+fn different_failure_after_recovery_is_a_new_incident() {
+    let mut s = Scene::new();
+    s.lose("lviv");
+    recover(&mut s, "lviv");
+    s.advance(seconds(120));
+    let now_ms = s.centre.now().0;
+    s.apply_ok(LEADER, observe(1, now_ms - 14_000, now_ms, true));
+    let kinds: Vec<_> = incidents(&s).iter().map(Incident::kind).collect();
+    assert_eq!(kinds, [IncidentKind::SiteLoss, IncidentKind::QuorumLoss]);
+}
+
+#[test]
 fn drains_and_drills_are_not_outages() {
     let mut s = Scene::new();
     s.apply_ok("olena", DrillCommand::Start { plan: drill_of("lviv"), expected: None });
