@@ -506,13 +506,16 @@ fn state_outside_islands(
                 };
                 Item::Agent(roster)
             }
-            // A merge may change the island's own calls, its sign-in sessions and the statistics.
+            // A merge may change the island's own calls, its sign-in sessions and the statistics,
+            // and is recorded in an incident.
             Some(
                 Item::Centre(_)
                 | Item::Contact(_)
                 | Item::ClosedContact(_)
                 | Item::Tally(_)
                 | Item::SignInSession(_)
+                | Item::Incident(_)
+                | Item::IncidentTracker(_)
                 | Item::GivenBack(_)
                 | Item::Trailer(_),
             )
