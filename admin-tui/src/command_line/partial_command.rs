@@ -52,6 +52,9 @@ fn is_free_text(before: &str) -> bool {
     }
     match line.split_once(' ') {
         Some(("elevate", rest)) => rest.trim_start().contains(' '),
+        Some(("incident", rest)) if rest.starts_with("note ") => {
+            rest["note ".len()..].trim_start().contains(' ')
+        }
         _ => PartialCommand::of(line)
             .value_name()
             .is_some_and(|value| FREE_TEXT_VALUES.contains(&value.as_str())),
@@ -111,9 +114,16 @@ pub(crate) fn console_command(before: &str) -> Option<(String, String)> {
     Some((name.into(), localise_static(about).into()))
 }
 
+/// The CLI's commands. Cached, because building them takes longer than drawing a frame.
+static COMMAND_TREE: LazyLock<clap::Command> = LazyLock::new(|| {
+    let mut command = Cli::command();
+    command.build();
+    command
+});
+
 /// The command parsed from a partial line.
 struct PartialCommand<'a> {
-    command: clap::Command,
+    command: &'static clap::Command,
     /// The subcommand's noun and verb, each followed by a space.
     path: String,
     /// The complete words after `path`.
@@ -126,11 +136,10 @@ impl<'a> PartialCommand<'a> {
     fn of(before: &'a str) -> Self {
         let before = strip_binary_name(before);
         let (words, prefix) = before.rsplit_once(' ').unwrap_or(("", before));
-        let mut command = Cli::command();
-        command.build();
+        let mut command = &*COMMAND_TREE;
         let (mut path, mut given) = (String::new(), Vec::new());
         for word in words.split_whitespace() {
-            match command.find_subcommand(word).cloned() {
+            match command.find_subcommand(word) {
                 Some(next) => {
                     path = format!("{path}{} ", next.get_name());
                     command = next;
@@ -244,10 +253,12 @@ pub(crate) fn suggestions(
 }
 
 /// Returns the subcommand that `words` starts with.
-pub(crate) fn find_subcommand<'a>(words: impl IntoIterator<Item = &'a str>) -> clap::Command {
-    let mut command = Cli::command();
+pub(crate) fn find_subcommand<'a>(
+    words: impl IntoIterator<Item = &'a str>,
+) -> &'static clap::Command {
+    let mut command = &*COMMAND_TREE;
     for word in words {
-        let Some(next) = command.find_subcommand(word).cloned() else { break };
+        let Some(next) = command.find_subcommand(word) else { break };
         command = next;
     }
     command

@@ -217,6 +217,7 @@ fn fit_text(text: &str, width: usize, appearance: Appearance) -> String {
 fn to_ascii(c: char) -> char {
     match c {
         _ if c.is_ascii() => c,
+        '‹' => '<',
         '→' | '›' | '»' | '▶' | '▌' => '>',
         '←' | '≤' | '◀' => '<',
         '↑' => '^',

@@ -15,6 +15,11 @@ const LIST_INTERVAL: Duration = Duration::from_secs(5);
 /// The refresh interval of the details. A node analyses an open incident anew for each request.
 const DETAIL_INTERVAL: Duration = Duration::from_secs(10);
 
+/// The interval at which nodes store dashboard snapshots.
+const SNAPSHOT_INTERVAL_MS: u64 = 10_000;
+/// The kind of the timeline row with the lowest service level.
+const WORST_POINT: &str = "worst-point";
+
 /// A periodic read, of which at most one is in flight.
 #[derive(Debug, Default)]
 struct Poll {
@@ -40,6 +45,12 @@ pub(crate) fn number(row: &IncidentRow) -> u64 {
 /// Returns the tone of an incident's severity.
 pub(crate) fn severity(row: &IncidentRow) -> Tone {
     if row.is_critical() { Tone::Critical } else { Tone::Warning }
+}
+
+/// Returns the time whose dashboard snapshot shows the effect of `event`.
+pub(crate) fn snapshot_time(event: &TimelineRow) -> u64 {
+    // The worst point is itself a snapshot.
+    if event.kind == WORST_POINT { event.at_ms } else { event.at_ms + SNAPSHOT_INTERVAL_MS }
 }
 
 /// Returns an incident's period in log time.
@@ -116,7 +127,7 @@ impl Incidents {
     /// Returns the index of the selected timeline row: initially the worst point, or else the start.
     pub(crate) fn cursor(&self) -> usize {
         let Some(IncidentDetail { timeline, row, .. }) = &self.detail else { return 0 };
-        let worst = || timeline.iter().position(|event| event.kind == "worst-point");
+        let worst = || timeline.iter().position(|event| event.kind == WORST_POINT);
         let start = || timeline.iter().position(|event| event.at_ms >= row.started_ms);
         self.moved_to
             .or_else(worst)

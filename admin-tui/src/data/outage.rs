@@ -13,6 +13,10 @@ const POLLS_PER_CHANGE: u8 = 5;
 /// Returns the current site outage, preferring a drill, then a loss, then a drain. Returns `None`
 /// if all sites are in service.
 pub(crate) fn current_outage(dashboard: &Dashboard) -> Option<Loss> {
+    // An island knows nothing about the other sites.
+    if dashboard.freshness.island {
+        return None;
+    }
     if let Some(drill) = &dashboard.drill {
         return Some(Loss::Drill(drill.id));
     }

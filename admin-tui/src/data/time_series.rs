@@ -24,6 +24,8 @@ const POINTS: u64 = 360;
 const GAP_MS_MIN: u64 = 35_000;
 /// The period over which arrivals are averaged.
 const RATE_WINDOW_MS: u64 = 20_000;
+/// The most contacts that a new cluster is assumed to have had before its first snapshot.
+const INITIAL_CONTACTS_MAX: u64 = 100;
 /// The number of series kept, which exceeds the number of charts on any screen.
 const SERIES_MAX: usize = 32;
 const RETRY_DELAY: Duration = Duration::from_secs(30);
@@ -88,11 +90,12 @@ impl TimeSeries {
         Some(at_ms.saturating_sub(self.points.first()?.at_ms))
     }
 
-    /// Returns how long before `at_ms` the centre had had no recent contacts, if the series starts
-    /// at such a time.
+    /// Returns how long before `at_ms` the centre's traffic began, if the series starts at about that
+    /// time.
     pub(crate) fn active_ms(&self, at_ms: u64) -> Option<u64> {
         let first = self.points.first()?;
-        (first.rolling_offered + first.offered == 0).then(|| at_ms.saturating_sub(first.at_ms))
+        (first.rolling_offered.max(first.offered) <= INITIAL_CONTACTS_MAX)
+            .then(|| at_ms.saturating_sub(first.at_ms))
     }
 
     /// Returns the span of a live chart that ends at `now_ms`: the whole minutes that have data.

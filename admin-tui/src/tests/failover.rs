@@ -161,7 +161,7 @@ fn backlog_clearance_is_shown_even_if_console_opened_later() {
     assert!(session.line_containing("backlog cleared").contains("not yet"));
     session.deliver_snapshot(snapshot_after(20_000, 12_000));
     let line = session.line_containing("backlog cleared");
-    assert!(line.contains(" 20s ") && line.contains("per this console"), "{line}");
+    assert!(line.contains(" 20s ") && line.contains("upper bound"), "{line}");
 
     let mut late = Session::new(appearance, (120, 30));
     late.deliver_snapshot(snapshot_after(60_000, 12_000));

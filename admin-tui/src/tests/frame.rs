@@ -45,7 +45,7 @@ fn tabs_are_clickable_and_count_open_alarms() {
         let mut session = overview(size, answer.clone());
         for (label, view) in [
             ("Alarms ✖1 ▲1", View::Alarms),
-            ("8 Audit", View::Audit),
+            ("5 Nodes", View::Nodes),
             ("1 Overview", View::Overview),
         ] {
             session.click(label);
@@ -55,6 +55,14 @@ fn tabs_are_clickable_and_count_open_alarms() {
         session.deliver_snapshot(answer);
         assert!(session.shows("Alarms ▲1") && !session.shows("went down"), "{}", session.text());
     }
+}
+
+#[test]
+fn tabs_scroll_to_the_active_one() {
+    let mut session = overview((80, 24), sample::snapshot());
+    assert!(session.line_containing("1 Overview").ends_with('›'), "{}", session.text());
+    session.press("0");
+    assert!(session.line_containing("0 Incidents").starts_with('‹'), "{}", session.text());
 }
 
 #[test]
@@ -80,7 +88,8 @@ fn red_appears_only_for_critical_states() {
 fn themes_keep_to_their_palettes() {
     let basic = Appearance { has_256_colours: false, ..APPEARANCE };
     // In the 256-colour palette, the lightest greys are the last entries.
-    let checks: [(Appearance, fn(Color, Color) -> bool); 3] = [
+    type IsAllowed = fn(Color, Color) -> bool;
+    let checks: [(Appearance, IsAllowed); 3] = [
         (Appearance::new(Theme::Mono, true), |fg, bg| (fg, bg) == (Color::Reset, Color::Reset)),
         (basic, |fg, bg| !matches!(fg, Color::Indexed(_)) && !matches!(bg, Color::Indexed(_))),
         (Appearance::new(Theme::Light, true), |fg, bg| {

@@ -223,7 +223,10 @@ fn history_opens_at_the_selected_event_and_marks_the_incident() {
     );
     assert!(window.from_ms < BREACH_MS, "{window:?}");
     session.press("<esc>[t");
-    assert_eq!(session.model.timeline.window().map(|window| window.at_ms), Some(BREACH_MS));
+    assert_eq!(
+        session.model.timeline.window().map(|window| window.at_ms),
+        Some(BREACH_MS + 10_000)
+    );
     session.press("LLL");
     let history = Ok(Box::new(sample::history()));
     let number = session.effects.iter().rev().find_map(|effect| match effect {
@@ -250,8 +253,8 @@ fn history_steps_back_through_incidents() {
 fn note_needs_neither_quotes_nor_write_access() {
     for keys in ["a", "ra"] {
         let mut session = opened("0", APPEARANCE, (120, 36));
-        session.press(&format!("{keys}it's the carrier's fault<enter>"));
-        let is_note = |effect: &Effect| matches!(effect, Effect::Run { line, .. } if line == &["incident", "note", "41", "it's the carrier's fault"]);
+        session.press(&format!("{keys}carrier's SIP впав<enter>"));
+        let is_note = |effect: &Effect| matches!(effect, Effect::Run { line, .. } if line == &["incident", "note", "41", "carrier's SIP впав"]);
         assert!(session.effects.iter().any(is_note), "{:?}", session.effects);
     }
 }

@@ -261,7 +261,6 @@ fn one_action_is_one_event_and_sign_ins_are_omitted() {
     let ready = |agent: &str| {
         let command = stored::agent_command::Command::SetReady(stored::agent_command::SetReady {
             agent: agent.into(),
-            ..Default::default()
         });
         Agent(stored::AgentCommand { command: Some(command) })
     };

@@ -5,6 +5,7 @@ use i18n::tr;
 use super::subscription::node_sorted_columns;
 use super::{incidents, read_history, read_view};
 use crate::components::list::ListState;
+use crate::data::incidents::snapshot_time;
 use crate::data::time_series::SeriesKey;
 use crate::data::views::{OverviewRow, View};
 use crate::keymap::actions::{CursorMove, TimelineMove};
@@ -162,8 +163,7 @@ pub(super) fn open_timeline(model: &mut Model, effects: &mut Vec<Effect>) {
         model.timeline.queue = Some(queue.clone());
     }
     if let Some(incident) = incidents::selected(model).cloned() {
-        let at_ms =
-            model.incidents.selected_event().map_or(incident.started_ms, |event| event.at_ms);
+        let at_ms = model.incidents.selected_event().map_or(incident.started_ms, snapshot_time);
         incidents::show_in_timeline(model, &incident, at_ms);
     }
     open(model, View::Timeline, effects);

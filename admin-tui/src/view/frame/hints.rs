@@ -86,7 +86,8 @@ fn draw_suggestions(canvas: &mut Canvas<'_>, model: &Model, input: &TextInput) {
 
 fn draw_notice(canvas: &mut Canvas<'_>, model: &Model, notice: &Notice) {
     let tone = match notice.severity {
-        Severity::Info => Tone::Good,
+        Severity::Info if notice.has_details => Tone::Good,
+        Severity::Info => Tone::Plain,
         Severity::Rejected => Tone::Warning,
         Severity::Unknown => Tone::Critical,
     };

@@ -28,7 +28,7 @@ enum Field {
 
 /// The order in which fields are shortened on a narrow terminal. Each mention moves a field to its
 /// next form, and a field without further forms is dropped.
-const SHORTENING_ORDER: [Field; 14] = [
+const SHORTENING_ORDER: [Field; 15] = [
     Field::Confirmed,
     Field::Tolerance,
     Field::Leader,
@@ -37,6 +37,7 @@ const SHORTENING_ORDER: [Field; 14] = [
     Field::Access,
     Field::Confirmed,
     Field::Clock,
+    Field::Confirmed,
     Field::Quorum,
     Field::Tolerance,
     Field::Leader,
@@ -128,6 +129,7 @@ fn fields(model: &Model, dashboard: &Dashboard, verdict: Verdict) -> [Vec<RichTe
         vec![
             labelled(confirmed, tr!("time-ago", duration = age), age_ink),
             labelled(confirmed, &age, age_ink),
+            rich(tr!("time-ago", duration = age), age_ink),
             rich(age, age_ink),
         ],
         vec![

@@ -31,52 +31,48 @@ struct Tab {
     columns: Range<u16>,
 }
 
-/// How far the tabs are abbreviated.
-#[derive(Clone, Copy)]
-struct Abbreviation {
-    has_short_names: bool,
-    gap: u16,
-    /// The number of tabs, from the left, that keep their names. The active tab always does.
-    named: usize,
-}
-
 /// Returns the tab that the open view belongs to.
 fn active_view(model: &Model) -> &View {
     &model.breadcrumbs()[0]
 }
 
-/// Lays out the tabs with the least abbreviation that fits.
+/// Lays out the tabs that fit. On a narrow terminal, they scroll to keep the active one visible.
 fn tabs(model: &Model, dashboard: &Dashboard) -> Vec<Tab> {
-    let all = View::MAIN.len();
-    let full = Abbreviation { has_short_names: false, gap: 2, named: all };
-    let short = Abbreviation { has_short_names: true, ..full };
-    let tight = (0..=all).rev().map(|named| Abbreviation { gap: 1, named, ..short });
-    let mut layouts =
-        [full, short].into_iter().chain(tight).map(|it| lay_out(model, dashboard, it));
-    layouts.find(|tabs| tabs.iter().all(|tab| tab.columns.end <= model.size.0)).unwrap_or_default()
+    let (width, active) = (model.size.0, active_view(model));
+    let fits = |tabs: &Vec<Tab>| tabs.iter().all(|tab| tab.columns.end <= width);
+    let whole = [false, true].map(|is_short| lay_out(model, dashboard, 0, is_short));
+    whole.into_iter().find(fits).unwrap_or_else(|| {
+        let scrolled = (0..View::MAIN.len()).map(|first| {
+            let mut tabs = lay_out(model, dashboard, first, true);
+            tabs.retain(|tab| tab.columns.end < width);
+            tabs
+        });
+        let is_tab = View::MAIN.contains(active);
+        scrolled
+            .into_iter()
+            .find(|tabs| !is_tab || tabs.iter().any(|tab| tab.view == *active))
+            .unwrap_or_default()
+    })
 }
 
-fn lay_out(model: &Model, dashboard: &Dashboard, abbreviation: Abbreviation) -> Vec<Tab> {
-    let mut x = 0;
+/// Lays out the tabs from position `first` on.
+fn lay_out(model: &Model, dashboard: &Dashboard, first: usize, is_short: bool) -> Vec<Tab> {
+    let mut x = u16::from(first > 0);
     let tab = |(at, view): (usize, View)| {
-        let (key, is_active) = (tab_key(at), view == *active_view(model));
         let name = match view {
-            _ if at >= abbreviation.named && !is_active => String::new(),
-            View::Operations if abbreviation.has_short_names => {
-                format!(" {}", tr!("console-tab-operations-short"))
-            }
+            View::Operations if is_short => format!(" {}", tr!("console-tab-operations-short")),
             _ => format!(" {}", view.title()),
         };
-        let label = match is_active {
-            true => rich(key + &name, Tone::Title),
-            false => rich(key, Tone::Key).and(name, Tone::Plain),
+        let label = match view == *active_view(model) {
+            true => rich(tab_key(at) + &name, Tone::Title),
+            false => rich(tab_key(at), Tone::Key).and(name, Tone::Plain),
         };
         let label = if view == View::Alarms { label.then(alarm_counts(dashboard)) } else { label };
         let columns = x..x + label.width() + 2;
-        x += label.width() + abbreviation.gap;
+        x = columns.end;
         Tab { view, label, columns }
     };
-    View::MAIN.into_iter().enumerate().map(tab).collect()
+    View::MAIN.into_iter().enumerate().skip(first).map(tab).collect()
 }
 
 fn alarm_counts(dashboard: &Dashboard) -> RichText {
@@ -106,8 +102,18 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard
         }
         return;
     }
-    let mut end = 0;
-    for Tab { view, label, columns } in tabs(model, dashboard) {
+    let (mut end, tabs) = (0, tabs(model, dashboard));
+    let is_hidden = |view: &View| tabs.iter().all(|tab| tab.view != *view);
+    if View::MAIN.first().is_some_and(is_hidden) {
+        canvas.symbol(0, 0, '‹', Tone::Dim);
+    }
+    if View::MAIN.last().is_some_and(is_hidden) {
+        let counts =
+            if is_hidden(&View::Alarms) { alarm_counts(dashboard) } else { RichText::default() };
+        let end = tabs.last().map_or(0, |tab| tab.columns.end);
+        canvas.put(end, 0, &rich("›", Tone::Dim).then(counts));
+    }
+    for Tab { view, label, columns } in tabs {
         canvas.put(columns.start + 1, 0, &label);
         if view == *active_view(model) {
             canvas.region(columns.start, 0, columns.len() as u16, 1).paint(Ground::ActiveTab);

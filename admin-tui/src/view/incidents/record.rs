@@ -47,17 +47,8 @@ fn draw_timeline(
     cursor: usize,
     note: &str,
 ) {
-    let height = usize::from(interior(area).height).max(1);
-    let top = cursor.saturating_sub(height / 2).min(timeline.len().saturating_sub(height));
-    let pane = Pane::new(tr!("incident-report-timeline"))
-        .summary(key_hint("[ ]", tr!("console-incident-select")));
-    let pane = pane
-        .note(rich(note, Tone::Dim))
-        .footer(hidden_count("↓", timeline.len().saturating_sub(top + height)));
-    pane.draw(canvas, area);
-    let canvas = &mut canvas.clipped(interior(area));
-    let rows = timeline.iter().zip(letters(timeline)).enumerate().skip(top);
-    for (y, (at, (event, letter))) in (0..canvas.area.height).zip(rows) {
+    let (width, mut lines, mut selected) = (content(area).width, Vec::new(), 0..0);
+    for (at, (event, letter)) in timeline.iter().zip(letters(timeline)).enumerate() {
         let (symbol, tone) = match event.tone {
             TimelineTone::Critical => ("✖", Tone::Critical),
             TimelineTone::Warning => ("▲", Tone::Warning),
@@ -65,29 +56,60 @@ fn draw_timeline(
             TimelineTone::Action => ("»", Tone::Accent),
             TimelineTone::Neutral => ("·", Tone::Dim),
         };
-        let line = rich(letter.unwrap_or(' '), Tone::Title)
-            .and(format!(" {} ", clock_seconds(event.at_ms)), Tone::Dim);
-        let text_tone = if at == cursor { Tone::Title } else { Tone::Plain };
-        let width = canvas.area.width - 2;
-        canvas.region(1, y, width, 1).put(
-            0,
-            0,
-            &line.and(symbol, tone).and(format!(" {}", event.text), text_tone),
-        );
+        let time = format!(" {} ", clock_seconds(event.at_ms));
+        let lead = rich(letter.unwrap_or(' '), Tone::Title)
+            .and(time, Tone::Dim)
+            .and(format!("{symbol} "), tone);
+        let first = lines.len();
+        lines.extend(hanging(
+            lead,
+            &event.text,
+            width,
+            if at == cursor { Tone::Title } else { Tone::Plain },
+        ));
         if at == cursor {
-            canvas.select_rows(y, 1);
+            selected = first..lines.len();
         }
     }
+    let height = usize::from(content(area).height);
+    let top = selected.start.saturating_sub(height / 2).min(lines.len().saturating_sub(height));
+    let pane = Pane::new(tr!("incident-report-timeline"))
+        .summary(key_hint("[ ]", tr!("console-incident-select")));
+    let pane = pane
+        .note(rich(note, Tone::Dim))
+        .footer(hidden_count("↓", lines.len().saturating_sub(top + height)));
+    pane.draw(canvas, area).put_lines(&lines[top..]);
+    canvas
+        .clipped(interior(area))
+        .select_rows((selected.start - top) as u16, selected.len() as u16);
+}
+
+/// Wraps `text` into the space to the right of `lead`.
+fn hanging(mut lead: RichText, text: &str, width: u16, tone: Tone) -> Vec<RichText> {
+    let indent = lead.width().min(width / 2);
+    let blank = rich(" ".repeat(indent.into()), Tone::Plain);
+    let lines = text.lines().flat_map(|line| wrap(line, (width - indent).max(1).into(), ""));
+    lines.map(|line| std::mem::replace(&mut lead, blank.clone()).and(line, tone)).collect()
 }
 
 /// Draws the latest changes that fit. The likely cause stands out.
 fn draw_changes(canvas: &mut Canvas<'_>, area: Rect, changes: &[ChangeRow]) {
+    let width = content(area).width;
+    let widest =
+        |text: fn(&ChangeRow) -> &str| changes.iter().map(|it| cells(text(it))).max().unwrap_or(0);
+    let (by, what) =
+        (widest(|it| &it.principal).min(width / 4), widest(|it| &it.action).min(width / 2));
+    let padded = |text: &str, width: u16| {
+        format!("{text}{}", " ".repeat(usize::from(width.saturating_sub(cells(text))) + 2))
+    };
     let line = |change: &ChangeRow| {
-        let action = rich(&change.action, if change.is_cause { Tone::Title } else { Tone::Plain });
-        let reason = rich(change.reason.as_deref().unwrap_or_default(), Tone::Dim);
-        let origin = rich(clock_minutes(change.at_ms), Tone::Dim)
-            .and(format!(" {}", change.principal), Tone::Accent);
-        RichText::join([origin, action, reason], "  ")
+        rich(format!("{} ", clock_minutes(change.at_ms)), Tone::Dim)
+            .and(padded(&change.principal, by), Tone::Accent)
+            .and(
+                padded(&change.action, what),
+                if change.is_cause { Tone::Title } else { Tone::Plain },
+            )
+            .and(change.reason.as_deref().unwrap_or_default(), Tone::Dim)
     };
     draw_latest(
         canvas,
@@ -102,16 +124,9 @@ fn draw_notes(canvas: &mut Canvas<'_>, area: Rect, detail: &IncidentDetail) {
     let mut lines = Vec::new();
     // Each note takes at least one line.
     for note in &detail.notes[detail.notes.len().saturating_sub(area.height.into())..] {
-        let mut origin = rich(clock_minutes(note.at_ms), Tone::Dim)
+        let origin = rich(clock_minutes(note.at_ms), Tone::Dim)
             .and(format!(" {}  ", note.author), Tone::Accent);
-        let indent = " ".repeat(origin.width().min(width / 2).into());
-        for line in
-            note.text.lines().flat_map(|line| wrap(line, (width - cells(&indent)).into(), ""))
-        {
-            lines.push(
-                std::mem::replace(&mut origin, rich(&indent, Tone::Plain)).and(line, Tone::Plain),
-            );
-        }
+        lines.extend(hanging(origin, &note.text, width, Tone::Plain));
     }
     let pane = Pane::new(tr!("console-incident-notes"))
         .summary(key_hint("a", tr!("console-key-add-note")));

@@ -9,7 +9,7 @@ use crate::components::layout::take_top;
 use crate::components::pane::{Pane, content};
 use crate::components::rich_text::{RichText, cells, rich};
 use crate::components::theme::Tone;
-use crate::components::wrap::wrap;
+use crate::components::wrap::{wrap, wrap_paragraph};
 use crate::data::format::{capitalise, clock_minutes};
 use crate::data::incidents::severity;
 
@@ -39,26 +39,64 @@ pub(super) fn draw(
 
 /// Returns up to `height` lines. If the facts need more, the least important ones are left out.
 fn lines(detail: &IncidentDetail, width: u16, height: u16) -> Vec<RichText> {
-    // Each fact with its rank for being left out.
-    let mut facts = vec![
-        (0, tr!("incident-fact-cause"), detail.cause_text.clone(), Tone::Title),
-        (2, tr!("incident-fact-evidence"), detail.evidence.join(". "), Tone::Plain),
-        (1, tr!("incident-fact-impact"), detail.impact_text.clone(), Tone::Plain),
-        (3, tr!("incident-fact-response"), detail.response_text.clone(), Tone::Plain),
+    let names = [
+        tr!("incident-fact-cause"),
+        tr!("incident-fact-evidence"),
+        tr!("incident-fact-impact"),
+        tr!("incident-fact-response"),
     ];
-    facts.retain(|(_, _, text, _)| !text.is_empty());
-    let indent = facts.iter().map(|(_, label, ..)| cells(label) + 2).max().unwrap_or(0);
+    let indent = names.into_iter().map(|name| cells(name) + 2).max().unwrap_or(0);
+    let room = width.saturating_sub(indent).max(1);
+    let emphasised = |text: &str| -> Vec<RichText> {
+        let sentences = text.split_inclusive(". ").map(str::trim_end);
+        // Sentences that share a line are easier to scan than a wrapped paragraph.
+        let parts: Vec<_> = if cells(text) > room { sentences.collect() } else { vec![text] };
+        parts
+            .into_iter()
+            .flat_map(|part| wrap(part, room.into(), ""))
+            .map(|line| with_figures(&line))
+            .collect()
+    };
+    // Each fact with its rank for being left out.
+    let facts = [
+        (0, wrap_paragraph(&detail.cause_text, room, Tone::Title)),
+        (2, evidence(&detail.evidence, room)),
+        (1, emphasised(&detail.impact_text)),
+        (3, emphasised(&detail.response_text)),
+    ];
     let up_to_rank = |most: u8| {
         let mut lines = Vec::new();
-        for (_, label, text, tone) in facts.iter().filter(|(rank, ..)| *rank <= most) {
-            let mut label = capitalise(label);
-            for line in wrap(text, width.saturating_sub(indent).max(1).into(), "") {
+        for (name, (_, text)) in names.iter().zip(&facts).filter(|(_, (rank, _))| *rank <= most) {
+            let mut label = capitalise(name);
+            for line in text {
                 let padding = " ".repeat(indent.saturating_sub(cells(&label)).into());
-                lines.push(rich(std::mem::take(&mut label) + &padding, Tone::Dim).and(line, *tone));
+                lines.push(
+                    rich(std::mem::take(&mut label) + &padding, Tone::Dim).then(line.clone()),
+                );
             }
         }
         lines
     };
     let fitting = (1..=3).rev().map(up_to_rank).find(|lines| lines.len() <= height.into());
     fitting.unwrap_or_else(|| up_to_rank(0))
+}
+
+/// Lays out the compared figures in as many columns as fit into `width`.
+fn evidence(figures: &[String], width: u16) -> Vec<RichText> {
+    const GAP: u16 = 2;
+    let column = figures.iter().map(|figure| cells(figure) + GAP).max().unwrap_or(1);
+    let cell = |figure: &String| {
+        with_figures(figure).and(" ".repeat((column - cells(figure)).into()), Tone::Plain)
+    };
+    let row =
+        |figures: &[String]| figures.iter().map(cell).fold(RichText::default(), RichText::then);
+    figures.chunks(((width + GAP) / column).max(1).into()).map(row).collect()
+}
+
+/// Sets off the figures in a sentence.
+fn with_figures(text: &str) -> RichText {
+    text.split_inclusive(' ').fold(RichText::default(), |line, word| {
+        let is_figure = word.contains(|c: char| c.is_ascii_digit() || c == '%');
+        line.and(word, if is_figure { Tone::Title } else { Tone::Plain })
+    })
 }

@@ -72,7 +72,13 @@ fn text_with_age<'a>(
 /// alarms and for planned shutdowns.
 fn site_loss_text(model: &Model, dashboard: &Dashboard, alarm: &stored::Alarm) -> Option<String> {
     let site = alarm.id.strip_prefix("site-lost:").filter(|_| alarm.critical)?;
-    let time = elapsed_text(model, dashboard.now_ms(model.now).saturating_sub(alarm.since_ms));
+    // The alarm is raised some seconds after the failure.
+    let outage = model
+        .site_outage
+        .progress()
+        .filter(|it| it.site == site && it.began_ms > 0 && !dashboard.is_historical);
+    let since_ms = outage.map_or(alarm.since_ms, |outage| outage.began_ms.min(alarm.since_ms));
+    let time = elapsed_text(model, dashboard.now_ms(model.now).saturating_sub(since_ms));
     let row = dashboard.sites.iter().find(|row| row.id == site);
     // Agents who have logged in at another site are counted there.
     Some(match row.map_or(0, |row| row.agents_by_state.unreachable) {

@@ -10,7 +10,7 @@ use super::local_list::{Columns, EXTRA_WIDTH, localised_columns};
 use super::phases::{Phase, longest_wait, phases};
 use crate::components::columns::{Column, number, text, wide};
 use crate::components::list::{Cell, Graphic, ListState, Listing, cell, styled_cell};
-use crate::components::rich_text::{RichText, rich};
+use crate::components::rich_text::{RichText, cells, rich};
 use crate::components::theme::Tone;
 use crate::components::wrap::wrap_paragraph;
 use crate::data::dashboard::Dashboard;
@@ -165,9 +165,13 @@ pub(crate) fn summary(
     width: u16,
     is_spaced: bool,
 ) -> Vec<RichText> {
-    let narration =
-        demo::current_narration(model).map(|narration| (narration.text.clone(), Tone::Title));
-    let mut paragraphs: Vec<_> = narration.into_iter().collect();
+    let narration = demo::current_narration(model).map_or("", |narration| &narration.text);
+    // The first sentence has its own line, so that wrapping keeps the others' figures together.
+    let end = narration.find(". ").filter(|_| cells(narration) > width);
+    let (first, rest) = narration.split_at(end.map_or(0, |at| at + 2));
+    let parts = [first, rest].into_iter().filter(|part| !part.is_empty());
+    let mut paragraphs: Vec<_> =
+        parts.map(|part| (part.trim_end().to_owned(), Tone::Title)).collect();
     match &model.page.failover {
         Some(progress) => paragraphs.extend([
             state(model, dashboard, progress),
