@@ -213,23 +213,16 @@ impl TimeChart {
             guide(canvas, x, '│', Tone::Accent);
             canvas.symbol(x, rows.end, '┴', Tone::Accent);
         }
-        let badge = self.cursor.as_ref().map_or(0..0, |(at_ms, label)| {
-            let length = cells(label) + 2;
-            let x = self.column(*at_ms, width).saturating_sub(length / 2);
-            let x = x.min(canvas.area.width.saturating_sub(length));
-            x..x + length
-        });
         for Mark { at_ms, label } in
             self.marks.iter().filter(|mark| self.period.contains(&mark.at_ms))
         {
-            let (x, length) = (self.column(*at_ms, width), label.width());
-            // A name that the cursor's label would cover moves to its left.
-            let is_covered = length > 1 && x < badge.end && x + length > badge.start;
-            canvas.put(if is_covered { badge.start.saturating_sub(length) } else { x }, 0, label);
-            guide(canvas, x, '╎', Tone::Frame);
+            canvas.put(self.column(*at_ms, width), 0, label);
+            guide(canvas, self.column(*at_ms, width), '╎', Tone::Frame);
         }
-        if let Some((_, label)) = &self.cursor {
-            canvas.badge(badge.start, 0, label, Tone::Accent);
+        if let Some((at_ms, label)) = &self.cursor {
+            let length = cells(label) + 2;
+            let x = self.column(*at_ms, width).saturating_sub(length / 2);
+            canvas.badge(x.min(canvas.area.width.saturating_sub(length)), 0, label, Tone::Accent);
         }
         let is_visible =
             |span: &&Range<u64>| span.start < self.period.end && span.end > self.period.start;

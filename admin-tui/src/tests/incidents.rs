@@ -227,14 +227,16 @@ fn history_opens_at_the_selected_event_and_marks_the_incident() {
         session.model.timeline.window().map(|window| window.at_ms),
         Some(BREACH_MS + 10_000)
     );
-    session.press("LLL");
+    session.press("LLLLL");
     let history = Ok(Box::new(sample::history()));
     let number = session.effects.iter().rev().find_map(|effect| match effect {
         Effect::ReadHistory { number, .. } => Some(*number),
         _ => None,
     });
     session.deliver(Message::History { number: number.expect("a request"), history });
-    assert!(session.shows("▲ #41 billing"), "{}", session.text());
+    assert!(session.shows("▲#41"), "{}", session.text());
+    session.press("i");
+    assert!(session.shows(":30 billing below target"), "{}", session.text());
 }
 
 #[test]

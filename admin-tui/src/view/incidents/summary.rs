@@ -60,7 +60,8 @@ fn lines(detail: &IncidentDetail, width: u16, height: u16) -> Vec<RichText> {
     // Each fact with its rank for being left out.
     let facts = [
         (0, wrap_paragraph(&detail.cause_text, room, Tone::Title)),
-        (2, evidence(&detail.evidence, room)),
+        // An outage's cause does not depend on traffic or staffing.
+        (2, if detail.row.is_critical() { Vec::new() } else { evidence(&detail.evidence, room) }),
         (1, emphasised(&detail.impact_text)),
         (3, emphasised(&detail.response_text)),
     ];

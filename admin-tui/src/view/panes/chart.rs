@@ -152,7 +152,7 @@ pub(in crate::view) fn build(
                 .collect(),
             None => Vec::new(),
         },
-        cursor: window.map(|window| (window.at_ms, clock_seconds(window.at_ms))),
+        cursor: window.map(|window| (window.at_ms, cursor_label(window.at_ms, incidents()))),
         period,
     }
 }
@@ -164,10 +164,18 @@ fn live_period(now_ms: u64, span_ms: u64, columns: u16) -> Range<u64> {
     end - span_ms..end
 }
 
+/// Returns the cursor's time, followed by the latest of `incidents` that was open then.
+fn cursor_label<'a>(at_ms: u64, mut incidents: impl Iterator<Item = &'a IncidentRow>) -> String {
+    match incidents.find(|row| incidents::period(row).contains(&at_ms)) {
+        Some(row) => format!("{} {}", clock_seconds(at_ms), row.title),
+        None => clock_seconds(at_ms),
+    }
+}
+
 /// Returns the mark at an incident's start, or at the start of `period` if that is later.
 fn incident_mark(row: &IncidentRow, period: &Range<u64>) -> Mark {
-    let number = row.summary.id.map(|id| format!("#{id} ")).unwrap_or_default();
-    let label = rich(severity(row).flag(&format!("{number}{} ", row.title)), severity(row));
+    let number = row.summary.id.map(|id| format!("#{id}")).unwrap_or_default();
+    let label = rich(format!("{}{number}", severity(row).symbol()), severity(row));
     Mark { at_ms: row.started_ms.max(period.start), label }
 }
 

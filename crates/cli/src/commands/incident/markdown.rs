@@ -82,6 +82,8 @@ fn cause(incident: &IncidentDetail) -> Vec<String> {
     {
         let [baseline, onset] = [baseline, onset].map(|figures| duration(figures.duration_ms));
         blocks.push(tr!("incident-report-comparison", baseline, onset));
+    }
+    if !incident.evidence.is_empty() {
         blocks.push(bullets(incident.evidence.iter().cloned()));
     }
     blocks

@@ -147,7 +147,7 @@ impl TimelineRow {
 pub struct ChangeRow {
     pub at_ms: u64,
     pub principal: String,
-    /// The first command with its target, and the number of further commands.
+    /// The first command with its target, and the number of agents or of further commands.
     pub action: String,
     pub commands: u32,
     pub reason: Option<String>,
@@ -169,6 +169,17 @@ impl ChangeRow {
             principal: entry.principal,
             action: match commands {
                 ..=1 => first,
+                // `apply` mixes its commands for agents with others.
+                _ if entry.command.starts_with("agent ")
+                    && !["agent put", "agent delete"].contains(&entry.command) =>
+                {
+                    let subject = entry.subject.replacen(
+                        &entry.about,
+                        &tr!("agent-count", count = commands),
+                        1,
+                    );
+                    format!("{} {subject}", entry.command)
+                }
                 _ => tr!("incident-change-several", first, more = commands - 1),
             },
             commands,
@@ -251,11 +262,15 @@ impl IncidentDetail {
         changes.retain(|change| !change.is_alarm_response);
         let analysis = stored.map(IncidentAnalysis::from);
         let series = stored.into_iter().flat_map(|analysis| &analysis.series);
+        let mut evidence = analysis.as_ref().map(wording::evidence).unwrap_or_default();
+        if let Some(change) = changes.iter().find(|change| change.is_cause && evidence.is_empty()) {
+            evidence.extend(wording::staffing_around(series.clone(), change.at_ms));
+        }
         let note = |api::IncidentNote { at_ms, author, text }| NoteRow { at_ms, author, text };
         Ok(Self {
             freshness,
             cause_text: wording::cause(&incident, stored, changes.iter().find(|it| it.is_cause)),
-            evidence: analysis.as_ref().map(wording::evidence).unwrap_or_default(),
+            evidence,
             impact_text: wording::impact(analysis.as_ref().and_then(|it| it.impact.as_ref())),
             response_text: wording::response(&row, acknowledged_ms, first_change_ms),
             acknowledged_ms,

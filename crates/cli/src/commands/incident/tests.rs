@@ -86,7 +86,7 @@ fn detail_states_cause_evidence_and_timeline() {
     assert_eq!(detail.row.heading(), "Incident 41: sales below target");
     assert_eq!(
         detail.cause_text,
-        "A change by petro, 6m before the start: agent end-move anna and 11 more."
+        "A change by petro, 6m before the start: agent end-move 12 agents."
     );
     assert_eq!(
         detail.evidence,
@@ -99,6 +99,21 @@ fn detail_states_cause_evidence_and_timeline() {
         detail.contacts_command,
         "quorumcall report contacts --from 2027-02-01T10:00:00Z --to 2027-02-01T10:25:01Z --queue sales"
     );
+}
+
+#[test]
+fn change_without_baseline_shows_its_effect_on_staffing() {
+    let mut response = breach();
+    let analysis = response.analysis.as_mut().unwrap();
+    let point = |minutes_before: u64, agents| stored::IncidentPoint {
+        at_ms: START_MS - minutes_before * MINUTE_MS,
+        agents,
+        ..Default::default()
+    };
+    (analysis.baseline, analysis.series) = (None, vec![point(7, 30), point(5, 9), point(4, 3)]);
+    let detail = IncidentDetail::of(response).unwrap();
+    assert_eq!(detail.evidence, ["Agents on duty: 30 → 3 (-90 %)"]);
+    assert!(post_mortem(&detail).contains("- Agents on duty: 30 → 3"));
 }
 
 #[test]

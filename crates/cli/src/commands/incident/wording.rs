@@ -83,6 +83,18 @@ pub(super) fn cause(
     }
 }
 
+/// Compares the agents on duty just before `at_ms` with the fewest afterwards. This is the evidence
+/// for a change if there is no baseline.
+pub(super) fn staffing_around<'a>(
+    series: impl Iterator<Item = &'a stored::IncidentPoint>,
+    at_ms: u64,
+) -> Option<String> {
+    let (before, after): (Vec<&stored::IncidentPoint>, Vec<_>) =
+        series.partition(|point| point.at_ms <= at_ms);
+    let (from, to) = (before.last()?.agents, after.iter().map(|point| point.agents).min()?);
+    Some(tr!("incident-evidence-staffing", from, to, trend = trend(from.into(), to.into())))
+}
+
 /// Compares each figure of the onset with the baseline.
 pub(super) fn evidence(analysis: &IncidentAnalysis) -> Vec<String> {
     let (Some(baseline), Some(onset)) = (analysis.baseline, analysis.onset) else {
