@@ -325,7 +325,7 @@ mod tests {
 
     #[test]
     fn heading_hit_test_matches_layout() {
-        // The columns begin at 1, 7 and 18.
+        // The columns start at 1, 7 and 18.
         let listing = listing(&[], 0, 0);
         let found = [0, 1, 6, 7, 17, 18, 20, 30].map(|x| column_at(&listing, 22, x));
         assert_eq!(found, [None, Some(0), Some(1), Some(1), Some(2), Some(2), Some(2), None]);

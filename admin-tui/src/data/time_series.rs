@@ -63,7 +63,7 @@ pub(crate) struct TimeSeries {
     interval_ms: u64,
 }
 
-/// Stands in for a series that has not been requested.
+/// The placeholder for a series that has not been requested.
 static EMPTY: TimeSeries = TimeSeries { points: Vec::new(), interval_ms: 0 };
 
 impl TimeSeries {

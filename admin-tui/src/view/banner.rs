@@ -97,7 +97,7 @@ pub(super) fn banner(model: &Model) -> String {
             tr!("console-banner-no-response-detail", time, why = reason),
         );
     } else if is_no_quorum_screen(model) || Verdict::of(model, dashboard) == Verdict::Election {
-        // The overview or the verdict says it all.
+        // The overview or the verdict already shows this state.
     } else if !freshness.has_recent_leader() {
         let more = tr!("console-banner-no-quorum-detail", node);
         let more = match quorum_shortfall(&dashboard.nodes) {

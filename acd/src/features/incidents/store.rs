@@ -15,7 +15,7 @@ use crate::rejection::Rejection;
 #[derive(Clone, Default)]
 pub(crate) struct Incidents {
     pub(super) last_id: u64,
-    /// The latest election and the suspect sites, which begin the timeline if a site loss follows.
+    /// The latest election and the suspect sites, which start the timeline if a site loss follows.
     pub(super) precursors: Vec<IncidentEvent>,
     /// In id order. Shared, so that forking the state copies no timeline.
     pub(super) recent: Vec<Arc<Incident>>,

@@ -121,7 +121,7 @@ fn fields(model: &Model, dashboard: &Dashboard, verdict: Verdict) -> [Vec<RichTe
             labelled(tr!("console-status-tolerates"), text, flagged(!quorum.survives_site_loss))
         }),
     };
-    // Log time stands still without a quorum.
+    // Log time is frozen without a quorum.
     let now_ms = dashboard.now_ms(model.now) + freshness.frozen_ms();
     [
         vec![rich(&freshness.cluster, Tone::Title)],

@@ -85,7 +85,7 @@ pub(crate) fn listing<'a>(dashboard: &'a Dashboard, place: &ListState) -> Listin
             cell(number(node.applied)),
             cell(number(node.lag)),
             cell(node.heard_ms.map(duration).unwrap_or_default()),
-            // The last round trip to an unreachable node says nothing about the present.
+            // The last round trip to an unreachable node is stale.
             cell(
                 node.round_trip_us
                     .filter(|_| !is_unreachable(node))

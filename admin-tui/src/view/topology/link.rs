@@ -19,7 +19,7 @@ pub(super) fn style(dashboard: &Dashboard, one: &Site, other: &Site) -> (Stroke,
         _ if one.is_shut_down_as_planned() || other.is_shut_down_as_planned() => {
             (dashed(Tone::Dim), RichText::default())
         }
-        // A lost site's last round trip says nothing about the present.
+        // A lost site's last round trip is stale.
         Link::Up { round_trip_us } if !is_lost => (
             Stroke { tone: Tone::Data, is_dashed: false },
             rich(round_trip(round_trip_us), Tone::Plain),

@@ -244,7 +244,7 @@ impl RollingWindow {
     }
 }
 
-/// Returns the counters of the interval that begins at `start`. Blocks roll over only when written,
+/// Returns the counters of the interval that starts at `start`. Blocks roll over only when written,
 /// so `metrics` may be older than that interval.
 fn interval_counters(metrics: &Block<QueueCounters>, start: LogTime) -> QueueCounters {
     if metrics.interval_start == start {

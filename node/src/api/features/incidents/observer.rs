@@ -6,7 +6,7 @@
 //!                                             └─ neither, for a minute ─▶ discarded
 //! ```
 //!
-//! A node cannot tell a quorum loss from its own partition. The next leader can: its log is
+//! A node cannot distinguish a quorum loss from its own partition. The next leader can: its log is
 //! complete, so nothing was committed while it had no quorum. A node that starts has had no quorum
 //! since its last log entry, which covers a crash of the whole cluster.
 
