@@ -54,6 +54,12 @@ const EXPECTED_ROLES: &str = "
     POST   /v1/announcements               supervisor
     DELETE /v1/announcements/{announcement} supervisor
     GET    /v1/rebalancing                 viewer supervisor operator admin gateway
+    POST   /v1/rebalancing/preview         viewer supervisor operator admin gateway
+    POST   /v1/queues/{queue}/reroute
+    GET    /v1/staffing-plan               viewer supervisor operator admin gateway
+    POST   /v1/what-if                     viewer supervisor operator admin gateway
+    GET    /v1/dashboard
+    POST   /v1/alarms/{alarm}/acknowledge
     GET    /v1/incidents                   viewer supervisor operator admin gateway
     GET    /v1/incidents/{incident}        viewer supervisor operator admin gateway
     POST   /v1/incidents/{incident}/notes  supervisor operator admin
@@ -559,6 +565,8 @@ fn every_route_admits_only_its_intended_roles() {
                     r#"{"audience":{"site":"kyiv"},"text":"Hello"}"#
                 }
                 "POST" if path.contains("incident") => r#"{"text":"Hello"}"#,
+                "POST" if path.contains("rebalancing") => r#"{"action":"widen","queue":"support"}"#,
+                "POST" if path.contains("what-if") => r#"{"date":"2000-01-01"}"#,
                 "PUT" | "POST" => r#"{"queue":"support","channel":"email"}"#,
                 _ => "",
             };

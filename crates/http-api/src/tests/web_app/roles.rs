@@ -80,6 +80,12 @@ const EXPECTED_ACCESS: &str = "
     POST   /v1/announcements              supervisor
     DELETE /v1/announcements/{announcement} supervisor
     GET    /v1/rebalancing                viewer supervisor operator admin
+    POST   /v1/rebalancing/preview        viewer supervisor operator admin
+    POST   /v1/queues/{queue}/reroute     supervisor
+    GET    /v1/staffing-plan              viewer supervisor operator admin
+    POST   /v1/what-if                    viewer supervisor operator admin
+    GET    /v1/dashboard                  viewer supervisor operator admin
+    POST   /v1/alarms/{alarm}/acknowledge supervisor operator admin
     GET    /v1/incidents                  viewer supervisor operator admin
     GET    /v1/incidents/{incident}       viewer supervisor operator admin
     POST   /v1/incidents/{incident}/notes supervisor operator admin
@@ -134,6 +140,10 @@ async fn every_route_allows_exactly_its_intended_roles() {
             "/v1/queues/{queue}/close" => {
                 json!({ "until": "2026-12-21T18:30:00Z", "revision": 1, "reason": "test" })
             }
+            "/v1/alarms/{alarm}/acknowledge" => json!({}),
+            "/v1/rebalancing/preview" => json!({ "action": "widen", "queue": "support" }),
+            "/v1/queues/{queue}/reroute" => json!({ "revision": 1, "reason": "test" }),
+            "/v1/what-if" => json!({ "date": "2026-12-21" }),
             "/v1/queues/{queue}/reopen" => json!({ "revision": 1 }),
             "/v1/webhooks/{webhook}" => json!({ "url": "http://127.0.0.1:9/hook" }),
             _ => json!({ "state": "ready" }),
