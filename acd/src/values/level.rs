@@ -180,6 +180,9 @@ pub const NODE_REPLACEMENT: u32 = 5;
 /// The feature level from which the numbers of administrative requests and of elevations (grants of
 /// write access) are limited per principal.
 pub const PRINCIPAL_QUOTAS: u32 = 5;
+/// The feature level from which each recovery skips a different number of sequence numbers, so that
+/// two recoveries from similar states issue different offer tokens.
+pub const RECOVERY_OFFSET: u32 = 5;
 /// The feature level from which nodes can relay the agent sessions of a lost site to the cluster,
 /// and the agents of a lost or returning site can still take that site's own calls.
 pub const RELAYS: u32 = 5;

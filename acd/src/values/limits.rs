@@ -81,6 +81,9 @@ pub const NODES_LEFT_OUT: u64 = 1_000;
 /// numbers per second.
 #[doc(alias = "SEQUENCE_NUMBERS_SKIPPED")]
 pub const NUMBERS_LEFT_OUT: u64 = 100_000_000;
+/// The exclusive upper bound of the random offset that a recovery adds to the sequence number. After
+/// 8,000 recoveries, the numbers are still safe integers in JavaScript.
+pub const RECOVERY_OFFSET_RANGE: u64 = 1 << 40;
 /// Maximum number of outstanding node join tokens.
 pub const TOKENS_OPEN_MAX: usize = 64;
 /// The number of used, revoked or expired join tokens that are kept to distinguish them from

@@ -9,7 +9,7 @@ use crate::event::{Event, OfferEnd};
 use crate::features::dispatch;
 use crate::ids::{NodeId, PrincipalId, Seq, SiteId};
 use crate::level;
-use crate::limits::{NODES_LEFT_OUT, NUMBERS_LEFT_OUT};
+use crate::limits::{NODES_LEFT_OUT, NUMBERS_LEFT_OUT, RECOVERY_OFFSET_RANGE};
 use crate::members::{Recovery, TokenEnd};
 use crate::record::Outcome as Ending;
 use crate::reply::Reply;
@@ -110,6 +110,11 @@ impl Centre {
         };
         let site = self.site_to_join(site, NodeRole::Voter)?;
 
+        // A backup does not know of later recoveries, whose calls may still be in progress. The
+        // epoch is random, so each recovery continues in a different range of numbers.
+        if self.supports_level(level::RECOVERY_OFFSET) {
+            self.last_seq.0 = self.last_seq.0.saturating_add(epoch % RECOVERY_OFFSET_RANGE);
+        }
         dispatch::on_recovery(self, node);
 
         // All connections are gone, including this node's, since it was down too.

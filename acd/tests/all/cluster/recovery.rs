@@ -260,3 +260,21 @@ fn offer_tokens_are_not_reused_after_recovery() {
     s.call("c2", "billing", "kyiv");
     assert!(s.token("c2").0 > known + NUMBERS_LEFT_OUT);
 }
+
+#[test]
+fn two_recoveries_of_one_state_issue_different_tokens() {
+    let first_token = |level, epoch| {
+        let mut s = Scene::at_level(level);
+        s.put_queue(queue_config("billing"));
+        s.centre.leave_out_numbers();
+        s.apply_ok("node-1", recovered(epoch, 1, "kyiv"));
+        s.add_ready_agent("borys", "kyiv", &[("billing", 1)]);
+        s.call("c1", "billing", "kyiv");
+        s.token("c1").0
+    };
+    let epochs = [0x9e37_79b9_7f4a_7c15, u64::MAX];
+    let [first, second] = epochs.map(|epoch| first_token(5, epoch));
+    assert!(first.abs_diff(second) > NUMBERS_LEFT_OUT && first.max(second) < 1 << 41);
+    let [first, second] = epochs.map(|epoch| first_token(4, epoch));
+    assert_eq!(first, second, "feature level 4 is frozen");
+}

@@ -227,6 +227,9 @@ impl Model {
             return Err(unknown_object("node", &node.0.to_string()));
         }
         self.site_to_join(&site, NodeRole::Voter)?;
+        if self.feature_level >= 5 {
+            self.last_seq += epoch % (1 << 40);
+        }
         self.void_drill(node);
         for other in self.nodes.keys().copied().collect::<Vec<_>>() {
             self.lose_node(other)?;

@@ -20,10 +20,6 @@ fn connector_survives_recovery_and_restore_without_restart() {
 
         // Two sites are lost permanently.
         centre.recover(1);
-        // A recovery and a later restore of an older backup both resume at about the same sequence
-        // number. New queues use up numbers, so that Vira's offer token is not issued again.
-        let queue = |n| format!("[[queue]]\nid = \"spare-{n}\"\nname = \"Spare {n}\"\n");
-        centre.apply(&(0..50).map(queue).collect::<String>());
         vira.call("*45").until_ended().await;
         let (olehs, viras) = connect_call(&oleh, &vira, "vira").await;
         anns.until_hears("anna").await;
