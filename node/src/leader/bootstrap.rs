@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use acd::Centre;
 use acd::codec::encode_submission;
-use acd::command::{Command, Request, SiteCommand, Submission};
+use acd::command::{ClusterCommand, Command, Request, SiteCommand, Submission};
 use acd::config::SiteConfig;
 use acd::ids::{RequestId, Revision};
 use acd::text::Label;
@@ -33,6 +33,9 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 }
                 continue;
             }
+            if !self.start_log_time().await {
+                continue;
+            }
             let Some(step) = self.bootstrap_step(&bootstrap) else { return };
             let answer = self.router.call(&step).await;
             if let Answer::Rejected { code, message, .. } = answer
@@ -41,6 +44,23 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 tracing::error!(code, message, "bootstrap command rejected; will retry");
             }
         }
+    }
+
+    /// Ensures that the log has an entry with a timestamp. Until then log time is 0, and a request
+    /// dated by it would be rejected as too old and audited.
+    ///
+    /// Returns `false` only if the log accepts no commands yet, so this cannot stall the bootstrap.
+    async fn start_log_time(&self) -> bool {
+        let has_started = {
+            let view = self.state.view();
+            view.centre().now().0 > 0 || view.centre().cluster().is_some()
+        };
+        // A rejected tick advances log time too, and is not audited.
+        has_started
+            || matches!(
+                self.submit_as_leader(ClusterCommand::Tick).await,
+                Answer::Committed { .. } | Answer::Rejected { .. }
+            )
     }
 
     /// Returns the next bootstrap step, or `None` once the bootstrap is complete.

@@ -86,6 +86,7 @@ fn bootstrapped_cluster_survives_node_replacement_and_site_loss() {
     assert!(!world.data_path("lviv").join("authority.pem").exists(), "the node stores no CA key");
 
     let audit_log = json(&world.must_run(&["audit", "list", "-o", "json"]));
+    assert!(!audit_log.to_string().contains("request-too-old"), "{audit_log}");
     let entries = audit_log["acts"].as_array().expect("acts").iter();
     let entries: Vec<_> = entries.map(|entry| entry["command"].as_str().expect("a word")).collect();
     assert_eq!(entries.iter().filter(|entry| **entry == "node join").count(), 3, "{entries:?}");

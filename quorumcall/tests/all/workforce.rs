@@ -180,4 +180,5 @@ fn automatic_move_is_reverted_by_the_next_leader() {
     floor.operator.watch_until(&history, |history| history["moves"][0]["reverted_ms"].is_u64());
     let audit = floor.operator.run_ok(&["audit", "list", "--linearizable"]);
     assert!(audit.contains("rebalance start") && audit.contains("rebalance revert"), "{audit}");
+    assert!(!audit.contains("request-too-old"), "{audit}");
 }
