@@ -45,6 +45,9 @@ pub struct CommandMetadata<'a> {
     /// Whether the elevation (time-limited write access, see [`crate::elevation`]) that the request
     /// names must be valid for the command to run.
     pub takes_elevation: bool,
+    /// Whether clients may preview the command. Set for every command that they may stream, and for
+    /// those whose dedicated method adds no check on which the preview depends.
+    pub is_previewable: bool,
 }
 
 /// Whether a command is allowed for a principal that has the required role but is restricted to a
@@ -107,6 +110,7 @@ pub(crate) fn unaudited_metadata<'a>(since: u32, roles: Roles) -> CommandMetadat
         is_arrival: false,
         moves_time: false,
         takes_elevation: true,
+        is_previewable: true,
     }
 }
 
@@ -116,6 +120,7 @@ pub(crate) fn node_only_metadata<'a>(since: u32, why: &'static str) -> CommandMe
     CommandMetadata {
         limit: ScopeHandling::Whole,
         sent_by: SentBy::Nodes(why),
+        is_previewable: false,
         ..unaudited_metadata(since, Roles::of(&[Node]))
     }
 }
@@ -158,16 +163,27 @@ impl<'a> CommandMetadata<'a> {
         self.name.is_some()
     }
 
+    /// Returns the error message for a client that previews the command, or `None` if that is
+    /// allowed.
+    pub fn preview_rejection(&self) -> Option<&'static str> {
+        self.sent_by.not_streamed().filter(|_| !self.is_previewable)
+    }
+
     pub(crate) fn with_subject(self, subject: impl Into<Subject<'a>>) -> Self {
         Self { subject: subject.into(), ..self }
     }
 
     pub(crate) fn via_dedicated_method(self, why: &'static str) -> Self {
-        Self { sent_by: SentBy::Method(why), ..self }
+        Self { sent_by: SentBy::Method(why), is_previewable: false, ..self }
+    }
+
+    /// Allows previews of a command that has a dedicated method.
+    fn previewable(self) -> Self {
+        Self { is_previewable: true, ..self }
     }
 
     pub(crate) fn nodes_only(self, why: &'static str) -> Self {
-        Self { sent_by: SentBy::Nodes(why), ..self }
+        Self { sent_by: SentBy::Nodes(why), is_previewable: false, ..self }
     }
 
     /// Exempts the command from the console's need for an elevation.
@@ -388,7 +404,8 @@ fn site_metadata(command: &SiteCommand) -> CommandMetadata<'_> {
             level::CONTINUITY,
             &[Operator],
         )
-        .via_dedicated_method("callers are rescued by Administration.SteerSite"),
+        .via_dedicated_method("callers are rescued by Administration.SteerSite")
+        .previewable(),
         S::Drain { .. } => centre_wide_metadata("site drain", level::BASE, &[Operator]),
         S::CancelDrain { .. } => {
             centre_wide_metadata("site cancel-drain", level::BASE, &[Operator])

@@ -1,10 +1,16 @@
 //! Command previews over the network, and their authorisation.
 
+use acd::channel::Channel;
 use acd::codec::command_to_stored;
-use acd::command::{Command, ConfigCommand, ContactCommand, MonitorMode};
+use acd::command::{
+    Command, ConfigCommand, ContactCommand, DrillCommand, Enqueue, MonitorMode, SiteCommand,
+};
 use acd::config::{Assignment, Grade, Phone, PhoneName};
+use acd::drill::{DrillPlan, Scenario};
 use acd::ids::{AgentId, ContactId, PrincipalId, QueueId};
+use acd::roles::Role;
 use acd::scope::Scope;
+use acd::text::Attributes;
 use acd::time::Millis;
 use proto::api::v1 as api;
 use proto::api::v1::answer::Answer;
@@ -102,7 +108,7 @@ async fn preview_of_queue_closure_changes_nothing() {
     let response = centre.previewed_all("sasha", explained).await;
     assert_eq!(refusal(&response), Some("wrong-state"), "the call has not been answered");
 
-    let lost = acd::command::SiteCommand::Lost { site: site("kyiv") };
+    let lost = SiteCommand::Lost { site: site("kyiv") };
     assert!(
         invalid(centre.preview("sasha", preview_request([lost.into()])))
             .await
@@ -179,4 +185,35 @@ async fn preview_is_limited_to_caller_scope() {
         "{text}"
     );
     assert!(refusal(&centre.previewed("sasha", remove("bill")).await).is_some());
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn rescue_can_be_previewed_unlike_other_commands_with_a_dedicated_method() {
+    let centre = TestCentre::open("").await;
+    // A connector whose call was lost with its PBX.
+    centre.cluster.grant("pbx", &[Role::Ingress, Role::Gateway], Some("dnipro")).await;
+    let (contact, queue) = (ContactId::new("cut").unwrap(), QueueId::new("billing").unwrap());
+    let attributes = Attributes::default().with_appended("from", "+380671234567").unwrap();
+    let call = Enqueue { attributes, ..Enqueue::new(contact.clone(), queue, Channel::Voice) };
+    centre.cluster.reply(1, "pbx", Command::from(ContactCommand::Enqueue(call))).await;
+    centre.cluster.reply(1, "pbx", Command::from(ContactCommand::Interrupted { contact })).await;
+
+    let rescue = || SiteCommand::Rescue { site: site("dnipro"), expected: None };
+    let response = centre.previewed(ADMIN, rescue()).await;
+    assert_eq!(refusal(&response), None);
+    let fates: Vec<_> =
+        response.fates.iter().map(|fate| (fate.callback, &fate.first[..])).collect();
+    assert_eq!(fates, [(true, &["cut".to_owned()][..])]);
+    assert_eq!(refusal(&centre.previewed("vera", rescue()).await), Some("not-permitted"));
+
+    let plan = DrillPlan {
+        scenario: Scenario::SiteLoss { site: site("dnipro") },
+        duration: Millis::minutes(1),
+        objective: None,
+        stop: Default::default(),
+        overload: true,
+        test_call: None,
+    };
+    let drill = preview_request([DrillCommand::Start { plan, expected: None }.into()]);
+    assert!(invalid(centre.preview(ADMIN, drill)).await.contains("SteerDrill"));
 }

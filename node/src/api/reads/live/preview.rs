@@ -10,7 +10,7 @@ use std::time::Duration;
 use acd::codec::{
     channel_to_stored, command_from_stored, event_to_stored, outcome_to_stored, overflow_to_stored,
 };
-use acd::command::{Command, SiteCommand, Submission};
+use acd::command::Submission;
 use acd::ids::{ContactId, PrincipalId};
 use acd::limits::COMMANDS_PER_ENTRY_MAX;
 use acd::preview::{
@@ -167,9 +167,7 @@ impl PreviewPlan {
         let reason = parse_optional_id(reason, Label::new)?;
         let submission = |command: stored::AnyCommand| {
             let command = command_from_stored(command).map_err(malformed)?;
-            // A rescue has its own method, but operators must see whom it would call.
-            let is_rescue = matches!(command, Command::Site(SiteCommand::Rescue { .. }));
-            match command.metadata().sent_by.not_streamed().filter(|_| !is_rescue) {
+            match command.metadata().preview_rejection() {
                 Some(message) => Err(Status::invalid_argument(message)),
                 None => {
                     let submission = Submission::new(principal.clone(), command);
