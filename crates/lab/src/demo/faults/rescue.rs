@@ -32,27 +32,48 @@ const REDIAL_PERIOD: Duration = Duration::from_secs(3);
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// How long the site stays down at most while callers are still waiting for their rescue.
 const RESCUE_TIMEOUT: Duration = Duration::from_secs(120);
+/// How often the demo tries to prepare a site's destruction. The client's timeout bounds each try.
+const PREPARE_ATTEMPTS: u32 = 5;
+
+/// Runs `operation` until it succeeds, at most `attempts` times, and returns its last result.
+async fn retry<T, E, F>(attempts: u32, operation: impl Fn() -> F) -> Result<T, E>
+where
+    F: Future<Output = Result<T, E>>,
+{
+    let mut result = operation().await;
+    for _ in 1..attempts {
+        if result.is_ok() {
+            break;
+        }
+        sleep(POLL_INTERVAL).await;
+        result = operation().await;
+    }
+    result
+}
 
 impl FaultInjector {
     /// Destroys a site, rescues its callers and restarts it. Returns once the site is back in
     /// service or the demo closes.
     pub async fn destroy(&self, target: &SiteTarget) -> Result<(), LocalError> {
         let mut phase = self.phase.clone();
-        let leader = tokio::select! {
-            leader = self.prepare_destruction() => leader,
+        let prepared = tokio::select! {
+            prepared = self.prepare_destruction() => prepared,
             () = wait_for_phase(&mut phase, Phase::Healing) => return Ok(()),
         };
-        let site = match target {
-            SiteTarget::Site(site) => Some(site.clone()),
-            SiteTarget::Leader => leader.clone(),
+        let leader = match prepared {
+            Ok(leader) => leader,
+            Err(why) => {
+                self.shared.push_message(why);
+                return Ok(());
+            }
         };
-        let Some(site) = site.filter(|_| leader.is_some()) else {
-            self.shared.push_message(tr!("demo-destroy-unhealthy").to_owned());
-            return Ok(());
+        let site = match target {
+            SiteTarget::Site(site) => site.clone(),
+            SiteTarget::Leader => leader.clone(),
         };
         let number = self.next_narration_id();
 
-        self.kill_with_ingress(&site, leader.as_ref() == Some(&site), number).await;
+        self.kill_with_ingress(&site, leader == site, number).await;
 
         let rescue = timeout(RESCUE_TIMEOUT, self.rescue(&site, number));
         tokio::select! {
@@ -68,18 +89,31 @@ impl FaultInjector {
         Ok(())
     }
 
-    /// Makes the ingresses connectors, and returns the leader's site. Waits through elections, which
-    /// a busy machine can cause. Returns `None` if a site is already down or partitioned.
-    async fn prepare_destruction(&self) -> Option<String> {
-        while self.processes.are_all_running() && self.partition.borrow().is_none() {
-            if self.set_connector_roles(true).await.is_ok()
-                && let Some(site) = self.leader_site(true).await
-            {
-                return Some(site);
-            }
-            sleep(POLL_INTERVAL).await;
+    /// Makes the ingresses connectors, and returns the leader's site. Retries through elections,
+    /// which a busy machine can cause.
+    ///
+    /// # Errors
+    ///
+    /// Returns a message for the user if a site is already down or partitioned, or if every attempt
+    /// failed.
+    async fn prepare_destruction(&self) -> Result<String, String> {
+        let unhealthy = || tr!("demo-destroy-unhealthy").to_owned();
+        if !self.processes.are_all_running() || self.partition.borrow().is_some() {
+            return Err(unhealthy());
         }
-        None
+        let attempt = || async {
+            self.set_connector_roles(true).await.map_err(|error| {
+                tr!("demo-destroy-failed", why = localise_received(&error.to_string()).into_owned())
+            })?;
+            self.leader_site(true).await.ok_or_else(unhealthy)
+        };
+        let prepared = retry(PREPARE_ATTEMPTS, attempt).await;
+        if prepared.is_err()
+            && let Err(error) = self.set_connector_roles(false).await
+        {
+            self.shared.record_error(error.to_string());
+        }
+        prepared
     }
 
     async fn set_connector_roles(&self, enabled: bool) -> Result<(), FloorError> {
@@ -199,5 +233,25 @@ impl FaultInjector {
         let report = self.shared.rescue.reports().pop().unwrap_or_default();
         self.say(number, site, report.describe(), true);
         self.shared.push_message(tr!("event-site-in-service", site));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cell::Cell;
+    use std::future::ready;
+
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn retry_is_bounded_and_returns_the_last_error() {
+        for (succeeds_at, expected) in [(2, Ok(2)), (4, Err(3))] {
+            let calls = Cell::new(0);
+            let operation = || {
+                calls.set(calls.get() + 1);
+                ready(if calls.get() == succeeds_at { Ok(calls.get()) } else { Err(calls.get()) })
+            };
+            assert_eq!(retry(3, operation).await, expected);
+        }
     }
 }
