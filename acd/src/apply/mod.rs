@@ -27,7 +27,7 @@
 
 pub(crate) mod access;
 mod agents;
-mod calls;
+pub(crate) mod calls;
 mod cluster;
 pub(crate) mod configuration;
 pub(crate) mod contacts;
@@ -515,6 +515,11 @@ impl Centre {
             };
             self.append_history(contact, first, happened);
         }
+        self.emit_unrecorded_event(contact, what);
+    }
+
+    /// Emits a contact event without adding it to the contact's history.
+    pub(crate) fn emit_unrecorded_event(&mut self, contact: Slot<Contact>, what: ContactEvent) {
         let contact = self.contacts.get(contact).id.clone();
         self.events.push(Event::Contact { contact, what });
     }

@@ -347,7 +347,7 @@ macro_rules! stored_events {
 
 stored_events! {
     ContactEvent in contact_event {
-        nothing { Spilled, Held, Retrieved, Resumed, Adopted }
+        nothing { Spilled, Held, Retrieved, Resumed, Adopted, UnverifiedCaller }
         boxed { Closed }
         value {
             Queued { queue } as Queued(queued),

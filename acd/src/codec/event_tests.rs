@@ -140,6 +140,7 @@ fn contact_events() -> Vec<ContactEvent> {
             recording: label(),
         },
         C::Overheard { principal: principal(), phone: phone(), how: MonitorMode::Whisper },
+        C::UnverifiedCaller,
         C::ListenerCalled { phone: phone(), outcome: ListenerPhone::Busy },
     ];
     for cause in [

@@ -385,6 +385,7 @@ impl Ledger {
             | ContactEvent::RecordingSet { .. }
             | ContactEvent::CsatReceived { .. }
             | ContactEvent::Ring { .. }
+            | ContactEvent::UnverifiedCaller
             | ContactEvent::Overheard { .. }
             | ContactEvent::Muted { .. }
             | ContactEvent::RecordingAsked { .. }

@@ -103,6 +103,17 @@ impl Visit {
                     visit.waited = at.since(visit.arrived);
                     visit.end = VisitEnd::Answered { ring, handle: None, site };
                 }
+                // The conversation was interrupted, and the customer waits again.
+                HistoryEvent::OfferEnded(_) if matches!(visit.end, VisitEnd::Answered { .. }) => {
+                    let next = start(&visit.demand.queue, visit.demand.channel, at);
+                    visits.push(std::mem::replace(&mut visit, next).ended(at, Outcome::Handled));
+                }
+                // The interrupted conversation had in fact continued.
+                HistoryEvent::Plain(SimpleEvent::Adopted)
+                    if matches!(visit.end, VisitEnd::Waiting) =>
+                {
+                    visit = visits.pop().unwrap_or(visit);
+                }
                 HistoryEvent::Transferred(queue) => {
                     let channel =
                         if channel == Channel::Outgoing { Channel::Voice } else { channel };

@@ -8018,7 +8018,7 @@ pub struct ContactEvent {
     /// Required.
     #[prost(
         oneof = "contact_event::Event",
-        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 38"
+        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39"
     )]
     pub event: ::core::option::Option<contact_event::Event>,
 }
@@ -8327,6 +8327,10 @@ pub mod contact_event {
         RecordingAsked(bool),
         #[prost(message, tag = "38")]
         ListenerCalled(ListenerCalled),
+        /// Precedes each `ring` for a redial: only the caller id links the caller to the interrupted call.
+        /// Since feature level 5.
+        #[prost(message, tag = "39")]
+        UnverifiedCaller(Nothing),
     }
 }
 /// An event about an agent.

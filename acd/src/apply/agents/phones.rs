@@ -86,6 +86,9 @@ impl Centre {
         }
         let Some(phone) = agent.effective_phone().cloned() else { return };
         let (token, agent) = (engagement.token, agent.id().clone());
+        if self.is_unverified_redial(slot) {
+            self.emit_contact_event(slot, ContactEvent::UnverifiedCaller);
+        }
         self.emit_contact_event(
             slot,
             ContactEvent::Ring { token, agent, phone, answers: answer_accepts },

@@ -26,6 +26,14 @@ use crate::text::{Label, Notes};
 use crate::time::Millis;
 use crate::{level, limits};
 
+/// Why an agent leaves a conversation whose contact stays open.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Detachment {
+    Transfer,
+    /// The call lost its ingress. Counts as a handled conversation, but not as a transfer.
+    Interruption,
+}
+
 impl Centre {
     pub(crate) fn transfer(
         &mut self,
@@ -163,17 +171,33 @@ impl Centre {
         engagement: Engagement,
         to: Slot<Queue>,
     ) {
+        self.detach_from_agent(slot, engagement, to, Detachment::Transfer);
+    }
+
+    /// Ends an agent's part in a conversation, starts that agent's wrap-up and assigns the contact
+    /// to queue `to`. Ingresses and desktops receive the events of a transfer in either case.
+    pub(crate) fn detach_from_agent(
+        &mut self,
+        slot: Slot<Contact>,
+        engagement: Engagement,
+        to: Slot<Queue>,
+        cause: Detachment,
+    ) {
         let from = self.contacts.get(slot).queue;
+        let was_outbound = self.contacts.get(slot).is_outbound_to_customer();
         self.split_conference(slot);
         self.finish_talk(slot);
         // Wrap-up is counted when it ends.
         self.count_handled(slot, engagement, Millis::ZERO);
-        self.count_transfer(slot, engagement);
+        if cause == Detachment::Transfer {
+            self.count_transfer(slot, engagement);
+            let contact = self.contacts.get_mut(slot);
+            contact.transfers = contact.transfers.saturating_add(1);
+        }
         let contact = self.contacts.get_mut(slot);
         contact.talk.0 = contact.talk.0.saturating_add(contact.talk_here.0);
         contact.hold.0 = contact.hold.0.saturating_add(contact.hold_here.0);
         (contact.talk_here, contact.hold_here) = (Millis::ZERO, Millis::ZERO);
-        contact.transfers = contact.transfers.saturating_add(1);
         contact.orphaned = false;
         self.change_queue(slot, to);
         self.limit_wait(slot);
@@ -184,8 +208,14 @@ impl Centre {
             from: self.queues.get(from).id().clone(),
             to: self.queues.get(to).id().clone(),
         };
-        self.emit_contact_event(slot, event);
-        self.begin_wrap_up(slot, engagement, from);
+        match cause {
+            Detachment::Transfer => self.emit_contact_event(slot, event),
+            Detachment::Interruption => {
+                self.append_history(slot, None, HistoryEvent::OfferEnded(OfferEnd::IngressLost));
+                self.emit_unrecorded_event(slot, event);
+            }
+        }
+        self.begin_wrap_up(slot, engagement, from, was_outbound);
         self.end_offer(slot, engagement, OfferEnd::Transferred);
         if self.supports_level(level::CALL_CONTROL) {
             self.contacts.get_mut(slot).record_transfer(engagement.token);
@@ -305,7 +335,13 @@ impl Centre {
     /// Starts the wrap-up of an agent who is transferring a contact out of queue `from`, if a
     /// wrap-up time applies and the agent is connected. The wrap-up occupies the capacity that the
     /// contact did.
-    fn begin_wrap_up(&mut self, slot: Slot<Contact>, engagement: Engagement, from: Slot<Queue>) {
+    fn begin_wrap_up(
+        &mut self,
+        slot: Slot<Contact>,
+        engagement: Engagement,
+        from: Slot<Queue>,
+        was_outbound: bool,
+    ) {
         let queue = &self.queues.get(from).config;
         let agent_is_there = self.agents.get(engagement.agent).live_session().is_some();
         let is_due =
@@ -324,7 +360,7 @@ impl Centre {
             medium,
             since: self.event_time(slot),
             deadline: self.attended_time_after(wrap_up),
-            outgoing: contact.channel == Channel::Outgoing && contact.transfers == 1,
+            outgoing: was_outbound,
         };
         self.transfer_wrap_ups.insert(engagement.token, engagement.agent);
         let agent = self.agents.get_mut(engagement.agent);

@@ -430,9 +430,7 @@ impl Centre {
         token: Option<OfferToken>,
     ) -> Verdict {
         let found = self.find_own_contact(principal, id);
-        if let Ok(Some(slot)) = found {
-            self.cancel_rescue(slot, principal);
-        }
+        let was_rescued = matches!(found, Ok(Some(slot)) if self.cancel_rescue(slot, principal));
         let slot = match found {
             Err(_) => return Verdict::NotYours,
             Ok(None) if self.closed.find(id).is_some() => return Verdict::Closed,
@@ -459,6 +457,11 @@ impl Centre {
         match self.contacts.get(slot).stage {
             // The customer must not be offered to another agent.
             Stage::Stranded { .. } if self.has_unreported_conversation(slot, token) => {
+                if let Some(token) = token.filter(|_| was_rescued)
+                    && self.restore_conversation(slot, token)
+                {
+                    return Verdict::WithAgent(token);
+                }
                 self.close_unanswered(slot, Ending::Orphaned);
                 Verdict::Closed
             }

@@ -6,17 +6,18 @@
 use alloc::string::String;
 
 use crate::apply::Outcome;
+use crate::apply::calls::transfers::Detachment;
 use crate::channel::{Channel, Medium};
 use crate::contact::{Contact, Engagement, Stage};
 use crate::event::{ContactEvent, OfferEnd};
 use crate::event_history::{HistoryEvent, SimpleEvent};
 use crate::ids::{AgentId, ContactId, PrincipalId};
-use crate::limits;
 use crate::reply::Reply;
 use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::text::Attributes;
 use crate::time::LogTime;
+use crate::{level, limits};
 
 /// The number of digits in a complete E.164 number. Shorter numbers are extensions or service
 /// codes, which do not identify a customer.
@@ -104,7 +105,12 @@ impl Centre {
     /// contact stays open, and the caller must strand or requeue it.
     pub(crate) fn separate_from_agent(&mut self, slot: Slot<Contact>, engagement: Engagement) {
         let queue = self.contacts.get(slot).queue;
-        self.detach_for_transfer(slot, engagement, queue);
+        // Only a transfer turns an outbound call into a contact that can wait in a queue.
+        let cause = match self.supports_level(level::CONTINUITY) && self.is_customer(slot) {
+            true => Detachment::Interruption,
+            false => Detachment::Transfer,
+        };
+        self.detach_from_agent(slot, engagement, queue, cause);
         if let Some(last) = self.contacts.get_mut(slot).past_offers.last_mut() {
             last.end = OfferEnd::IngressLost;
         }

@@ -138,6 +138,22 @@ impl Centre {
         self.on_customer_disconnected(slot);
     }
 
+    /// Adds a contact with an existing engagement to its agent's work, in token order. The inverse
+    /// of [`Self::release`]; the calling function must first account for the agent's time.
+    pub(crate) fn assign_to_agent(&mut self, slot: Slot<Contact>, with: Engagement) {
+        let token = |slot: &Slot<Contact>| {
+            self.contacts.get(*slot).stage.engagement().map(|with| with.token)
+        };
+        let work = &self.agents.get(with.agent).work;
+        let at = work.partition_point(|other| token(other) < Some(with.token));
+        let medium = self.contacts.get(slot).channel.medium();
+        let agent = self.agents.get_mut(with.agent);
+        agent.work.insert(at, slot);
+        agent.load[medium.index()] += 1;
+        self.sites.get_mut(with.site).engaged += 1;
+        self.touch(with.agent);
+    }
+
     /// Removes a contact from its agent's list of offers and contacts, freeing the capacity that it
     /// occupied.
     pub(crate) fn release(&mut self, slot: Slot<Contact>, engagement: Engagement) {

@@ -57,6 +57,13 @@ impl Centre {
         (inherits || would_be_called).then_some(Redial { interrupted, inherits, has_place })
     }
 
+    /// Returns whether the contact has taken an interrupted call's place by its caller id alone.
+    pub(crate) fn is_unverified_redial(&self, slot: Slot<Contact>) -> bool {
+        let (name, value) = UNVERIFIED_REDIAL;
+        self.supports_level(level::CONTINUITY)
+            && self.contacts.get(slot).attributes.value(name).is_some_and(|it| it == value)
+    }
+
     /// Returns whether the customer's call has been interrupted and not restored.
     fn is_interrupted(&self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);

@@ -7,17 +7,17 @@
 use alloc::vec::Vec;
 
 use crate::apply::contacts::interruptions::has_callback_number;
-use crate::channel::Channel;
-use crate::contact::{Contact, Stage};
-use crate::event::{OfferEnd, OverflowCause};
+use crate::channel::{Channel, Medium};
+use crate::contact::{Contact, Engagement, Stage};
+use crate::event::{ContactEvent, OfferEnd, OverflowCause};
 use crate::event_history::{HistoryEvent, SimpleEvent};
-use crate::ids::{ContactId, PrincipalId};
+use crate::ids::{ContactId, OfferToken, PrincipalId};
 use crate::record::{Amended, Amendment};
 use crate::site::{Rescue, Site};
 use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::text::Attributes;
-use crate::time::AttendedTime;
+use crate::time::{AttendedTime, Millis};
 use crate::{level, limits};
 
 impl Centre {
@@ -141,15 +141,15 @@ impl Centre {
     }
 
     /// Turns a rescue callback that has not been dialled back into a stranded call, if `connector`
-    /// is at the lost site and so still has the customer on the line.
-    pub(super) fn cancel_rescue(&mut self, slot: Slot<Contact>, connector: &PrincipalId) {
+    /// is at the lost site and so still has the customer on the line. Returns whether it did.
+    pub(super) fn cancel_rescue(&mut self, slot: Slot<Contact>, connector: &PrincipalId) -> bool {
         if !self.is_pending_rescue(slot) || self.may_have_dialled_rescue(slot) {
-            return;
+            return false;
         }
         let origin = self.contacts.get(slot).details.as_ref().and_then(|it| it.origin.as_ref());
         let origin = origin.filter(|origin| self.is_connector_of(connector, &origin.site));
         let Some(site) = origin.and_then(|origin| self.sites.find(origin.site.as_str())) else {
-            return;
+            return false;
         };
         let (stage, queue) = (self.contacts.get(slot).stage, self.contacts.get(slot).queue);
         match stage {
@@ -168,6 +168,67 @@ impl Centre {
         contact.wait_deadline = wait_deadline;
         contact.details_mut().callback = None;
         self.calls.add(slot, self.contacts.get(slot));
+        true
+    }
+
+    /// Gives a stranded call, whose rescue has just been cancelled, back to the agent of offer
+    /// `token`, because the two have kept talking. Returns `false` if that offer was never
+    /// connected, or its agent has another call by now.
+    pub(super) fn restore_conversation(&mut self, slot: Slot<Contact>, token: OfferToken) -> bool {
+        let Some(with) = self.interrupted_engagement(slot, token) else { return false };
+        let contact = self.contacts.get(slot);
+        let (queue, was_on_hold) = (contact.queue, was_on_hold(contact));
+        self.queues.get_mut(queue).length -= u32::from(contact.is_queued(self.feature_level));
+        let deadline = self.attended_time_after(self.queues.get(queue).config.handle_max);
+
+        let contact = self.contacts.get_mut(slot);
+        contact.stage = match was_on_hold {
+            true => Stage::Held { with, since: self.clocks.now, deadline },
+            false => Stage::Connected { with, deadline },
+        };
+        // The time since the interruption was talk time.
+        contact.answered = Some(contact.entered_queue);
+        (contact.preferred, contact.orphaned) = (None, false);
+        contact.past_offers.retain(|offer| offer.token != token);
+        let segment = contact.segment_mut(token);
+        let (disposition, resolved) = (segment.disposition.take(), segment.resolved.take());
+        let details = contact.details_mut();
+        (details.disposition, details.resolved) = (disposition, resolved);
+        self.account_time(with.agent);
+        self.assign_to_agent(slot, with);
+        self.resume_conversation(with);
+
+        let agent = self.agents.get(with.agent).id().clone();
+        let site = self.sites.get(with.site).id().clone();
+        self.append_history(slot, None, HistoryEvent::Offered { agent: agent.clone(), site });
+        let waited = Millis::ZERO;
+        self.emit_unrecorded_event(slot, ContactEvent::Connected { token, agent, waited });
+        self.emit_contact_event(slot, ContactEvent::Adopted);
+        if was_on_hold {
+            self.emit_contact_event(slot, ContactEvent::Held);
+        }
+        if self.agents.get(with.agent).live_session().is_none() {
+            self.orphan(slot);
+        }
+        self.on_customer_connected(slot);
+        true
+    }
+
+    /// Rebuilds the engagement of the interrupted conversation `token`, if its agent still exists
+    /// and has no other call.
+    fn interrupted_engagement(&self, slot: Slot<Contact>, token: OfferToken) -> Option<Engagement> {
+        let contact = self.contacts.get(slot);
+        // Only an agent who answered has a segment.
+        contact.details.as_deref()?.earlier.last().filter(|segment| segment.token == token)?;
+        let offer = contact.past_offers.iter().find(|offer| offer.token == token)?;
+        let agent = self.agents.find(offer.agent.as_str())?;
+        let is_call =
+            |work: &Slot<Contact>| self.contacts.get(*work).channel.medium() == Medium::Voice;
+        if self.agents.get(agent).work.iter().any(is_call) {
+            return None;
+        }
+        let site = self.agents.get(agent).session.map_or(contact.site, |session| session.site);
+        Some(Engagement { token, agent, site, offered: offer.offered, reason: offer.reason })
     }
 
     // -- Islands ----------------------------------------------------------------------------------
@@ -202,4 +263,14 @@ impl Centre {
             _ => {}
         }
     }
+}
+
+/// Returns whether the customer was on hold when their last conversation ended.
+fn was_on_hold(contact: &Contact) -> bool {
+    let last = contact.way.entries().iter().rev().find_map(|entry| match entry.what {
+        HistoryEvent::Plain(SimpleEvent::Held) => Some(true),
+        HistoryEvent::Plain(SimpleEvent::Retrieved | SimpleEvent::Connected) => Some(false),
+        _ => None,
+    });
+    last.unwrap_or(false)
 }

@@ -1,4 +1,5 @@
-//! Calls at a lost site that may be serving them as an [island](crate::island).
+//! Calls at a lost site that may be serving them as an [island](crate::island), or whose callers
+//! await a rescue.
 //!
 //! The cluster keeps their queue positions until the site returns, but does not count them as
 //! waiting. Otherwise they would be given up here while being served there.
@@ -16,9 +17,9 @@ use crate::time::Millis;
 use crate::{level, limits};
 
 impl Centre {
-    /// Returns whether the call's ingress is unreachable and its site may be serving it as an
-    /// island. The calls of any lost site are treated the same while they await a rescue.
-    fn may_be_on_island(&self, slot: Slot<Contact>) -> bool {
+    /// Returns whether the cluster must keep a call whose ingress is unreachable, because its site
+    /// may be serving it as an island or its caller awaits a rescue.
+    fn is_kept_for_lost_site(&self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
         let is_on_line = contact.channel.medium() == Medium::Voice
             && contact.waits_as() != Channel::Callback
@@ -31,7 +32,7 @@ impl Centre {
     /// Postpones the deadline of a call that an island may be serving. Returns `false` if the
     /// cluster should handle the deadline as usual.
     pub(crate) fn postpone_call_deadline(&mut self, slot: Slot<Contact>) -> bool {
-        if !self.may_be_on_island(slot) {
+        if !self.is_kept_for_lost_site(slot) {
             return false;
         }
         let later = self.attended_time_after(limits::KEPT_CALL_SEEN_AFTER);
@@ -143,13 +144,13 @@ impl Centre {
     pub(crate) fn may_continue_on_island(&self, slot: Slot<Contact>) -> bool {
         matches!(self.contacts.get(slot).stage, Stage::Connected { .. } | Stage::Held { .. })
             && self.is_customer(slot)
-            && self.may_be_on_island(slot)
+            && self.is_kept_for_lost_site(slot)
     }
 
     /// Excludes a contact from its queue's length if the contact's ingress is disconnected and its
     /// site may be serving it in island mode.
     pub(crate) fn mark_kept_for_island(&mut self, slot: Slot<Contact>) {
-        if !self.contacts.get(slot).is_kept() && self.may_be_on_island(slot) {
+        if !self.contacts.get(slot).is_kept() && self.is_kept_for_lost_site(slot) {
             self.set_kept(slot, true);
         }
     }

@@ -322,7 +322,7 @@ impl Centre {
         }
         let erased = self.erased_since(island, || contact.erasure_ids(self.feature_level));
         let (id, queue, stage) = (contact.id.clone(), contact.queue, contact.stage);
-        let (medium, in_line) = (contact.channel.medium(), contact.is_queued(self.feature_level));
+        let in_line = contact.is_queued(self.feature_level);
         let slot = self.contacts.insert(contact);
         self.calls.add(slot, self.contacts.get(slot));
         let queue = self.queues.get_mut(queue);
@@ -330,16 +330,7 @@ impl Centre {
         queue.length += u32::from(in_line);
         if let Some(with) = stage.engagement() {
             self.accrue_agent_time(with);
-            let token = |slot: &Slot<Contact>| {
-                self.contacts.get(*slot).stage.engagement().map(|with| with.token)
-            };
-            let work = &self.agents.get(with.agent).work;
-            let at = work.partition_point(|other| token(other) < Some(with.token));
-            let agent = self.agents.get_mut(with.agent);
-            agent.work.insert(at, slot);
-            agent.load[medium.index()] += 1;
-            self.sites.get_mut(with.site).engaged += 1;
-            self.touch(with.agent);
+            self.assign_to_agent(slot, with);
         }
         if let Some(with) = resumed {
             self.resume_conversation(with);

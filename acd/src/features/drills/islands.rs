@@ -7,7 +7,7 @@ use crate::apply::contacts::history::service_target;
 use crate::channel::Channel;
 use crate::contact::{Contact, Stage};
 use crate::drill::Drill;
-use crate::event::OverflowCause;
+use crate::event::{OfferEnd, OverflowCause};
 use crate::event_history::{HistoryEntry, HistoryEvent, SimpleEvent};
 use crate::ids::QueueId;
 use crate::island::Island;
@@ -98,10 +98,17 @@ impl MergedHistory<'_> {
         let (mut queue, mut entered) = (self.queue, self.arrived);
         // An outgoing call waits only after a transfer.
         let mut is_inbound = self.channel != Channel::Outgoing;
+        let mut is_talking = false;
         for event in self.events {
             let at = self.arrived.plus(event.after);
             let waited = at.since(entered);
             match &event.what {
+                HistoryEvent::Offered { .. } => is_talking = false,
+                HistoryEvent::Plain(SimpleEvent::Connected) => is_talking = true,
+                _ => {}
+            }
+            match &event.what {
+                HistoryEvent::OfferEnded(OfferEnd::IngressLost) if is_talking => entered = at,
                 HistoryEvent::Enqueued(to) => (queue, entered) = (to, at),
                 HistoryEvent::Transferred(to) => (queue, entered, is_inbound) = (to, at, true),
                 HistoryEvent::Overflowed { to, cause } => {

@@ -337,4 +337,7 @@ pub enum ContactEvent {
         /// The new notes. Empty if they were cleared.
         notes: Notes,
     },
+    /// Precedes each [`Self::Ring`] for a redial, so that the ingress can show on the agent's phone
+    /// that the caller's identity is unverified.
+    UnverifiedCaller,
 }

@@ -272,6 +272,10 @@ impl<'a> HistorySlice<'a> {
                 offered = Some(agent);
                 None
             }
+            HistoryEvent::Plain(SimpleEvent::Connected | SimpleEvent::Adopted) => {
+                offered = None;
+                None
+            }
             HistoryEvent::OfferEnded(_) => offered.take(),
             _ => None,
         })

@@ -54,7 +54,8 @@ pub enum HistoryEvent {
         /// The agent's site.
         site: SiteId,
     },
-    /// The offer, or the agent's participation in the contact, ended for the given reason.
+    /// The offer, or the agent's participation in the contact, ended for the given reason. After an
+    /// answer, [`OfferEnd::IngressLost`] means that the conversation was interrupted.
     OfferEnded(OfferEnd),
     /// The agent started a consultation. Contains the consultation's contact id.
     Consulted(ContactId),
@@ -110,7 +111,8 @@ pub enum SimpleEvent {
     Resumed = 8,
     /// The agent or ingress disconnected during the conversation.
     Orphaned = 9,
-    /// The agent or ingress that had disconnected during the conversation reconnected.
+    /// The agent or ingress that had disconnected during the conversation reconnected. After an
+    /// interruption, the conversation turned out to have continued with the agent last offered.
     Adopted = 10,
     /// The conversation ended, and the contact's agent started wrap-up.
     WrapUp = 11,
@@ -155,6 +157,7 @@ impl HistoryEvent {
             E::RecordingSet { .. } | E::CsatReceived { .. } | E::Ring { .. } => return None,
             E::Overheard { .. } | E::RecordingPlayed { .. } | E::NotesSet { .. } => return None,
             E::RecordingAsked { .. } | E::ListenerCalled { .. } => return None,
+            E::UnverifiedCaller => return None,
         })
     }
 

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 
 use super::counts::{AgentAtSite, Attribution, StatsAccumulator};
 use super::demand::DemandCounters;
+use crate::apply::calls::transfers::Detachment;
 use crate::channel::Channel;
 use crate::config::ServiceTarget;
 use crate::event::{OfferEnd, OverflowCause};
@@ -94,6 +95,8 @@ pub(super) struct HistoryReplay<'a> {
     is_outbound: bool,
     pub is_inbound: bool,
     has_begun: bool,
+    /// Whether a conversation has been interrupted.
+    was_interrupted: bool,
     pub queue: &'a QueueId,
     pub entered: LogTime,
     pub with: Option<AgentAtSite<'a>>,
@@ -115,6 +118,7 @@ impl<'a> HistoryReplay<'a> {
             is_outbound,
             is_inbound: !is_outbound,
             has_begun: false,
+            was_interrupted: false,
             queue,
             entered: origin.at,
             with: None,
@@ -237,7 +241,7 @@ impl<'a> HistoryReplay<'a> {
                 self.enter(to, now);
             }
             HistoryEvent::Transferred(to) => {
-                self.count_agent_transfer(now, counts);
+                self.count_conversation(now, Detachment::Transfer, counts);
                 (self.is_inbound, self.is_outbound) = (true, false);
                 (self.with, self.conversation) = (None, None);
                 self.enter(to, now);
@@ -253,6 +257,13 @@ impl<'a> HistoryReplay<'a> {
                         OutgoingCounters::count_call,
                     );
                 }
+            }
+            HistoryEvent::OfferEnded(OfferEnd::IngressLost)
+                if self.is_complete && self.with.is_some() && self.conversation.is_some() =>
+            {
+                self.count_conversation(now, Detachment::Interruption, counts);
+                (self.with, self.conversation, self.was_interrupted) = (None, None, true);
+                self.entered = now;
             }
             HistoryEvent::OfferEnded(end) => {
                 let with = self.with.take().filter(|_| self.is_inbound);
@@ -325,6 +336,11 @@ impl<'a> HistoryReplay<'a> {
                     );
                 }
             }
+            // The customer kept talking instead of waiting, so this is not another answer.
+            SimpleEvent::Adopted if self.was_interrupted && self.conversation.is_none() => {
+                let (since, held_since, hold, ended) = (self.entered, None, Millis::ZERO, None);
+                self.conversation = Some(ConversationTiming { since, held_since, hold, ended });
+            }
             // A callback's wait starts when it becomes due.
             SimpleEvent::Due => self.entered = now,
             SimpleEvent::PassedOut => {
@@ -344,9 +360,14 @@ impl<'a> HistoryReplay<'a> {
         }
     }
 
-    /// Counts the conversation that the contact's current agent ends by a transfer at `now`, and
-    /// remembers that agent for the wrap-up that may follow.
-    fn count_agent_transfer(&mut self, now: LogTime, counts: &mut impl StatsAccumulator) {
+    /// Counts the conversation that the contact's current agent leaves at `now`, and remembers that
+    /// agent for the wrap-up that may follow.
+    fn count_conversation(
+        &mut self,
+        now: LogTime,
+        cause: Detachment,
+        counts: &mut impl StatsAccumulator,
+    ) {
         let Some((with, talk)) = self.with.zip(self.conversation).filter(|_| self.is_complete)
         else {
             return;
@@ -361,7 +382,9 @@ impl<'a> HistoryReplay<'a> {
         } else {
             counts.count_with(now, queue, with, |c| {
                 c.count_handled(spoken, hold, Millis::ZERO);
-                c.count_transferred();
+                if cause == Detachment::Transfer {
+                    c.count_transferred();
+                }
             });
         }
         self.transferred = Some(PendingWrapUp { with, queue, since: now, is_outbound });

@@ -70,7 +70,7 @@ pub(super) fn agents_in_wrap_up(history: &[HistoryRow]) -> Vec<&str> {
             }
             _ => {}
         }
-        is_passed_on = entry.what == "transferred";
+        is_passed_on = matches!(&*entry.what, "transferred" | "offer-ended");
     }
     left
 }

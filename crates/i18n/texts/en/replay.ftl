@@ -109,6 +109,7 @@ replay-unknown-principal = { $principal } is not part of this replay
 replay-unknown-principal-cause = the sites in the log differ from those of the contact centre
 timeline-accepted = accepted by { $agent }
 timeline-adopted = agent or ingress reconnected
+timeline-unverified-caller = the caller's identity is unverified
 timeline-agent-reason = routing reason: { $why }
 timeline-answered = answered by { $agent } after { $wait }
 timeline-arrived = arrived in { $queue } via { $site }, priority { $priority }

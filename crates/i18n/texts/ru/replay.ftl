@@ -103,6 +103,7 @@ replay-unknown-principal = { $principal } не участвует в этом в
 replay-unknown-principal-cause = площадки в журнале и в контакт-центре разные
 timeline-accepted = берёт { $agent }
 timeline-adopted = оператор или входной шлюз снова подключился
+timeline-unverified-caller = личность абонента не подтверждена
 timeline-agent-reason = почему именно этот оператор: { $why }
 timeline-answered = { $agent } отвечает через { $wait }
 timeline-arrived = поступило в очередь { $queue } через { $site }, приоритет { $priority }

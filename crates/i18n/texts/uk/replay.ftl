@@ -103,6 +103,7 @@ replay-unknown-principal = { $principal } не бере участі в цьом
 replay-unknown-principal-cause = майданчики в журналі й у контакт-центрі різні
 timeline-accepted = бере { $agent }
 timeline-adopted = оператор або вхідний шлюз знову підключився
+timeline-unverified-caller = особу абонента не підтверджено
 timeline-agent-reason = чому саме цей оператор: { $why }
 timeline-answered = { $agent } відповідає через { $wait }
 timeline-arrived = надійшло в чергу { $queue } через { $site }, пріоритет { $priority }

@@ -61,6 +61,8 @@ pub struct Arrival {
     pub(super) callback: Option<String>,
     /// The id of the timer for the caller's next queue announcement, or 0 if none is scheduled.
     pub(super) announcement: u32,
+    /// Whether the call is a redial, whose caller is identified only by the caller id.
+    pub(super) is_unverified: bool,
 }
 
 impl Arrival {
@@ -137,7 +139,9 @@ impl Arrival {
         let (name, number) = (plain(&self.name), plain(number));
         let shown = if name.is_empty() { &number } else { &name };
         let number = if number.is_empty() { "0" } else { &number };
-        format!("{}: {shown} <{number}>", plain(&self.queue))
+        // The warning comes first, because phones truncate long names.
+        let warning = if self.is_unverified { "UNVERIFIED " } else { "" };
+        format!("{warning}{}: {shown} <{number}>", plain(&self.queue))
     }
 
     fn enqueue_command(&self, contact: &str, site: &str) -> Command {

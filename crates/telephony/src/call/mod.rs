@@ -311,6 +311,7 @@ impl Call {
                 self.arrival.queue = offered.queue;
                 self.last_offer = Some((offered.token, offered.agent, offered.site));
             }
+            Happened::UnverifiedCaller(_) => self.arrival.is_unverified = true,
             Happened::Ring(ring) => {
                 let stored::contact_event::Ring { token, agent, phone, answers } = ring;
                 if let Some(phone) = phone {

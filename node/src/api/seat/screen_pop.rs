@@ -4,6 +4,8 @@ use acd::board::Board;
 use acd::channel::Channel;
 use acd::codec::contact_record_to_stored;
 use acd::contact::Contact;
+use acd::event::OfferEnd;
+use acd::event_history::{HistoryEntry, HistoryEvent, SimpleEvent};
 use acd::ids::{AgentId, ContactId, OfferToken};
 use acd::record::{Amended, ContactRecord, Record, customer};
 use acd::time::LogTime;
@@ -133,8 +135,9 @@ fn build_screen_pop(
     of_customer: &Contact,
     earlier: PastContacts,
 ) -> api::Card {
-    let Contact { channel, transfers, arrived, entered_queue, .. } = contact;
-    let since = wait_start(*channel, *transfers, *arrived, *entered_queue);
+    let Contact { channel, transfers, arrived, entered_queue, way, .. } = contact;
+    let is_requeued = *transfers > 0 || was_interrupted(way.entries());
+    let since = wait_start(*channel, is_requeued, *arrived, *entered_queue);
     // A transferred customer starts a new wait.
     let until = contact.answered.filter(|answered| *answered >= since).unwrap_or(board.now());
     let page = board.queue(of_customer.queue).card.page.as_ref();
@@ -152,9 +155,18 @@ fn build_screen_pop(
     }
 }
 
-/// Returns the start of the current wait. Time before a callback or transfer does not count.
-fn wait_start(channel: Channel, transfers: u8, arrived: LogTime, entered: LogTime) -> LogTime {
-    if transfers > 0 || channel == Channel::Callback { entered } else { arrived }
+/// Returns the start of the current wait. Time before a callback, transfer or interruption does not
+/// count.
+fn wait_start(channel: Channel, is_requeued: bool, arrived: LogTime, entered: LogTime) -> LogTime {
+    if is_requeued || channel == Channel::Callback { entered } else { arrived }
+}
+
+/// Returns whether a contact lost its ingress and left its agent after it had been answered.
+fn was_interrupted(history: &[HistoryEntry]) -> bool {
+    let events = history.iter().map(|entry| &entry.what);
+    events
+        .skip_while(|event| **event != HistoryEvent::Plain(SimpleEvent::Connected))
+        .any(|event| *event == HistoryEvent::OfferEnded(OfferEnd::IngressLost))
 }
 
 fn why(contact: &Contact) -> Why {
@@ -218,8 +230,9 @@ fn past_contacts(
 }
 
 fn past_contact(records: &RecordStore, state: &ReplicaState, record: &ContactRecord) -> Past {
-    let ContactRecord { channel, transfers, arrived, entered_queue, .. } = record;
-    let since = wait_start(*channel, *transfers, *arrived, *entered_queue);
+    let ContactRecord { channel, transfers, arrived, entered_queue, way, .. } = record;
+    let is_requeued = *transfers > 0 || was_interrupted(way);
+    let since = wait_start(*channel, is_requeued, *arrived, *entered_queue);
     let stored = contact_record_to_stored(record);
     let mut past = Past {
         arrived_ms: stored.arrived_ms,

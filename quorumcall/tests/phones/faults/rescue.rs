@@ -1,12 +1,12 @@
 //! Callers who are cut off with their site or their Asterisk redial or are called back.
 
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, UNIX_EPOCH};
 
 use futures::future::select_all;
 use phone_lab::{Asterisk, Call, Config, Dial, Phone, with_asterisk};
 use tokio::time::timeout;
 
-use crate::fixture::{Connector, PhoneFixture};
+use crate::fixture::{Connector, PhoneFixture, poll_until};
 use crate::log_in;
 use crate::sites::{SITES, TEST_TIMEOUT};
 
@@ -46,9 +46,6 @@ queues = { support = 1 }
 
 /// How long the carrier waits for any response from a site before it tries the next.
 const FAILOVER_TIMEOUT: Duration = Duration::from_secs(3);
-
-/// The minimum age of the calls when their Asterisk is restarted.
-const RESTART_AGE: Duration = Duration::from_secs(3);
 
 /// Returns the phone number of the test's caller `index`.
 fn number(index: usize) -> String {
@@ -227,6 +224,21 @@ fn every_caller_of_a_destroyed_site_is_served_once() {
     });
 }
 
+/// Waits until the clock has left the second in which the newest call began. Channel ids, which are
+/// the contact ids, have that resolution, and the connector compares them with Asterisk's start.
+fn wait_until_restart_is_distinguishable(centre: &PhoneFixture) {
+    let list = centre.operator().watch_until(&["contact", "list"], |_| true);
+    let began = list["contacts"].as_array().expect("contacts").iter().map(|contact| {
+        let id = contact["id"].as_str().expect("an id");
+        let seconds = id.rsplit('-').next().and_then(|unique_id| unique_id.split('.').next());
+        seconds.and_then(|seconds| seconds.parse::<u64>().ok()).expect("a channel id")
+    });
+    let newest = began.max().expect("a call");
+    poll_until("the next second has begun", || {
+        UNIX_EPOCH.elapsed().is_ok_and(|now| now.as_secs() > newest)
+    });
+}
+
 /// Crashes and restarts the only Asterisk, optionally with its connector, while caller 0 talks and
 /// caller 1 waits. Both redial after the new caller 2, and are served first.
 async fn redial_after_crash(name: &str, with_connector: bool) {
@@ -241,9 +253,7 @@ async fn redial_after_crash(name: &str, with_connector: bool) {
     centre.wait_for_queue_length(1);
     centre.must_succeed(&["agent", "not-ready", "anna", "--yes", "--reason", "test"]);
 
-    // Asterisk's start time and channel ids have a resolution of one second, so a restart must be
-    // later than that to be distinguishable.
-    tokio::time::sleep(RESTART_AGE).await;
+    wait_until_restart_is_distinguishable(&centre);
     if with_connector {
         connector.kill();
     }
@@ -264,6 +274,8 @@ async fn redial_after_crash(name: &str, with_connector: bool) {
     log_in(&anna).await;
     for (caller, call) in calls.iter().rev().enumerate() {
         let rings = answer(&anna, caller).await;
+        let shown = rings.header("From");
+        assert_eq!(shown.contains("UNVERIFIED"), caller < 2, "caller {caller}: {shown}");
         call.hang_up();
         rings.until_ended().await;
     }

@@ -1,5 +1,6 @@
-use acd::command::{ContactCommand, Enqueue, Put};
+use acd::command::{AgentCommand, ContactCommand, Enqueue, Put};
 use acd::config::{Priority, QueueConfig, QueueOptions, WholeQueue};
+use acd::event::ContactEvent;
 use acd::event_history::HistoryEvent;
 use acd::record::Outcome;
 use acd::time::Millis;
@@ -176,4 +177,26 @@ fn redials_wait_for_the_upgrade() {
     s.lose("kyiv");
     dial(&mut s, "again", 1, "lviv");
     assert_eq!((s.state("cut"), is_redial(&s, "again")), ("stranded", false));
+}
+
+#[test]
+fn ingress_is_warned_before_it_rings_a_phone_for_a_redial() {
+    let mut s = centre();
+    dial(&mut s, "cut", 1, "kyiv");
+    interrupt(&mut s, "cut");
+    for (name, number) in [("lesia", "201"), ("petro", "202")] {
+        s.add_ready_agent(name, "lviv", &[("billing", 1)]);
+        let (agent, epoch, phone) = (agent(name), s.epoch(name), Some(phone(number, "lviv")));
+        s.apply_ok("desk", AgentCommand::UsePhone { agent, epoch, phone, alone: true });
+    }
+    dial(&mut s, "again", 1, "lviv");
+    dial(&mut s, "other", 2, "lviv");
+    assert!(matches!(
+        s.history("again")[..],
+        [.., ContactEvent::UnverifiedCaller, ContactEvent::Ring { .. }]
+    ));
+    assert!(matches!(
+        s.history("other")[..],
+        [.., ContactEvent::Offered { .. }, ContactEvent::Ring { .. }]
+    ));
 }

@@ -4,13 +4,17 @@ use acd::command::{
     SiteCommand,
 };
 use acd::config::{QueueConfig, SiteConfig, SiteOptions, WholeSite};
+use acd::ids::OfferToken;
+use acd::metrics::QueueCounters;
 use acd::record::Outcome;
 use acd::reply::{Reply, Verdict};
+use acd::report::Subject;
 use acd::time::Millis;
 
 use super::{call_from, centre, dial, rescue, serve_all, write_notes};
 use crate::contacts::histories::restore;
 use crate::scene::*;
+use crate::views::reports::{by_id, report};
 
 /// Loses Kyiv with one waiting caller, `cut`, and rescues the caller.
 fn rescued_caller() -> Scene {
@@ -214,18 +218,90 @@ fn returning_connector_gets_its_waiting_caller_back() {
     assert_eq!(s.record("cut").outcome, Outcome::Abandoned);
 }
 
-#[test]
-fn conversation_that_continued_is_not_called_back() {
+/// Creates a centre in which Anna, at `agent_site`, has talked to Kyiv's caller `cut` for a minute.
+fn talking(agent_site: &str) -> Scene {
     let mut s = centre();
-    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+    s.put_queue(QueueConfig { wrap_up: Millis::minutes(10), ..queue_config("billing") });
+    s.add_ready_agent("anna", agent_site, &[("billing", 1)]);
     dial(&mut s, "cut", 1, "kyiv");
     s.connect("cut");
-    let contacts = vec![HeldContact { contact: contact("cut"), token: Some(s.token("cut")) }];
-    s.lose("kyiv");
-    rescue(&mut s, "kyiv");
+    s.advance(Millis::minutes(1));
+    s
+}
+
+/// Brings Kyiv back, with a connector that still has `cut` bridged under `token`.
+fn return_with_conversation(s: &mut Scene, token: OfferToken) -> Reply {
     s.caught_up("kyiv");
     s.attach("edge-kyiv", "kyiv");
-    let reply = s.apply_ok("edge-kyiv", ContactCommand::Reattach { contacts });
-    assert_eq!(reply, Reply::Verdicts(vec![Verdict::Closed]));
+    let contacts = vec![HeldContact { contact: contact("cut"), token: Some(token) }];
+    s.apply_ok("edge-kyiv", ContactCommand::Reattach { contacts })
+}
+
+/// Returns the live counters of `billing`, after checking that its report has the same figures.
+fn figures(s: &Scene) -> QueueCounters {
+    let live = s.centre.queue(&queue("billing")).unwrap().metrics.today;
+    assert_eq!(by_id(&report(s, &s.records, Subject::Queue, None))["billing"].contacts, live);
+    live
+}
+
+#[test]
+fn interrupted_conversation_is_not_a_transfer() {
+    let mut s = talking("kyiv");
+    s.lose("kyiv");
+    rescue(&mut s, "kyiv");
+    s.advance(seconds(30));
+    s.add_ready_agent("lesia", "lviv", &[("billing", 1)]);
+    assert_eq!(serve_all(&mut s, "lesia"), ["cut"]);
+    let counters = figures(&s);
+    assert_eq!((counters.transferred, counters.handled, counters.talk_ms), (0, 2, 60_000));
+    assert_eq!(s.record("cut").transfers, 0);
+    assert_eq!(s.centre.agent(&agent("anna")).unwrap().metrics.today.transferred, 0);
+}
+
+#[test]
+fn conversation_that_outlasts_its_rescue_returns_to_its_agent() {
+    // Anna is lost with the site, or stays connected at another and is in wrap-up.
+    for (agent_site, is_held) in [("kyiv", false), ("lviv", false), ("kyiv", true)] {
+        let mut s = talking(agent_site);
+        let token = s.token("cut");
+        write_notes(&mut s, "cut", "wants the blue one");
+        if is_held {
+            s.hold("cut");
+        }
+        s.lose("kyiv");
+        rescue(&mut s, "kyiv");
+        s.advance(Millis::minutes(5));
+        let reply = return_with_conversation(&mut s, token);
+        assert_eq!(reply, Reply::Verdicts(vec![Verdict::WithAgent(token)]), "{agent_site}");
+        assert_eq!(s.state("cut"), if is_held { "held" } else { "connected" });
+        assert_eq!(s.with("cut").as_deref(), Some("anna"));
+        restore(&mut s);
+
+        s.log_in("anna", agent_site);
+        s.advance(Millis::minutes(1));
+        s.complete("cut");
+        let record = s.record("cut");
+        assert_eq!((record.outcome, record.channel), (Outcome::Handled, Channel::Voice));
+        assert_eq!(record.talk.0 + record.hold.0, Millis::minutes(7).0);
+        assert_eq!(record.notes, Some(notes("wants the blue one")));
+        let counters = figures(&s);
+        assert_eq!((counters.answered, counters.transferred, counters.lost), (1, 0, 0));
+    }
+}
+
+#[test]
+fn conversation_is_not_restored_to_an_agent_with_another_call() {
+    let mut s = talking("kyiv");
+    let token = s.token("cut");
+    s.lose("kyiv");
+    rescue(&mut s, "kyiv");
+    s.put_queue(queue_config("sales"));
+    s.put_agent(roster_entry("anna", "kyiv", &[("sales", 1)]));
+    s.advance(Millis::minutes(5));
+    s.log_in("anna", "lviv");
+    s.set_ready("anna");
+    s.call("other", "sales", "lviv");
+    s.connect("other");
+    assert_eq!(return_with_conversation(&mut s, token), Reply::Verdicts(vec![Verdict::Closed]));
     assert_eq!(s.record("cut").outcome, Outcome::Orphaned);
 }

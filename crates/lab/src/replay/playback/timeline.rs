@@ -151,6 +151,7 @@ fn describe(what: &ContactEvent) -> String {
         ContactEvent::Stranded { .. } => tr!("timeline-stranded").into(),
         ContactEvent::Resumed => tr!("timeline-resumed").into(),
         ContactEvent::Orphaned { .. } => tr!("timeline-orphaned").into(),
+        ContactEvent::UnverifiedCaller => tr!("timeline-unverified-caller").into(),
         ContactEvent::Adopted => tr!("timeline-adopted").into(),
         ContactEvent::ConsultStarted { consult } => {
             tr!("timeline-consult-started", consult)

@@ -225,7 +225,9 @@ impl ContactTrace {
         earlier.fold(false, |is_talking, (_, event)| match event {
             What::Transferred(_) | What::OfferEnded(_) => false,
             event if is_plain(event, Plain::WrapUp) => false,
-            event => is_talking || is_plain(event, Plain::Connected),
+            event => {
+                is_talking || is_plain(event, Plain::Connected) || is_plain(event, Plain::Adopted)
+            }
         })
     }
 
@@ -269,8 +271,8 @@ impl ContactTrace {
             && !(has(Plain::Orphaned) && self.is_in_conversation_before(u64::MAX));
         let is_requeued =
             since.iter().any(|(_, it)| *it == What::OfferEnded(OfferEnd::AgentLost.into()));
-        let has_continued =
-            is_unreported_call || in_conversation && !is_requeued && !has(Plain::Stranded);
+        let was_stranded = has(Plain::Stranded) && !has(Plain::Adopted);
+        let has_continued = is_unreported_call || in_conversation && !is_requeued && !was_stranded;
         let has_resumed =
             has_continued || is_requeued || connected_ms.is_some() || has(Plain::Resumed);
         // A rescue is cancelled if the call turns out to be still on the line.
