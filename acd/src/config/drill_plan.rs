@@ -18,7 +18,8 @@ pub enum Scenario {
         site: SiteId,
     },
     /// Loss of a site's PBX, whose dial plan rejects new calls so that the carrier fails over.
-    /// Nodes and calls in progress are unaffected.
+    /// The site's agents receive no contacts from other sites. Nodes and calls in progress are
+    /// unaffected.
     PbxLoss {
         /// The site of the PBX.
         site: SiteId,
@@ -138,6 +139,11 @@ impl DrillPlan {
         }
         if island && !matches!(self.scenario, Scenario::SiteLoss { .. }) {
             let what = "only a site-loss drill can rehearse island mode";
+            return Err(Rejection::InvalidConfig { what });
+        }
+        // An island has no drill state, so it could not record the answer.
+        if island && self.test_call.is_some() {
+            let what = "an island drill cannot place a test call";
             return Err(Rejection::InvalidConfig { what });
         }
         let (min, max) = (limits::DRILL_MIN.0, limits::DRILL_MAX.0);

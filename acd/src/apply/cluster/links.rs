@@ -5,22 +5,52 @@ use alloc::vec::Vec;
 
 use crate::agent::Agent;
 use crate::contact::{Contact, Stage};
+use crate::ids::SiteId;
 use crate::limits;
 use crate::site::{CutOff, Site};
 use crate::state::centre::Centre;
 use crate::table::Slot;
+use crate::time::LogTime;
 
 impl Centre {
     /// Records that phones at site `to` could not be reached from site `from`.
     pub(crate) fn mark_link_down(&mut self, from: Slot<Site>, to: Slot<Site>) {
+        self.mark_link_down_until(from, to, self.clocks.now.plus(limits::CUT_OFF_FOR));
+    }
+
+    /// Treats the phones at site `to` as unreachable from every other site until `until`.
+    pub(crate) fn mark_phones_unreachable(&mut self, to: Slot<Site>, until: LogTime) {
+        for from in self.sites_in_order() {
+            self.mark_link_down_until(from, to, until);
+        }
+    }
+
+    /// Reverts [`Self::mark_phones_unreachable`] early. A link that has really failed until a later
+    /// time stays down.
+    pub(crate) fn mark_phones_reachable(&mut self, to: &SiteId, until: LogTime) {
+        let is_marked = |link: &CutOff| link.site == *to && link.until == until;
+        for from in self.sites_in_order() {
+            if self.sites.get(from).cut_off.iter().any(is_marked) {
+                self.sites.get_mut(from).cut_off.retain(|link| !is_marked(link));
+                self.refresh_demand_at_site(from);
+            }
+        }
+    }
+
+    fn sites_in_order(&self) -> Vec<Slot<Site>> {
+        let mut sites: Vec<_> = self.sites.slots().collect();
+        sites.sort_unstable_by_key(|slot| self.sites.get(*slot).seq);
+        sites
+    }
+
+    fn mark_link_down_until(&mut self, from: Slot<Site>, to: Slot<Site>, until: LogTime) {
         if from == to {
             return;
         }
         let site = self.sites.get(to).id().clone();
-        let until = self.clocks.now.plus(limits::CUT_OFF_FOR);
         let failed_links = &mut self.sites.get_mut(from).cut_off;
         match failed_links.binary_search_by(|link| link.site.cmp(&site)) {
-            Ok(at) => failed_links[at].until = until,
+            Ok(at) => failed_links[at].until = until.max(failed_links[at].until),
             Err(at) => {
                 failed_links.insert(at, CutOff { site, until });
                 self.refresh_demand_at_site(from);

@@ -42,6 +42,12 @@ impl Centre {
             duration: plan.duration,
             until,
         });
+        // A real loss has this effect after the first failed call.
+        if let Scenario::PbxLoss { site } = &plan.scenario
+            && let Some(site) = self.sites.find(site.as_str())
+        {
+            self.mark_phones_unreachable(site, until);
+        }
         if self.features.drills.recent.len() == limits::DRILLS_KEPT {
             self.features.drills.recent.remove(0);
         }
@@ -74,7 +80,19 @@ impl Centre {
         }
         found.aborted = Some(Aborted { at, by: by.clone(), why });
         self.events.push(Event::DrillAborted { drill });
+        self.end_simulated_pbx_loss();
         Ok(Reply::Done)
+    }
+
+    /// Routes other sites' calls to the drilled site again, if the latest drill is of a PBX and
+    /// ends early.
+    fn end_simulated_pbx_loss(&mut self) {
+        if let Some(drill) = self.features.drills.recent.last()
+            && let Scenario::PbxLoss { site } = &drill.plan.scenario
+        {
+            let (site, until) = (site.clone(), drill.until);
+            self.mark_phones_reachable(&site, until);
+        }
     }
 
     pub(super) fn end_drill(&mut self, drill: DrillId, logs: Vec<LogCheck>) -> Outcome {
@@ -114,6 +132,7 @@ impl Centre {
         }
         drill.ended = Some(now);
         self.events.push(Event::DrillEnded { drill: drill.id });
+        self.end_simulated_pbx_loss();
     }
 
     fn find_drill(&mut self, drill: DrillId) -> Result<&mut Drill, Rejection> {
@@ -154,7 +173,7 @@ impl Centre {
             self.find_queue(&call.queue)?;
         }
         if !plan.overload {
-            plan.scenario.fenced_sites().try_for_each(|site| self.check_drill_staffing(site))?;
+            plan.scenario.sites().try_for_each(|site| self.check_drill_staffing(site))?;
         }
         Ok(())
     }

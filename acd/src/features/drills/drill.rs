@@ -4,8 +4,9 @@
 //! Start ──── failing ────▶ (duration elapses, or Abort) ──── recovering ────▶ End: over
 //! ```
 //!
-//! The state machine does nothing to the drilled site. Its nodes isolate themselves, the leader
-//! loses contact with them, and the cluster reacts as to a real loss. The state holds only the
+//! The drilled site's nodes isolate themselves, the leader loses contact with them, and the cluster
+//! reacts as to a real loss. Only for the loss of a PBX does the state machine take part, by
+//! treating the site's phones as unreachable from other sites. Otherwise the state holds the
 //! preconditions and a report derived from events and log time (`measurements.rs`). The end of the
 //! failure phase follows from log time, so it needs no log entry.
 

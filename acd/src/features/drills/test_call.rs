@@ -7,16 +7,14 @@ impl Centre {
     /// Returns the connector that must place the running drill's test call, or `None` if no test
     /// call is due or no suitable connector is connected.
     ///
-    /// An island drill uses a connector at the drilled site. Other drills use one at another site,
-    /// preferring sites in service.
+    /// The connector is never at the drilled site, and preferably at a site in service.
     pub fn test_call_connector(&self) -> Option<&PrincipalId> {
         let drill = self.failing_drill()?;
         if drill.plan.test_call.is_none() || drill.facts.test_call.is_some() {
             return None;
         }
         let is_out = |site: &SiteId| self.site(site).is_none_or(|site| site.state.is_out());
-        let suitable =
-            self.connectors().filter(|(_, site)| (*site == drill.site()) == drill.island);
+        let suitable = self.connectors().filter(|(_, site)| *site != drill.site());
         suitable.min_by_key(|(id, site)| (is_out(site), *id)).map(|(id, _)| id)
     }
 }

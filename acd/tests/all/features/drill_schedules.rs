@@ -117,13 +117,40 @@ fn pbx_drill_fences_no_node_and_counts_calls() {
 }
 
 #[test]
+fn pbx_drill_keeps_other_sites_calls_from_the_sites_agents() {
+    for is_aborted in [false, true] {
+        let mut s = scene();
+        s.not_ready("anna", "lunch");
+        s.add_ready_agent("lesia", "lviv", &[("billing", 1)]);
+        s.apply_ok(ADMIN, start(DrillPlan { overload: true, ..pbx_loss() }));
+        s.call("remote", "billing", "kyiv");
+        // A call that the site admitted before it learned of the drill is still served there.
+        s.call("local", "billing", "lviv");
+        s.connect("local");
+        s.complete("local");
+        s.advance(seconds(59));
+        restore(&mut s);
+        assert_eq!(s.state("remote"), "queued");
+        if is_aborted {
+            s.apply_ok(ADMIN, DrillCommand::Abort { drill: last(&s).id, why: label("enough") });
+        } else {
+            s.advance(seconds(1));
+        }
+        assert_eq!(s.with("remote").as_deref(), Some("lesia"));
+    }
+}
+
+#[test]
 fn invalid_or_unsafe_drills_are_rejected() {
     let mut s = scene();
+    let island_with_test_call =
+        DrillPlan { test_call: with_test_call("billing").test_call, ..drill_of("lviv") };
     for (command, code) in [
         (start(link_loss("lviv")), "invalid-config"),
         (start(link_loss("odesa")), "unknown"),
         (start(with_test_call("sales")), "unknown"),
         (DrillCommand::Isolate { plan: pbx_loss(), expected: None }, "invalid-config"),
+        (DrillCommand::Isolate { plan: island_with_test_call, expected: None }, "invalid-config"),
     ] {
         assert!(s.refused(ADMIN, command).code().starts_with(code), "{code}");
     }

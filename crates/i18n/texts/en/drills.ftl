@@ -57,6 +57,11 @@ drill-effect-offers = { $offered ->
 }
 drill-effect-partition = the site's nodes and gateways CANNOT REACH OTHER SITES for { $time }
 drill-effect-pbx = the site's PBX REJECTS NEW CALLS with SIP 503 for { $time }; callers are lost unless the carrier fails over
+drill-effect-pbx-agents = the site's agents receive no contacts from other sites; conversations in progress continue
+drill-island-test-call-cause = a site in island mode cannot report the answer to a test call
+drill-island-test-call-remedy = omit `--test-call`, and call the site yourself during the drill; the report includes the calls on the island
+drill-same-site-cause = `--site` and `--other` are the same site
+drill-same-site-remedy = pass the site at the other end of the link as `--other`
 drill-effect-test-call = the drill fails unless an agent answers a test call in queue { $queue }
 drill-effect-trunks = trunks between the PBXs stay up, so cross-site conversations continue
 drill-event-declared-lost = site declared lost

@@ -356,6 +356,7 @@ drill-finding-test-call-missing = the test call did not reach a queue during the
 drill-finding-test-call-unanswered = the test call was not answered during the failure
 drill-invalid-blackout = a blackout window must end after it starts
 drill-invalid-island = only a site-loss drill can rehearse island mode
+drill-invalid-island-test-call = an island drill cannot place a test call
 drill-invalid-link = a link connects two different sites
 drill-invalid-recurrence = a drill schedule needs a weekday and a time of day
 drill-limit-blackouts = blackout windows

@@ -222,6 +222,7 @@ drill-finding-test-call-missing = тестовый звонок не попал 
 drill-finding-test-call-unanswered = на тестовый звонок не ответили во время сбоя
 drill-invalid-blackout = период запрета должен заканчиваться позже, чем начинается
 drill-invalid-island = автономный режим можно отработать только в учениях site-loss
+drill-invalid-island-test-call = в учениях с автономным режимом тестовый звонок невозможен
 drill-invalid-link = канал связи соединяет две разные площадки
 drill-invalid-recurrence = расписание учений должно содержать день недели и время суток
 drill-limit-blackouts = периоды запрета

@@ -222,6 +222,7 @@ drill-finding-test-call-missing = тестовий дзвінок не потр�
 drill-finding-test-call-unanswered = на тестовий дзвінок не відповіли під час збою
 drill-invalid-blackout = період заборони має закінчуватися пізніше, ніж починається
 drill-invalid-island = автономний режим можна відпрацювати лише в навчаннях site-loss
+drill-invalid-island-test-call = у навчаннях з автономним режимом тестовий дзвінок неможливий
 drill-invalid-link = канал зв’язку з’єднує два різні майданчики
 drill-invalid-recurrence = розклад навчань має містити день тижня й час доби
 drill-limit-blackouts = періоди заборони

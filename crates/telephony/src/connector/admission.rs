@@ -119,10 +119,6 @@ impl Connector {
             return;
         };
         if !is_island && !is_current(response) {
-            // Only the partitioned node can report an island drill to the drilled site.
-            if cluster.drill.as_ref().is_some_and(|drill| drill.island) {
-                self.update_drill(cluster, freshness.now_ms);
-            }
             return;
         }
         self.admission.confirm(Instant::now());

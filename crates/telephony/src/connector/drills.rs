@@ -4,9 +4,6 @@
 //! local dial plan. A call with a number goes out through the carrier and may arrive at any site.
 //! Carriers drop custom SIP headers, so that call is recognised by its caller ID, which is the
 //! dialled number itself.
-//!
-//! An island knows no drills, so the connector keeps what its partitioned node reported before the
-//! island started.
 
 use std::time::Duration;
 
@@ -42,8 +39,6 @@ struct RunningDrill {
     /// The id of the local test call's channel and contact. Includes the start time, because drill
     /// ids repeat after a restore.
     channel_id: String,
-    /// Whether the drill rehearses island mode.
-    is_island: bool,
     seen_at: Instant,
     simulates_pbx_loss: bool,
     test_call: Option<stored::TestCall>,
@@ -84,7 +79,6 @@ impl Connector {
         self.drill.running = Some(RunningDrill {
             id: drill.id,
             channel_id,
-            is_island: drill.island,
             seen_at: previous.as_ref().map_or_else(Instant::now, |known| known.seen_at),
             simulates_pbx_loss: is_pbx_lost(drill, self.context.config.site.as_str(), now_ms),
             test_call: drill.plan.as_ref().and_then(|plan| plan.test_call.clone()),
@@ -97,7 +91,7 @@ impl Connector {
     pub(super) fn place_test_call_if_due(&mut self) {
         let Some(mut drill) = self.drill.running.take() else { return };
         let is_due = drill.is_assigned
-            && drill.is_island == self.cluster.is_island()
+            && !self.cluster.is_island()
             && drill.seen_at.elapsed() >= TEST_CALL_DELAY;
         if is_due && !std::mem::replace(&mut drill.has_placed_call, true) {
             self.place_test_call(&drill);

@@ -102,6 +102,20 @@ struct DrillRequest<'a> {
     args: &'a DrillArgs,
 }
 
+impl DrillRequest<'_> {
+    /// Rejects arguments that contradict each other, before anything is prompted for or planned.
+    fn check(&self) -> Result<(), Failure> {
+        let (cause, remedy) = if self.scenario.other() == Some(self.scenario.site()) {
+            (tr!("drill-same-site-cause"), tr!("drill-same-site-remedy"))
+        } else if self.island && self.args.test_call.is_some() {
+            (tr!("drill-island-test-call-cause"), tr!("drill-island-test-call-remedy"))
+        } else {
+            return Ok(());
+        };
+        Err(Failure::new(ErrorCode::InvalidArgument, tr!("drill-not-started"), cause, remedy))
+    }
+}
+
 /// Arguments of `quorumcall drill run site-loss`.
 #[derive(Debug, Args)]
 pub struct SiteLossArgs {

@@ -157,8 +157,9 @@ fn preconditions(
     ];
     if !matches!(request.scenario, Scenario::PbxLoss { .. }) {
         let text = tr!("plan-check-quorum", state = impact.quorum.describe());
-        all.extend([Precondition { holds: impact.quorum.kept, text }, load]);
+        all.push(Precondition { holds: impact.quorum.kept, text });
     }
+    all.push(load);
     all
 }
 
@@ -193,7 +194,9 @@ fn consequences(
     let (site, time) = (request.args.site.as_str(), duration(span.0));
     let mut all = match &request.scenario {
         Scenario::SiteLoss { .. } => site_loss_consequences(request, &time, impact, loss),
-        Scenario::PbxLoss { .. } => vec![tr!("drill-effect-pbx", time)],
+        Scenario::PbxLoss { .. } => {
+            vec![tr!("drill-effect-pbx", time), tr!("drill-effect-pbx-agents").into()]
+        }
         Scenario::LinkLoss { other, .. } => {
             vec![
                 tr!("drill-effect-link", site, other, time),

@@ -108,6 +108,7 @@ pub(super) fn run_drill(
     terminal: &mut dyn Terminal,
     out: &mut dyn Write,
 ) -> Result<CommandOutput, Failure> {
+    request.check()?;
     let DrillRequest { scenario, args, .. } = request;
     let DrillArgs { site, consent, .. } = args;
     let is_site_loss = matches!(scenario, Scenario::SiteLoss { .. });

@@ -366,3 +366,17 @@ fn link_drill_is_planned_started_and_reported() {
     let list = node.run(&["drill", "list"]).assert_ok().out;
     assert!(list.contains("lviv~dnipro") && list.contains("link-loss"), "{list}");
 }
+
+#[test]
+fn contradictory_arguments_are_rejected_before_planning() {
+    let node = three_sites();
+    for (arguments, cause) in [
+        ("link-loss --site lviv --other lviv", "are the same site"),
+        ("site-loss --site lviv --island --test-call billing", "omit `--test-call`"),
+    ] {
+        let line = format!("drill run {arguments} --dry-run");
+        let rejected = node.run(&line.split(' ').collect::<Vec<_>>());
+        assert_eq!((rejected.error(), &*rejected.out), ("E-INVALID-ARGUMENT", ""));
+        assert!(rejected.err.contains(cause), "{}", rejected.err);
+    }
+}

@@ -54,6 +54,10 @@ pub(super) enum Basis {
     QuorumRestored,
     /// From the fault until the drill's test call was answered.
     TestCall,
+    /// From the fault until both ends of the failed link were reachable again.
+    Rerouted,
+    /// No site left service, so the longest gap between log entries counts.
+    LongestStall,
     /// An upper bound: from the last surviving log entry until the recovered cluster started.
     Restore,
     /// The cluster continued from its own log, which holds every acknowledged operation.
@@ -273,7 +277,20 @@ fn drill_recovery_time(drill: &stored::Drill, failure: FailureKind) -> (Option<u
         (FailureKind::PbxLoss | FailureKind::LinkLoss, Some(at_ms)) => {
             (since_fault(at_ms), Basis::TestCall)
         }
+        (FailureKind::LinkLoss, None) => link_recovery_time(drill),
         _ => drill.lost_ms.map_or(NOT_MEASURED, |at_ms| (since_fault(at_ms), Basis::Failover)),
+    }
+}
+
+/// Returns the recovery time of a link drill without an answered test call. A failed link need not
+/// be noticed: it costs no service if the leader is at a third site.
+fn link_recovery_time(drill: &stored::Drill) -> (Option<u64>, Basis) {
+    let was_detected = drill.suspect_ms.or(drill.lost_ms).is_some();
+    match drill.returning_ms.or(drill.active_ms) {
+        _ if drill.ended_ms.is_none() => NOT_MEASURED,
+        _ if !was_detected => (Some(drill.stillness_ms), Basis::LongestStall),
+        Some(at_ms) => (Some(at_ms.saturating_sub(drill.started_ms)), Basis::Rerouted),
+        None => NOT_MEASURED,
     }
 }
 

@@ -193,6 +193,31 @@ fn drill_data_loss_follows_the_log_comparison() {
 }
 
 #[test]
+fn link_drill_has_a_recovery_time_without_a_test_call() {
+    let recovery = |lost_ms, returning_ms| {
+        let link = stored::LinkLoss { site: "kyiv".into(), other: "lviv".into() };
+        let scenario = Some(stored::drill_plan::Scenario::LinkLoss(link));
+        let plan = Some(stored::DrillPlan { scenario, ..Default::default() });
+        let mut report = drill(FAULT, Some(true));
+        report.drill = report.drill.map(|drill| stored::Drill {
+            plan,
+            lost_ms,
+            returning_ms,
+            stillness_ms: 110,
+            ..drill
+        });
+        measured(Disruption::of_drill(&report, evidence().objectives).unwrap().recovery_time)
+    };
+    assert_eq!(recovery(None, None), (Some(110), Basis::LongestStall, Verdict::Met));
+    let lost = Some(FAULT + 3_000);
+    assert_eq!(
+        recovery(lost, Some(FAULT + 9_000)),
+        (Some(9_000), Basis::Rerouted, Verdict::Missed)
+    );
+    assert_eq!(recovery(lost, None), (None, Basis::NotMeasured, Verdict::Unknown));
+}
+
+#[test]
 fn each_history_has_one_outcome() {
     use ContinuityOutcome as Is;
     use Plain::{CalledDespiteIsland, Connected, Orphaned, Resumed, Stranded};

@@ -49,6 +49,8 @@ pub(super) fn basis(basis: Basis) -> &'static str {
         Basis::Failover => tr!("continuity-basis-failover"),
         Basis::QuorumRestored => tr!("continuity-basis-quorum-restored"),
         Basis::TestCall => tr!("continuity-basis-test-call"),
+        Basis::Rerouted => tr!("continuity-basis-rerouted"),
+        Basis::LongestStall => tr!("continuity-basis-longest-stall"),
         Basis::Restore => tr!("continuity-basis-restore"),
         Basis::QuorumCommit => tr!("continuity-basis-quorum-commit"),
         Basis::LogsMatch => tr!("continuity-basis-logs-match"),
