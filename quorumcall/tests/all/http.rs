@@ -67,6 +67,22 @@ const EXPECTED_ROLES: &str = "
     GET    /v1/webhooks/{webhook}          operator admin gateway
     PUT    /v1/webhooks/{webhook}          admin
     DELETE /v1/webhooks/{webhook}          admin
+    GET    /v1/admin/accounts              operator admin
+    GET    /v1/admin/accounts/{principal}  operator admin
+    POST   /v1/admin/accounts/{principal}/invite
+    POST   /v1/admin/accounts/{principal}/deactivate
+    POST   /v1/admin/accounts/{principal}/reactivate
+    POST   /v1/admin/accounts/{principal}/keys
+    POST   /v1/admin/accounts/{principal}/revoke-key
+    POST   /v1/admin/wallboard-keys
+    POST   /v1/admin/webhooks/{webhook}
+    POST   /v1/admin/webhooks/{webhook}/remove
+    GET    /v1/admin/audit                 viewer supervisor operator admin
+    GET    /v1/admin/audit/{action}/undo
+    POST   /v1/admin/audit/{action}/undo
+    GET    /v1/admin/erasures
+    POST   /v1/admin/erasures
+    POST   /v1/admin/erasures/preview
 ";
 
 /// Objects exposed by both the CLI's `-o json` and the HTTP API, with the field names that appear

@@ -1,5 +1,6 @@
 //! The resources of the public API. Each module declares its routes next to their handlers.
 
+mod admin;
 mod alarms;
 mod announcements;
 pub(crate) mod centre;
@@ -31,6 +32,7 @@ pub(crate) const SESSION_SECTIONS: &[SectionView] = &[announcements::session_sec
 /// Returns the routes of all resources, including their variants for wallboards.
 pub(crate) fn routes() -> impl Iterator<Item = Route> {
     [
+        admin::routes(),
         alarms::routes(),
         announcements::routes(),
         centre::routes(),

@@ -1,5 +1,6 @@
 ### The demo and local test clusters.
 
+demo-admin-link = Administration: { $address }
 demo-agent-list-failed = failed to list the agents
 demo-asterisk-exited = Asterisk exited unexpectedly
 demo-asterisk-install-remedy = install Asterisk { $version } or newer (`apt install asterisk`, where available)

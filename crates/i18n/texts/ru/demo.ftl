@@ -1,5 +1,6 @@
 ### The demo and local test clusters.
 
+demo-admin-link = Администрирование: { $address }
 demo-agent-list-failed = не удалось получить список операторов
 demo-asterisk-exited = Asterisk завершился сам
 demo-asterisk-install-remedy = установите Asterisk { $version } или новее (`apt install asterisk`, если он есть в системе)

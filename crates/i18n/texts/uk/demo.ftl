@@ -1,5 +1,6 @@
 ### The demo and local test clusters.
 
+demo-admin-link = Адміністрування: { $address }
 demo-agent-list-failed = не вдалося отримати список операторів
 demo-asterisk-exited = Asterisk завершився сам
 demo-asterisk-install-remedy = установіть Asterisk { $version } або новіший (`apt install asterisk`, якщо він є в системі)

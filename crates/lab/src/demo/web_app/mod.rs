@@ -53,6 +53,7 @@ impl WebApp {
                 let wall = format!("{address}/wall");
                 let status_lines = vec![
                     tr!("demo-web-app-link", address),
+                    tr!("demo-admin-link", address = format!("{address}/admin")),
                     tr!("demo-wallboard-link", address = wall),
                 ];
                 Self { status_lines, _serving: Some(serving) }
