@@ -45,7 +45,7 @@ async function createKey(accounts, owner) {
   const fields = h(
     'div',
     {class: 'stack'},
-    field({label: t('admin-name'), name: 'name', required: true, autocomplete: 'off', hint}),
+    field({label: t('admin-key-name'), name: 'name', required: true, autocomplete: 'off', hint}),
     h(
       'div',
       {class: 'field-pair'},
@@ -99,7 +99,7 @@ async function createKey(accounts, owner) {
 function revokeKey({id, name, account}) {
   const summary = () =>
     facts([
-      [t('admin-name'), name],
+      [t('admin-key-name'), name],
       [t('admin-account'), account.principal],
       [t('admin-id'), id],
     ])
@@ -139,7 +139,7 @@ function keyTable(kind, onRevoke) {
     columns: [
       {
         id: 'name',
-        label: t('admin-name'),
+        label: t('admin-key-name'),
         header: true,
         sortBy: key => key.name,
         cell: key =>
