@@ -8,6 +8,7 @@
 //! QUORUMCALL_SCREENSHOTS=$PWD/docs/pictures cargo test -p quorumcall --test all interactive_demo
 //! ```
 
+mod admin_api;
 mod agent;
 mod axe;
 pub mod browser;

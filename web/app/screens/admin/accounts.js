@@ -4,9 +4,6 @@ import {get} from '../../core/api.js'
 
 /** @typedef {import('../../api-types.js').Account} Account */
 
-/** The roles of programs, which have keys or certificates instead of passwords. */
-export const MACHINE_ROLES = ['ingress', 'gateway', 'wallboard']
-
 /** @param {string} principal */
 export const accountPath = principal => `/v1/admin/accounts/${encodeURIComponent(principal)}`
 

@@ -1,8 +1,6 @@
 // People as the administrator sees them. A person is an agent, a principal with roles, or both,
 // under one id, together with the account's credentials.
 
-import {MACHINE_ROLES} from '../accounts.js'
-
 /** @typedef {import('../accounts.js').Account} Account */
 /** @typedef {Record<string, number>} Levels */
 /** @typedef {{teams?: string[], queues?: string[], sites?: string[]}} Scope */
@@ -51,6 +49,8 @@ import {MACHINE_ROLES} from '../accounts.js'
 
 /** The roles that an administrator can give to a person, most powerful first. */
 export const GRANTED_ROLES = ['admin', 'supervisor', 'operator', 'listener', 'viewer']
+/** The roles of programs, which have keys or certificates instead of passwords. */
+const MACHINE_ROLES = ['ingress', 'gateway', 'wallboard']
 const CHATS_DEFAULT = 3
 
 const toSet = (/** @type {string[]} */ ids = []) => Object.fromEntries(ids.map(id => [id, 1]))
