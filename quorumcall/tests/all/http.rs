@@ -67,8 +67,8 @@ const EXPECTED_ROLES: &str = "
     GET    /v1/webhooks/{webhook}          operator admin gateway
     PUT    /v1/webhooks/{webhook}          admin
     DELETE /v1/webhooks/{webhook}          admin
-    GET    /v1/admin/accounts              operator admin
-    GET    /v1/admin/accounts/{principal}  operator admin
+    GET    /v1/admin/accounts
+    GET    /v1/admin/accounts/{principal}
     POST   /v1/admin/accounts/{principal}/invite
     POST   /v1/admin/accounts/{principal}/deactivate
     POST   /v1/admin/accounts/{principal}/reactivate

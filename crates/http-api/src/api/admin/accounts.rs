@@ -107,9 +107,9 @@ struct AccountChange {
 }
 
 pub(super) fn routes() -> Vec<Route> {
-    const READER_ROLES: &str = "Requires one of these roles: operator, admin.";
+    const READER_ROLES: &str = "Requires the operator or admin role and a user session.";
     vec![
-        Route::get("/v1/admin/accounts", Access::KeyOrSession, list)
+        Route::get("/v1/admin/accounts", Access::Session, list)
             .calls("Identities/List")
             .with_docs(
                 "listAccounts",
@@ -118,7 +118,7 @@ pub(super) fn routes() -> Vec<Route> {
             )
             .with_parameters(&[Parameter::text("after", "The previous page's `next`."), LIMIT])
             .with_response::<AsOf<Accounts>>(LIVE_STATUSES),
-        Route::get("/v1/admin/accounts/{principal}", Access::KeyOrSession, get)
+        Route::get("/v1/admin/accounts/{principal}", Access::Session, get)
             .calls("Identities/List")
             .with_docs("getAccount", "Get a principal's credentials", READER_ROLES)
             .with_response::<Account>(&[(200, "The account.")]),
