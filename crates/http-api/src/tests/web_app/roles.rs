@@ -79,6 +79,7 @@ const EXPECTED_ACCESS: &str = "
     GET    /v1/announcements              viewer supervisor operator admin
     POST   /v1/announcements              supervisor
     DELETE /v1/announcements/{announcement} supervisor
+    POST   /seat/announcements/{announcement}/withdraw supervisor
     GET    /v1/rebalancing                viewer supervisor operator admin
     POST   /v1/rebalancing/preview        viewer supervisor operator admin
     POST   /v1/queues/{queue}/reroute     supervisor
