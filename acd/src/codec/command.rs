@@ -259,6 +259,7 @@ stored_commands! {
         SetNotes { contact, token, notes }
         CallBackAt { contact, token, callback, number; at as at_ms }
         EndConsult { contact, token, consult }
+        SendDtmf { contact, token, digits, id }
     }
 }
 

@@ -23,7 +23,7 @@ use crate::limits;
 use crate::rejection::Rejection;
 use crate::roles::{Role, Roles};
 use crate::site::NodeRole;
-use crate::text::{Address, Attributes, Label, Notes};
+use crate::text::{Address, Attributes, DtmfDigits, Label, Notes};
 use crate::time::{AttendedTime, LogTime, Millis};
 use crate::timetable::Rules;
 pub(crate) use crate::values::stored::Stored;
@@ -237,7 +237,7 @@ macro_rules! stored_text {
 pub(crate) use stored_text;
 
 stored_text!(QueueId, AgentId, SiteId, SkillId, CalendarId, PrincipalId, ContactId, AlarmId);
-stored_text!(TeamId);
+stored_text!(TeamId, DtmfDigits);
 stored_text!(ChoiceId, ChoiceKey, Language, WebhookId, EventName);
 stored_text!(Label, Notes, Address, Rules, PhoneName, PhoneNumber, CardUrl, WebUrl);
 

@@ -6952,7 +6952,7 @@ pub struct WorkCommand {
     /// Required.
     #[prost(
         oneof = "work_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16"
     )]
     pub command: ::core::option::Option<work_command::Command>,
 }
@@ -7096,6 +7096,22 @@ pub mod work_command {
         #[prost(bool, tag = "3")]
         pub muted: bool,
     }
+    /// Sends DTMF tones to the other party of a connected call. Since feature level 5.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct SendDtmf {
+        /// The contact: a call, or a consultation with an external number.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The offer's fencing token.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+        /// 1-32 characters of `0`-`9`, `*` and `#`.
+        #[prost(string, tag = "3")]
+        pub digits: ::prost::alloc::string::String,
+        /// A random number that a retry repeats, so that the ingress plays the tones only once.
+        #[prost(uint64, tag = "4")]
+        pub id: u64,
+    }
     /// Sets the contact's notes, for later agents and the record, during the conversation or wrap-up. The current agent
     /// replaces the whole text. New text from an agent who has transferred the contact, or sent after it closes, is
     /// appended. Since feature level 3.
@@ -7193,6 +7209,8 @@ pub mod work_command {
         EndConsult(EndConsult),
         #[prost(message, tag = "15")]
         Record(Record),
+        #[prost(message, tag = "16")]
+        SendDtmf(SendDtmf),
     }
 }
 /// The target of a transfer or consultation.
@@ -8018,7 +8036,7 @@ pub struct ContactEvent {
     /// Required.
     #[prost(
         oneof = "contact_event::Event",
-        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39"
+        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39, 40"
     )]
     pub event: ::core::option::Option<contact_event::Event>,
 }
@@ -8027,6 +8045,16 @@ pub mod contact_event {
     /// An empty payload.
     #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Nothing {}
+    /// The agent requested DTMF tones for the other party. Only the contact's ingress receives this event.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct DtmfRequested {
+        /// 1-32 characters of `0`-`9`, `*` and `#`.
+        #[prost(string, tag = "1")]
+        pub digits: ::prost::alloc::string::String,
+        /// The id of the request. An event with an id that the ingress has already played is a retry.
+        #[prost(uint64, tag = "2")]
+        pub id: u64,
+    }
     /// The contact was enqueued.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Enqueued {
@@ -8331,6 +8359,8 @@ pub mod contact_event {
         /// Since feature level 5.
         #[prost(message, tag = "39")]
         UnverifiedCaller(Nothing),
+        #[prost(message, tag = "40")]
+        DtmfRequested(DtmfRequested),
     }
 }
 /// An event about an agent.

@@ -35,6 +35,8 @@ const EXPECTED_ACCESS: &str = "
     GET    /seat/returned                 agent
     GET    /seat/day                      agent
     GET    /seat/targets                  agent
+    GET    /seat/queues                   agent
+    GET    /seat/contacts                 agent
     GET    /seat/choices                  viewer supervisor operator admin agent
     GET    /seat/names                    agent
     GET    /seat/phone                    agent
