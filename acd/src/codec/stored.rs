@@ -5,6 +5,7 @@
 //! error.
 
 use alloc::boxed::Box;
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -206,6 +207,16 @@ impl<T: Stored<M>, M> Stored<M> for Box<T> {
 }
 
 impl<T: Stored<M>, M> Stored<Vec<M>> for Vec<T> {
+    fn to_stored(&self) -> Vec<M> {
+        self.iter().map(T::to_stored).collect()
+    }
+
+    fn from_stored(stored: Vec<M>, at: &'static str) -> Result<Self, Rejection> {
+        stored.into_iter().map(|stored| T::from_stored(stored, at)).collect()
+    }
+}
+
+impl<T: Stored<M> + Ord, M> Stored<Vec<M>> for BTreeSet<T> {
     fn to_stored(&self) -> Vec<M> {
         self.iter().map(T::to_stored).collect()
     }

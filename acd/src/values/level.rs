@@ -192,5 +192,7 @@ pub const RELAYS: u32 = 5;
 pub const VERIFIED_BACKUPS: u32 = 5;
 /// The feature level from which the use of a wallboard's API key counts as a sign-in.
 pub const WALLBOARD_SIGN_IN: u32 = 5;
+/// The feature level from which the web app can own kinds of configuration object.
+pub const WEB_OWNERSHIP: u32 = 5;
 /// The feature level that introduced schedules, hourly rates and automatic rebalancing.
 pub const WORKFORCE: u32 = 5;

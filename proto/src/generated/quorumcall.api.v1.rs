@@ -3974,6 +3974,10 @@ pub struct ListAuditRequest {
     /// recovery. These have their own index. Nodes of earlier releases ignore this field.
     #[prost(bool, tag = "7")]
     pub continuity_only: bool,
+    /// Only the applied entries that changed a configuration object from the web app. These have
+    /// their own index. Nodes of earlier releases ignore this field.
+    #[prost(bool, tag = "12")]
+    pub web_changes_only: bool,
 }
 /// A page of audit entries.
 #[derive(Clone, PartialEq, ::prost::Message)]

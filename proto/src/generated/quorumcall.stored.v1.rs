@@ -1130,6 +1130,9 @@ pub struct SettingsOptions {
     /// If absent, drills run only on demand. Since feature level 5.
     #[prost(message, optional, tag = "5")]
     pub drills: ::core::option::Option<DrillSettings>,
+    /// The kinds of object that the web app owns, in ascending order. `centre.toml` owns the others. Since feature level 5.
+    #[prost(enumeration = "EditableKind", repeated, tag = "6")]
+    pub web_owned: ::prost::alloc::vec::Vec<i32>,
 }
 /// Scheduled drills.
 #[derive(Eq, Hash)]
@@ -1635,6 +1638,59 @@ impl Strategy {
             "STRATEGY_LEAST_OCCUPIED" => Some(Self::LeastOccupied),
             "STRATEGY_MOST_SKILLED" => Some(Self::MostSkilled),
             "STRATEGY_ROUND_ROBIN" => Some(Self::RoundRobin),
+            _ => None,
+        }
+    }
+}
+/// A kind of configuration object that the web app can edit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum EditableKind {
+    /// Rejected.
+    Unspecified = 0,
+    /// Skills.
+    Skill = 1,
+    /// Opening hours and holidays.
+    Calendar = 2,
+    /// Queues.
+    Queue = 3,
+    /// Agents.
+    Agent = 4,
+    /// Not-ready reason codes.
+    Break = 5,
+    /// Disposition codes.
+    Disposition = 6,
+    /// Principals and their roles.
+    Principal = 7,
+}
+impl EditableKind {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "EDITABLE_KIND_UNSPECIFIED",
+            Self::Skill => "EDITABLE_KIND_SKILL",
+            Self::Calendar => "EDITABLE_KIND_CALENDAR",
+            Self::Queue => "EDITABLE_KIND_QUEUE",
+            Self::Agent => "EDITABLE_KIND_AGENT",
+            Self::Break => "EDITABLE_KIND_BREAK",
+            Self::Disposition => "EDITABLE_KIND_DISPOSITION",
+            Self::Principal => "EDITABLE_KIND_PRINCIPAL",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "EDITABLE_KIND_UNSPECIFIED" => Some(Self::Unspecified),
+            "EDITABLE_KIND_SKILL" => Some(Self::Skill),
+            "EDITABLE_KIND_CALENDAR" => Some(Self::Calendar),
+            "EDITABLE_KIND_QUEUE" => Some(Self::Queue),
+            "EDITABLE_KIND_AGENT" => Some(Self::Agent),
+            "EDITABLE_KIND_BREAK" => Some(Self::Break),
+            "EDITABLE_KIND_DISPOSITION" => Some(Self::Disposition),
+            "EDITABLE_KIND_PRINCIPAL" => Some(Self::Principal),
             _ => None,
         }
     }
