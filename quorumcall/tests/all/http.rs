@@ -22,6 +22,12 @@ const GUIDE: &str = include_str!("../../../docs/http.md");
 /// The roles that each HTTP route is expected to require; any one of them suffices. Routes without
 /// roles are for signed-in users.
 const EXPECTED_ROLES: &str = "
+    GET    /v1/config                      viewer supervisor operator admin gateway
+    GET    /v1/config/export               viewer supervisor operator admin gateway
+    POST   /v1/config/plan
+    POST   /v1/config/apply
+    POST   /v1/config/owner
+    POST   /v1/config/import
     GET    /v1/contacts                    viewer supervisor operator admin gateway
     POST   /v1/contacts                    ingress gateway
     PUT    /v1/contacts/{contact}          ingress gateway

@@ -173,7 +173,8 @@ impl PlanSender<'_> {
     /// command.
     async fn send_once(&self, steps: &[&Step]) -> Vec<SentCommand> {
         let commands = steps.iter().filter_map(|step| Some(self.next_command(step)?.0));
-        let sent: Vec<_> = commands.map(|command| self.cluster.send(command, self.reason)).collect();
+        let sent: Vec<_> =
+            commands.map(|command| self.cluster.send(command, self.reason)).collect();
         join_all(sent).await
     }
 }

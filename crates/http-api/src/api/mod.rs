@@ -4,6 +4,7 @@ mod admin;
 mod alarms;
 mod announcements;
 pub(crate) mod centre;
+mod config;
 mod contacts;
 mod dashboard;
 mod errors;
@@ -36,6 +37,7 @@ pub(crate) fn routes() -> impl Iterator<Item = Route> {
         alarms::routes(),
         announcements::routes(),
         centre::routes(),
+        config::routes(),
         contacts::routes(),
         dashboard::routes(),
         errors::routes(),

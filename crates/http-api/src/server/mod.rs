@@ -33,6 +33,7 @@ use tower_service::Service;
 
 pub use self::config::{HttpConfig, HttpToml, TlsFiles};
 pub use self::openapi::{api_routes, openapi};
+pub(crate) use self::router::language_of;
 pub(crate) use self::tls::Certificates;
 use self::write_timeout::WriteTimeout;
 use crate::api::run_webhooks;

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use acd::command::{Command, ConfigCommand, LeaderChoice, Put};
-use acd::config::Object;
+use acd::config::{EditableKind, Object};
 use acd::ids::{PrincipalId, SiteId};
 use acd::time::LogTime;
 use centre_file::CentreFileError;
@@ -204,7 +204,15 @@ impl Floor {
         let commands = commands.map_err(refused)?;
         let what = tr!("demo-configure-failed");
         let mut agents = Vec::new();
-        for command in commands {
+        for mut command in commands {
+            // The demo has no `centre.toml`, so its administrator edits everything in the web app.
+            if let Command::Config(ConfigCommand::Put(Put {
+                object: Object::Settings(settings),
+                ..
+            })) = &mut command
+            {
+                settings.options.web_owned = EditableKind::ALL.into();
+            }
             if let Command::Config(ConfigCommand::Put(Put { object: Object::Agent(_), .. })) =
                 &command
             {

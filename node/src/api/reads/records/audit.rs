@@ -66,9 +66,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 // Fetch these before reading the disk, so that no record is missed in between.
                 let recent = state.recent_records();
                 let incomplete = is_partial || records.may_be_incomplete(&(wanted.from..wanted.to));
-                let pick = |logged: &LoggedRecord| {
-                    entry(logged, principal.as_ref(), &by)
-                };
+                let pick = |logged: &LoggedRecord| entry(logged, principal.as_ref(), &by);
                 let page = read_page(&records, &recent, wanted, pick);
                 page.map(|(entries, next)| api::ListAuditResponse {
                     freshness: None,
