@@ -70,8 +70,7 @@ export function createEditor({kind, entry, buildForm, config, user, signal, onDi
     ...content,
     remove ? h('div', {class: 'form-section admin-end'}, remove) : null,
   )
-  // A form without enabled controls must still be scrollable by keyboard.
-  const attributes = {id: 'config-form', novalidate: true, tabindex: isEditable ? null : 0}
+  const attributes = {id: 'config-form', novalidate: true}
   const form = /** @type {HTMLFormElement} */ (h('form', attributes, fields))
   const footer = h('div', {class: 'row grow'})
   if (!isEditable) {
