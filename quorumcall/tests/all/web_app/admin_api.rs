@@ -15,13 +15,13 @@ const PASSWORD: &str = "four words nobody combines";
 const ANNA: &str = "/v1/admin/accounts/anna";
 
 /// A signed-in user, as the gateway sees a browser.
-struct Session<'a> {
+pub(super) struct Session<'a> {
     centre: &'a WebFixture,
     cookie: String,
 }
 
 impl<'a> Session<'a> {
-    fn of(centre: &'a WebFixture, user: &str) -> Self {
+    pub(super) fn of(centre: &'a WebFixture, user: &str) -> Self {
         let link = centre.world.must_run(&["identity", "invite", user]);
         Self::accept(centre, link.trim()).expect("the invitation is valid")
     }
@@ -54,12 +54,12 @@ impl<'a> Session<'a> {
     }
 
     #[track_caller]
-    fn get(&self, path: &str) -> Value {
+    pub(super) fn get(&self, path: &str) -> Value {
         self.expect(200, &format!("GET {path}"), &Value::Null)
     }
 
     #[track_caller]
-    fn post(&self, status: u16, path: &str, body: &Value) -> Value {
+    pub(super) fn post(&self, status: u16, path: &str, body: &Value) -> Value {
         self.expect(status, &format!("POST {path}"), body)
     }
 

@@ -13,6 +13,7 @@ mod agent;
 mod axe;
 pub mod browser;
 mod calls;
+mod config_api;
 mod controls;
 mod crm;
 mod dashboards;
