@@ -87,7 +87,6 @@ admin-people-count = { $count ->
    *[other] { $count } people
 }
 admin-people-shown = People: { $shown } of { $count }
-admin-select = Select
 admin-select-named = Select { $name }
 admin-select-all = Select all
 admin-select-none = Clear selection

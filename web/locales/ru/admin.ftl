@@ -88,7 +88,6 @@ admin-people-count = { $count ->
    *[other] { $count } человек
 }
 admin-people-shown = Людей: { $shown } из { $count }
-admin-select = Выбор
 admin-select-named = Выбрать: { $name }
 admin-select-all = Выбрать всех
 admin-select-none = Снять выбор

@@ -88,7 +88,6 @@ admin-people-count = { $count ->
    *[other] { $count } людей
 }
 admin-people-shown = Людей: { $shown } із { $count }
-admin-select = Вибір
 admin-select-named = Вибрати: { $name }
 admin-select-all = Вибрати всіх
 admin-select-none = Скасувати вибір

@@ -12,7 +12,6 @@ import {editBadge, valueOf} from './section.js'
 /**
  * @typedef {object} ListOptions
  * @property {'queue' | 'skill' | 'team' | 'site'} kind
- * @property {string} name The field's name, at which errors are shown.
  * @property {Option[]} options
  * @property {Record<string, number>} values Each id's level. Edited in place.
  * @property {Record<string, number>} saved The values before editing.
@@ -53,13 +52,13 @@ export function suggestingField({options, ...attributes}) {
 
 /** @param {ListOptions} list */
 export function listEditor(list) {
-  const {kind, name, options, values, saved, levels, create} = list
+  const {kind, options, values, saved, levels, create} = list
   const rows = h('div', {class: ['assign', !levels && 'assign--plain']})
   const labelOf = (/** @type {string} */ id) =>
     options.find(option => option.value === id)?.label ?? id
   const addButton = h(
     'button',
-    {type: 'button', class: 'link push', name, onclick: add},
+    {type: 'button', class: 'link push', onclick: add},
     t(`admin-add-${kind}`),
   )
 

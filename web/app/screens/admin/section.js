@@ -37,6 +37,12 @@ export function callout(text, tone = 'accent') {
 }
 
 /**
+ * Builds the contents of a plan dialog, without the dialog's default highlight.
+ * @param {import('../../core/dom.js').Child[]} parts
+ */
+export const planOf = (...parts) => h('div', {class: 'stack admin-plan'}, parts)
+
+/**
  * Builds a table of old and new values.
  * @param {ChangeRow[]} rows
  */

@@ -8,7 +8,7 @@ import {change, get} from '../../../core/api.js'
 import {h} from '../../../core/dom.js'
 import {formatDate, formatTime, joinParts, timeZone} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
-import {callout, changeTable, facts} from '../section.js'
+import {callout, changeTable, facts, planOf} from '../section.js'
 import {commandLabel, describeChanges} from './entries.js'
 
 /** @typedef {import('./entries.js').AuditEntry} AuditEntry */
@@ -46,7 +46,7 @@ function undo({action, at}) {
       const {steps} = await get(path, {at}, {slow: true})
       pending = steps.filter(step => !step.changed_by).length
       const summary = callout(t('admin-undo-summary', {pending, count: steps.length}))
-      return h('div', {class: 'stack'}, ...steps.slice(0, STEPS_SHOWN).map(stepView), summary)
+      return planOf(...steps.slice(0, STEPS_SHOWN).map(stepView), summary)
     },
     async apply({reason}) {
       if (!pending) throw new Error(t('admin-nothing-to-undo'))
@@ -66,7 +66,7 @@ export function openDetails(entry, {signal, onClose, onUndone}) {
   const rows = describeChanges(entry)
   const body = h(
     'div',
-    {class: 'admin-panel', tabindex: 0},
+    {class: 'admin-panel'},
     facts([
       [t('admin-time'), `${timeOf(entry)} (${timeZone()})`],
       [t('admin-user'), entry.principal],
@@ -95,7 +95,7 @@ export function openDetails(entry, {signal, onClose, onUndone}) {
     subtitle: entry.subject,
     body,
     footer: entry.undoable ? button(t('admin-undo'), {class: 'push', onclick}) : undefined,
-    onClose: () => signal.aborted || onClose(),
+    onClose,
     signal,
   })
 }

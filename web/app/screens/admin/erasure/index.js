@@ -9,7 +9,7 @@ import {change, describeError, get, post} from '../../../core/api.js'
 import {h, patch} from '../../../core/dom.js'
 import {formatDateTime, formatNumber} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
-import {callout, facts, saveFile, valueOf} from '../section.js'
+import {callout, facts, planOf, saveFile, valueOf} from '../section.js'
 
 /** @typedef {import('../../../api-types.js').ErasurePlan} ErasurePlan */
 
@@ -53,7 +53,7 @@ function erase(customer) {
     done: t('admin-erased'),
     fields: field({label, name: 'confirmation', required: true, autocomplete: 'off'}),
     plan: async () =>
-      h('div', {class: 'stack'}, planView(customer, await plan), callout(t('admin-erasure-effect'), 'bad')),
+      planOf(planView(customer, await plan), callout(t('admin-erasure-effect'), 'bad')),
     apply({form, reason}) {
       if (valueOf(form, 'confirmation') !== customer) {
         throw new FieldError('confirmation', t('admin-erasure-mismatch'))

@@ -6,14 +6,14 @@ import {confirmPlan} from '../../../components/plan-dialog.js'
 import {dataTable} from '../../../components/table.js'
 import {toastError} from '../../../components/toast.js'
 import {badge, button, card, emptyState, loadingState} from '../../../components/widgets.js'
-import {change, get, now} from '../../../core/api.js'
+import {change, now} from '../../../core/api.js'
 import {h} from '../../../core/dom.js'
 import {formatDate} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
 import {accountPath, loadAccounts} from '../accounts.js'
 import {canEdit, loadConfig} from '../config/model.js'
 import {showSecret} from '../secret.js'
-import {callout, facts, valueOf} from '../section.js'
+import {callout, facts, planOf, valueOf} from '../section.js'
 import {addServiceAccount} from './service-account.js'
 
 /** @typedef {import('../accounts.js').Account} Account */
@@ -67,12 +67,11 @@ async function createKey(accounts, owner) {
     fields,
     submitLabel: title,
     reasonRequired: true,
-    async plan(form) {
-      if (!accounts) return callout(t('admin-wallboard-key-effect'))
-      /** @type {Account} */
-      const {roles} = await get(accountPath(valueOf(form, 'principal')))
-      const tone = roles.includes('admin') ? 'warn' : 'accent'
-      return callout(t('admin-key-effect', {roles: rolesText(roles)}), tone)
+    plan(form) {
+      const owner = accounts?.find(({principal}) => principal === valueOf(form, 'principal'))
+      if (!owner) return planOf(callout(t('admin-wallboard-key-effect')))
+      const tone = owner.roles.includes('admin') ? 'warn' : 'accent'
+      return planOf(callout(t('admin-key-effect', {roles: rolesText(owner.roles)}), tone))
     },
     async apply({form, reason}) {
       const name = valueOf(form, 'name')
@@ -109,7 +108,7 @@ function revokeKey({id, name, account}) {
     danger: true,
     reasonRequired: true,
     done: t('admin-key-revoked'),
-    plan: () => h('div', {class: 'stack'}, summary(), callout(t('admin-revoke-effect'), 'warn')),
+    plan: () => planOf(summary(), callout(t('admin-revoke-effect'), 'warn')),
     apply: ({reason}) => change('POST', `${accountPath(account.principal)}/revoke-key`, {id, reason}),
   })
 }
@@ -185,16 +184,13 @@ export async function mount({page, signal, user}) {
   }
 
   const [config] = await Promise.all([loadConfig(), reload()])
-  const apiActions = h(
-    'div',
-    {class: 'row row--wrap push'},
+  const apiActions = [
     canEdit(config, user, 'principal') &&
       button(t('admin-add-service-account'), {onclick: () => after(addAccount())}),
     button(t('admin-create-key'), {icon: 'plus', onclick: () => after(createKey(owners()))}),
-  )
+  ]
   const wallboardAction = button(t('admin-create-wallboard-key'), {
     icon: 'plus',
-    class: 'push',
     onclick: () => after(createKey(null)),
   })
   const head = (/** @type {string} */ kind) => ({

@@ -11,7 +11,7 @@ import {t} from '../../../core/i18n.js'
 import {accountPath, loadAccounts} from '../accounts.js'
 import {toCsv} from '../csv.js'
 import {showSecret} from '../secret.js'
-import {callout, facts, saveFile} from '../section.js'
+import {callout, facts, planOf, saveFile} from '../section.js'
 import {statusOf} from './model.js'
 
 /** @typedef {import('./model.js').Person} Person */
@@ -128,7 +128,7 @@ export async function changeAccess(action, people, self) {
       [t('admin-open-sessions'), endsSessions ? String(sessions) : null],
     ])
     const effect = callout(t(`admin-${action}-effect`), endsSessions ? 'warn' : 'accent')
-    return h('div', {class: 'stack'}, summary, effect)
+    return planOf(summary, effect)
   }
 
   /** @param {{reason: string}} input */

@@ -154,7 +154,7 @@ export function openEditor(edition, options) {
   function reveal(path) {
     const [name] = path.split('.')
     showTab(name === 'roles' || name === 'only' ? 'access' : 'profile')
-    return form.elements.namedItem(path) ? path : name
+    return name
   }
 
   /** @param {import('./model.js').Edit[]} edits */
@@ -192,7 +192,7 @@ export function openEditor(edition, options) {
     lead: person && avatar(person.name, {large: true}),
     body: form,
     footer,
-    onClose: () => signal.aborted || options.onClose(),
+    onClose: options.onClose,
     signal,
   })
   drawer.element.querySelector('.drawer__head')?.after(tabBar)

@@ -52,6 +52,7 @@ export async function mount(context) {
     isOpen: id => id === openId,
     nameOf: (kind, id) => data.choices[kind].find(option => option.value === id)?.label ?? id,
     onSelect: showList,
+    shown: () => filterPeople([...data.people.values()], filter),
   })
   const selects = h('div', {class: 'admin-contents'})
   const count = h('div', {class: 'row row--wrap grow'})
@@ -86,20 +87,15 @@ export async function mount(context) {
   function showList() {
     const shown = filterPeople([...data.people.values()], filter)
     table.rows = shown
-    const select = (/** @type {Person[]} */ people) => () => {
-      selected.clear()
-      for (const person of people) selected.add(person.id)
-      showList()
-    }
     const text = selected.size
       ? t('admin-selected', {count: selected.size})
       : t('admin-people-shown', {shown: shown.length, count: data.people.size})
-    const [label, people] = selected.size ? ['admin-select-none', []] : ['admin-select-all', shown]
-    patch(
-      count,
-      h('small', {role: 'status'}, text),
-      h('button', {type: 'button', class: 'link', onclick: select(people)}, t(label)),
-    )
+    const onclick = () => {
+      selected.clear()
+      showList()
+    }
+    const clear = h('button', {type: 'button', class: 'link', onclick}, t('admin-select-none'))
+    patch(count, h('small', {role: 'status'}, text), selected.size > 0 && clear)
     bulkMenu.hidden = !selected.size || !(canEditAny || hasRole('admin'))
   }
 

@@ -100,7 +100,7 @@ export function profilePanel({draft, saved, isNew, config, user, onChange}) {
   /** @param {'queue' | 'skill' | 'team'} kind */
   const list = kind => {
     const name = /** @type {const} */ (`${kind}s`)
-    return {kind, name, options: choices[kind], values: draft[name], saved: saved[name], onChange}
+    return {kind, options: choices[kind], values: draft[name], saved: saved[name], onChange}
   }
   const section = (/** @type {Node[]} */ ...children) =>
     h('fieldset', {class: 'admin-panel admin-agent-only'}, ...children)
@@ -153,7 +153,6 @@ export function rolesPanel({draft, saved, config, user, onChange}) {
     const name = /** @type {const} */ (`${kind}s`)
     return listEditor({
       kind,
-      name: `only.${name}`,
       options: choices[kind],
       values: draft.scope[name],
       saved: saved.scope[name],

@@ -17,6 +17,7 @@ import {statusOf} from './model.js'
  * @property {(id: string) => boolean} isOpen
  * @property {(kind: 'queue' | 'site', id: string) => string} nameOf
  * @property {() => void} onSelect
+ * @property {() => Person[]} shown The people who match the filters.
  */
 
 const ITEMS_SHOWN = 2
@@ -28,7 +29,22 @@ function summary(names) {
 }
 
 /** @param {TableState} state */
-export function peopleTable({selected, isOpen, nameOf, onSelect}) {
+export function peopleTable({selected, isOpen, nameOf, onSelect, shown}) {
+  const selection = {
+    id: 'select',
+    class: 'table__check',
+    // A getter, because the checkbox must follow the selection.
+    get label() {
+      const checked = selected.size > 0 && shown().every(({id}) => selected.has(id))
+      const onchange = () => {
+        selected.clear()
+        for (const {id} of checked ? [] : shown()) selected.add(id)
+        onSelect()
+      }
+      return h('input', {type: 'checkbox', 'aria-label': t('admin-select-all'), checked, onchange})
+    },
+    cell: (/** @type {Person} */ person) => checkbox(person),
+  }
   /** @param {Person} person */
   const checkbox = ({id, name}) =>
     h('input', {
@@ -69,7 +85,7 @@ export function peopleTable({selected, isOpen, nameOf, onSelect}) {
     rowAttributes: person => ({'aria-current': isOpen(person.id) ? 'true' : null}),
     empty: emptyState({icon: 'agents', title: t('admin-no-people'), detail: t('admin-change-filters')}),
     columns: [
-      {id: 'select', label: t('admin-select'), class: 'table__check', cell: checkbox},
+      selection,
       {id: 'name', label: t('admin-name'), header: true, cell: link, sortBy: person => person.name},
       ...texts.map(([id, classes, text]) => ({
         id,

@@ -10,7 +10,7 @@ import {h} from '../../../core/dom.js'
 import {t} from '../../../core/i18n.js'
 import {listEditor, toValues} from '../list-editor.js'
 import {showSecret} from '../secret.js'
-import {callout, changeTable, valueOf} from '../section.js'
+import {callout, changeTable, planOf, valueOf} from '../section.js'
 import {EVENTS, findError} from './model.js'
 
 /** @typedef {import('./model.js').Webhook} Webhook */
@@ -66,9 +66,7 @@ async function save(id, settings, {title, revision, newSecret = false}) {
       current = await readWebhook(id)
       const rows = settings ? differences(current, settings) : []
       const isStale = settings && (current?.revision ?? 0) !== revision
-      return h(
-        'div',
-        {class: 'stack'},
+      return planOf(
         isStale && callout(t('admin-webhook-changed'), 'warn'),
         rows.length > 0 && changeTable(rows),
         newSecret && callout(t('admin-rotate-effect'), 'warn'),
@@ -102,7 +100,7 @@ function remove(id) {
       const current = await readWebhook(id)
       revision = current?.revision ?? 0
       const effect = callout(t('admin-remove-webhook-effect'), 'warn')
-      return h('div', {class: 'stack'}, changeTable(differences(current, undefined)), effect)
+      return planOf(changeTable(differences(current, undefined)), effect)
     },
     apply: ({reason}) => change('POST', `${pathOf(id)}/remove`, {revision, reason}),
   })
@@ -170,7 +168,6 @@ export function openEditor(webhook, {queues, taken, signal, onClose}) {
       }),
       listEditor({
         kind: 'queue',
-        name: 'queues',
         options: queues,
         values,
         saved: {...values},
@@ -204,7 +201,7 @@ export function openEditor(webhook, {queues, taken, signal, onClose}) {
     title: webhook?.webhook ?? t('admin-add-webhook'),
     body: form,
     footer,
-    onClose: () => signal.aborted || onClose(),
+    onClose,
     signal,
   })
 }
