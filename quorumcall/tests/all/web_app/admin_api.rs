@@ -102,7 +102,7 @@ fn account_is_invited_reset_deactivated_and_reactivated() {
     admin.post(200, &format!("{ANNA}/deactivate"), &at(0));
     assert!(!anna.is_signed_in());
     assert_eq!(admin.get(ANNA)["deactivated"], true);
-    assert_eq!(invite(false, 409)["code"], "identity-revoked");
+    assert!(text(&invite(false, 403)["detail"]).contains("revoked"));
 
     admin.post(409, &format!("{ANNA}/reactivate"), &at(0));
     admin.post(200, &format!("{ANNA}/reactivate"), &at(1));
@@ -226,9 +226,9 @@ fn audit_log_pages_backwards_and_undo_keeps_later_changes() {
         assert_eq!(done, json!({ "undone": 2, "rejections": [] }));
     }
     lead.post(409, &path, &undo(2));
-    let serves =
-        |agent: &str, queue| centre.agent_state(agent)["queues"].to_string().contains(queue);
-    assert!(serves("anna", "billing") && serves("ihor", "complaints") && serves("borys", "tours"));
+    let moved = ["anna", "ihor", "borys"].map(|agent| centre.agent_state(agent)["moved"].clone());
+    assert!(moved[0].is_null() && moved[1].is_null(), "{moved:?}");
+    assert!(moved[2]["queues"].get("tours").is_some(), "{moved:?}");
     let undone = lead.audit("principal=olena&text=mistake");
     assert!(undone.len() == 2 && undone[0]["action"] == undone[1]["action"], "{undone:?}");
 
