@@ -2,6 +2,7 @@
 
 mod compatibility;
 mod escaping;
+mod http2;
 mod routing;
 mod web_app;
 

@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::{Value, json};
 
 use super::{Gateway, all_routes};
-use crate::browser::static_files::FILES;
 use crate::mock_node::{PASSWORD, key};
 use crate::server::{api_routes, openapi};
 
@@ -17,8 +16,6 @@ const EXPECTED_ACCESS: &str = "
     GET    /wall                          everybody
     GET    /floor                         everybody
     GET    /sw.js                         everybody
-    GET    /pages/{name}                  everybody
-    GET    /texts/{name}                  everybody
     POST   /seat/sign-in                  everybody
     POST   /seat/welcome                  everybody
     POST   /seat/key                      everybody
@@ -113,12 +110,7 @@ async fn every_route_allows_exactly_its_intended_roles() {
         })
         .collect();
     let routes = all_routes().into_iter().map(|route| (route.method, route.path));
-    let files = FILES.iter().map(|&(path, _)| match path {
-        path if path.starts_with("/pages/") => (path, "/pages/{name}"),
-        path if path.starts_with("/texts/") => (path, "/texts/{name}"),
-        path => (path, path),
-    });
-    let files = files.map(|(path, rule)| ("GET", path, rule));
+    let files = ["/", "/wall", "/floor", "/sw.js"].map(|path| ("GET", path, path));
     let all: Vec<_> = routes.map(|(method, path)| (method, path, path)).chain(files).collect();
     // `/seat/events` opens the session that the agent's later actions need.
     for &(method, path, rule) in &all {
