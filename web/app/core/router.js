@@ -2,7 +2,7 @@
 import {emptyState, errorState, loadingState} from '../components/widgets.js'
 import {loadStyles} from './assets.js'
 import {loadMessages, t} from './i18n.js'
-import {hasRole} from './store.js'
+import {hasRole, store} from './store.js'
 
 /**
  * @typedef {{href: string, label: string, icon: string, roles?: string[]}} NavEntry `label` is a message id.
@@ -46,7 +46,8 @@ export const isWithin = (path, prefix) => path === prefix || path.startsWith(`${
 export const routeOf = path => routes.find(route => (route.standalone ? path === route.path : isWithin(path, route.path)))
 
 /** @param {{roles?: string[]}} route */
-export const canOpen = ({roles}) => !roles || hasRole(...roles)
+export const canOpen = ({roles}) =>
+  !roles || roles.some(role => (role === 'agent' ? store.state.user?.agent : hasRole(role)))
 
 /** Loads a route's messages and styles. @param {Route} route */
 export const loadResources = route => Promise.all([...route.messages.map(loadMessages), ...route.styles.map(loadStyles)])

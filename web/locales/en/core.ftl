@@ -1,7 +1,7 @@
 nav-main = Main
 nav-dashboard = Dashboard
 nav-agents = Agents
-nav-planning = Planning
+nav-workforce = Workforce
 nav-incidents = Incidents
 nav-contacts = Contacts
 nav-reports = Reports

@@ -1,7 +1,7 @@
 nav-main = Главная
 nav-dashboard = Мониторинг
 nav-agents = Операторы
-nav-planning = Планирование
+nav-workforce = Планирование
 nav-incidents = Инциденты
 nav-contacts = Обращения
 nav-reports = Отчёты

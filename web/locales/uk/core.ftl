@@ -1,7 +1,7 @@
 nav-main = Головна
 nav-dashboard = Моніторинг
 nav-agents = Оператори
-nav-planning = Планування
+nav-workforce = Планування
 nav-incidents = Інциденти
 nav-contacts = Звернення
 nav-reports = Звіти
