@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use acd::command::SiteCommand;
+use acd::command::{Command, SiteCommand};
 use acd::ids::SiteId;
 use client::ClientError;
 use i18n::{localise_received, tr};
@@ -119,7 +119,7 @@ impl FaultInjector {
     async fn set_connector_roles(&self, enabled: bool) -> Result<(), FloorError> {
         let commands = plan::connector_role_commands(enabled);
         for command in commands.map_err(|error| FloorError::Centre(error.to_string()))? {
-            let done = self.client.administer(&command, REASON).await;
+            let done = self.administer(&command).await;
             let what = tr!("demo-configure-failed");
             done.map_err(|error| FloorError::Client { what, error })?;
         }
@@ -199,7 +199,13 @@ impl FaultInjector {
     async fn request_callbacks(&self, site: &str) -> Result<(), ClientError> {
         let Ok(site) = SiteId::new(site) else { return Ok(()) };
         let command = SiteCommand::Rescue { site, expected: None }.into();
-        self.client.administer(&command, REASON).await.map(drop)
+        self.administer(&command).await
+    }
+
+    async fn administer(&self, command: &Command) -> Result<(), ClientError> {
+        // The future takes 90 kB. Unboxed, its copies in the callers' frames overflow the stack of
+        // an unoptimised build.
+        Box::pin(self.client.administer(command, REASON)).await.map(drop)
     }
 
     /// Looks up the original contacts of the callers who have not been served, and returns the live
