@@ -102,6 +102,7 @@ export function suggestId(name) {
   const plain = latin
     .join('')
     .normalize('NFKD')
+    .toLowerCase()
     .replace(/[\p{M}'’ʼ]/gu, '')
   return (plain.match(/[a-z0-9]+/g) ?? []).join('-').slice(0, ID_LENGTH_MAX)
 }
