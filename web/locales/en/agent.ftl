@@ -120,7 +120,6 @@ agent-notes-saving = Saving…
 agent-notes-unsaved = Not saved yet; kept in this browser
 agent-notes-truncated = The notes are full, so the end was removed
 agent-disposition = Disposition
-agent-disposition-number = Select disposition { $digit }
 agent-resolved = Resolved
 agent-complete = Complete
 

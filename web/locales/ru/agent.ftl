@@ -120,7 +120,6 @@ agent-notes-saving = Сохранение…
 agent-notes-unsaved = Ещё не сохранено; текст есть в этом браузере
 agent-notes-truncated = Заметки заполнены, поэтому конец удалён
 agent-disposition = Результат обращения
-agent-disposition-number = Выбрать результат { $digit }
 agent-resolved = Вопрос закрыт
 agent-complete = Готово
 

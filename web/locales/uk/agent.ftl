@@ -120,7 +120,6 @@ agent-notes-saving = Збереження…
 agent-notes-unsaved = Ще не збережено; текст є в цьому браузері
 agent-notes-truncated = Нотатки заповнено, тому кінець вилучено
 agent-disposition = Результат звернення
-agent-disposition-number = Вибрати результат { $digit }
 agent-resolved = Питання закрито
 agent-complete = Готово
 

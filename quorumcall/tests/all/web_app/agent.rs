@@ -74,9 +74,9 @@ fn run_working_day(
     until("Not ready");
     // The figures load after the reason codes.
     anna.wait_for_all(&["My day"]);
-    activate("Alt+P", "Not ready");
-    anna.find("menuitem", lunch);
-    activate_role("1", "menuitem", lunch);
+    activate("Alt+P", "Status");
+    anna.find("menuitemradio", lunch);
+    activate_role("1", "menuitemradio", lunch);
     until(lunch);
     activate("Alt+R", "Go available");
     until("Available");

@@ -81,7 +81,7 @@ fn inspect_dialog(page: &Page<'_>) {
 /// contact.
 fn cycle_session(page: &Page<'_>) {
     page.press("Alt+P");
-    page.find("menuitem", "Lunch");
+    page.find("menuitemradio", "Lunch");
     assert_usable(page);
     page.press("1");
     page.find("heading", "Lunch");

@@ -156,7 +156,7 @@ fn agent_works_a_shift_by_keyboard_through_site_loss() {
     page.wait_for_all(&["Connected to Lviv", "Kyiv is down.", "Saved"]);
     reach(&page, "In progress");
     page.press("Alt+P");
-    page.find("menuitem", "Lunch");
+    page.find("menuitemradio", "Lunch");
     assert_accessible(&page);
     page.press("1");
     page.wait_for_all(&["Next: Lunch"]);

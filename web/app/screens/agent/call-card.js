@@ -24,9 +24,6 @@ import {timer} from './timer.js'
  * @typedef {{id: string, label: string, icon: string, key: string, run: () => unknown, enabled: boolean, active?: boolean}} Control
  */
 
-/** Builds a shortcut's hint, which is not part of its control's name. @param {string} keys */
-export const hint = keys => h('span', {class: 'hint', 'aria-hidden': 'true'}, keyHint(keys))
-
 /** Builds the timer of a contact's current state. @param {Workspace} workspace @param {Interaction} interaction @param {Record<string, string>} [attributes] */
 export function stateTimer({session}, {contact, screenPop}, attributes) {
   if (contact.state === 'offered' || contact.state === 'wrap-up') return timer({until: contact.ends}, attributes)
@@ -130,7 +127,7 @@ function conversationControls(workspace, interaction) {
       },
       icon(name),
       label,
-      hint(`Alt+${key}`),
+      keyHint(`Alt+${key}`),
     ),
   )
   return h('div', {key: 'controls', class: 'call__controls', role: 'group', 'aria-label': t('agent-controls')}, ...buttons)
@@ -147,8 +144,8 @@ function offerControls(workspace, interaction) {
   }
   const decline = button(t('agent-decline'), {...bind('N'), ...workspace.trigger(`decline ${key}`, () => interaction.send('decline'))})
   const accept = button(t('agent-answer'), {kind: 'primary', icon: channelIcon(contact), ...bind('Enter'), ...workspace.trigger(`answer ${key}`, answer)})
-  accept.append(hint('Enter'))
-  decline.append(hint('Alt+N'))
+  accept.append(keyHint('Enter'))
+  decline.append(keyHint('Alt+N'))
   const consequence = isCall(contact) ? t('agent-offer-timeout-call') : t('agent-offer-timeout-other')
   return h('div', {key: 'offer', class: 'call__offer'}, accept, decline, contact.ends && h('small', null, consequence))
 }
@@ -165,7 +162,7 @@ function consultRow(workspace, interaction, consult) {
   /** @param {string} name @param {string} key @param {() => unknown} run */
   const action = (name, key, run) => {
     const element = button(t(`agent-${name}`), {key: name, ...bind(key), ...workspace.trigger(`${name} ${id}`, run)})
-    element.append(hint(`Alt+${key}`))
+    element.append(keyHint(`Alt+${key}`))
     return element
   }
   return h(

@@ -21,7 +21,7 @@ function contactItem(workspace, found) {
   const address = found.address ? formatPhone(found.address) : ''
   const name = found.name || address || t('agent-unknown-customer')
   const number = isCall(found) && parseNumber(found.address ?? '')
-  const call = {icon: 'phone', iconOnly: true, kind: /** @type {const} */ ('ghost'), onclick: () => dial(workspace, {number: number || '', queue: found.queue})}
+  const call = {icon: 'phone', iconOnly: true, kind: 'ghost', onclick: () => dial(workspace, {number: number || '', queue: found.queue})}
   return h(
     'li',
     {key: `${found.contact} ${found.arrived_at}`, class: 'found'},

@@ -3,7 +3,7 @@ import {avatar, badge} from '../../components/widgets.js'
 import {h, icon} from '../../core/dom.js'
 import {formatDuration, formatNumber, formatPhone, formatRecent, joinParts} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
-import {hint} from './call-card.js'
+import {keyHint} from '../../core/shortcuts.js'
 import {isAutomatic, setAutomatic} from './crm-window.js'
 import {addressOf, channelIcon, channelName, customerName, isCall, isUnverified, listedAttributes, outcomeName, routingReason} from './model.js'
 import {bind} from './shortcuts.js'
@@ -74,7 +74,7 @@ function crmControls(workspace, {crm}) {
   }
   const link = {class: 'btn', href: crm.page.url, target: '_blank', rel: 'noopener noreferrer', onclick, ...bind('O')}
   return [
-    h('a', link, t('agent-open-crm'), icon('external', 'icon--sm'), hint('Alt+O')),
+    h('a', link, t('agent-open-crm'), icon('external', 'icon--sm'), keyHint('Alt+O')),
     !crm.isFramed && h('label', {class: 'row'}, h('input', {type: 'checkbox', checked: isAutomatic(crm.page), onchange}), h('small', null, t('agent-crm-automatic'))),
   ]
 }

@@ -3,7 +3,7 @@ import {button, card} from '../../components/widgets.js'
 import {h, icon, patch} from '../../core/dom.js'
 import {isolate} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
-import {hint} from './call-card.js'
+import {keyHint} from '../../core/shortcuts.js'
 import {presenceStatus} from './model.js'
 import {announcementSource} from './notices.js'
 import {canRing} from './ring.js'
@@ -26,7 +26,7 @@ function offlineSummary(workspace) {
   const {over, by} = workspace.session
   if (!over) return {tone: 'neutral', title: t('agent-connecting'), details: []}
   const action = button(t('agent-go-online'), {key: 'online', kind: 'primary', 'data-key': 'Enter', onclick: () => workspace.goOnline()})
-  action.append(hint('Enter'))
+  action.append(keyHint('Enter'))
   if (over === 'taken-over') return {tone: 'warn', title: t('agent-taken-over'), details: [t('agent-taken-over-detail')], action}
   if (over !== 'forced') return {tone: 'neutral', title: t('agent-offline-title'), details: [], action}
   const name = by && workspace.name('agents', by)
@@ -43,7 +43,7 @@ function summary(workspace, unservedQueue) {
     return {tone: 'good', title: t('agent-waiting'), details: [cause, canRing() ? t('agent-waiting-detail') : t('agent-enable-ring')]}
   }
   const action = button(t('agent-go-available'), {key: 'available', kind: 'primary', ...workspace.trigger('status', () => workspace.goAvailable())})
-  action.append(hint('Alt+R'))
+  action.append(keyHint('Alt+R'))
   const need = unservedQueue ? t('agent-queue-unserved', {queue: isolate(unservedQueue)}) : ''
   return {tone: presenceStatus(presence, []).tone, title: t('agent-not-receiving'), details: [cause, need], action}
 }

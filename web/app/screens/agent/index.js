@@ -2,11 +2,12 @@
  * The agent workspace. `Workspace` holds the state, and each view renders from it after every change. The session
  * itself, with its failover between sites and tabs, is in `seat.js`.
  */
+import {ask} from '../../../link.js'
 import {reload} from '../../../seat.js'
 import {h, patch} from '../../core/dom.js'
 import {joinParts} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
-import {setSignOutHandler, signOut} from '../../core/session.js'
+import {setSignOutHandler} from '../../core/session.js'
 import {store} from '../../core/store.js'
 import {guardFrames} from './crm.js'
 import {prepareWindow} from './crm-window.js'
@@ -37,8 +38,7 @@ function connectionReporter(workspace) {
     clearTimeout(timeout)
     if (remaining > 0 && remaining < Infinity) timeout = setTimeout(workspace.invalidate, remaining)
     const island = state?.island ? workspace.name('sites', state.island) || state.island : null
-    const connection = remaining <= 0 ? 'offline' : 'online'
-    if (connection !== store.state.connection || island !== store.state.island) store.set({connection, island})
+    store.set({connection: remaining <= 0 ? 'offline' : 'online', island})
   }
 }
 
@@ -90,7 +90,8 @@ export function mount({root, toolbar: topBar, signal, user}) {
   setSignOutHandler(() =>
     workspace.perform('sign-out', async () => {
       if (workspace.session.state) await workspace.goOffline()
-      reload(await signOut())
+      // Reloads the other tabs too, and visits the identity provider if it has a sign-out page.
+      reload((await ask('POST', '/seat/sign-out', {}))?.then)
     }),
   )
 

@@ -2,7 +2,7 @@
 import {button} from '../../components/widgets.js'
 import {h, icon, patch} from '../../core/dom.js'
 import {nameOf, t} from '../../core/i18n.js'
-import {hint} from './call-card.js'
+import {keyHint} from '../../core/shortcuts.js'
 import {isCall, withDigits} from './model.js'
 import {bind} from './shortcuts.js'
 
@@ -29,7 +29,7 @@ export class NotesCard {
     this.element = h(
       'div',
       {class: 'card notes-card'},
-      h('div', {class: 'card__head'}, h('h3', null, t('agent-notes-and-disposition')), hint('Alt+W'), this.status),
+      h('div', {class: 'card__head'}, h('h3', null, t('agent-notes-and-disposition')), keyHint('Alt+W'), this.status),
       h('div', {class: 'card__body'}, this.field, this.dispositions),
       this.foot,
     )
@@ -77,7 +77,7 @@ export class NotesCard {
         {key: code.id, class: 'choice'},
         h('input', {...attributes, ...(code.digit ? bind(code.digit) : {})}),
         h('bdi', null, nameOf(code)),
-        code.digit && hint(`Alt+${code.digit}`),
+        code.digit && keyHint(`Alt+${code.digit}`),
       )
     })
     return choices.length > 0 && h('fieldset', null, h('legend', {class: 'label'}, t('agent-disposition')), h('div', {class: 'choices choices--3'}, ...choices))
@@ -90,8 +90,8 @@ export class NotesCard {
     const schedule = async () => (await import('./dialogs/callback.js')).scheduleCallback(interaction)
     const callback = button(t('agent-schedule-callback'), {key: 'callback', icon: 'callback', disabled: !isLive, ...bind('B'), ...workspace.trigger(`callback ${key}`, schedule)})
     const complete = button(t('agent-complete'), {key: 'complete', kind: isWrapUp ? 'primary' : undefined, disabled: !isWrapUp, ...bind('F'), ...workspace.trigger(`complete ${key}`, () => interaction.complete())})
-    callback.append(hint('Alt+B'))
-    if (isWrapUp) complete.append(hint('Alt+F'))
+    callback.append(keyHint('Alt+B'))
+    if (isWrapUp) complete.append(keyHint('Alt+F'))
     const onchange = (/** @type {Event} */ {target}) => {
       const {checked} = /** @type {HTMLInputElement} */ (target)
       workspace.perform(`resolved ${key} ${checked}`, () => interaction.setResolved(checked))
@@ -104,7 +104,7 @@ export class NotesCard {
         {key: 'resolved', class: 'row resolved push'},
         h('input', {type: 'checkbox', checked: saved.isSolved === true, onchange, 'aria-busy': isSaving ? 'true' : null, ...bind('S')}),
         t('agent-resolved'),
-        hint('Alt+S'),
+        keyHint('Alt+S'),
       ),
       complete,
     ]

@@ -52,11 +52,6 @@ export class Notices {
     patch(this.element, ...banners)
   }
 
-  /** @param {string} key @param {Parameters<typeof banner>[0]} options */
-  #banner(key, options) {
-    return h('div', {key}, banner(options))
-  }
-
   /** @param {Announcement} announcement */
   #announcement(announcement) {
     const onclick = () => {
@@ -64,7 +59,7 @@ export class Notices {
       localStorage.setItem(this.storageKey, JSON.stringify(acknowledged))
       this.#onDismissed()
     }
-    return this.#banner(identify(announcement), {
+    return banner({key: identify(announcement), 
       tone: 'accent',
       title: isolate(announcement.text),
       detail: joinParts([t('agent-announcement'), announcementSource(this.workspace, announcement)]),
@@ -85,17 +80,17 @@ export class Notices {
     const outage = !lost && !state?.island && state?.outages?.[home]
     const site = outage && workspace.name('sites', home)
     if (!site) return null
-    if (outage === 'returning') return this.#banner('outage', {tone: 'accent', title: t('agent-site-returning', {site})})
+    if (outage === 'returning') return banner({key: 'outage', tone: 'accent', title: t('agent-site-returning', {site})})
     // A session that is still on the lost site is about to move.
     const other = state?.through && state.through !== home && workspace.name('sites', state.through)
-    return other && this.#banner('outage', {tone: 'warn', title: t('agent-site-down', {site, other})})
+    return other && banner({key: 'outage', tone: 'warn', title: t('agent-site-down', {site, other})})
   }
 
   #closedMedia() {
     const {workspace} = this
     return (workspace.session.state?.closed_media ?? []).map(medium => {
       const resume = workspace.trigger(`open ${medium}`, () => act({do: 'open-medium', medium}))
-      return this.#banner(`medium ${medium}`, {
+      return banner({key: `medium ${medium}`, 
         tone: 'warn',
         title: t('agent-missed-offer'),
         detail: t('agent-medium-paused'),
@@ -115,7 +110,7 @@ export class Notices {
         dismiss(contact)
         this.#onDismissed()
       }
-      return this.#banner(key, {
+      return banner({key: key, 
         tone: 'warn',
         title: joinParts([customerName(found), channelName(found.channel)]),
         detail: found.colleague ? t('agent-reassigned-colleague', values) : t('agent-reassigned-queue', values),

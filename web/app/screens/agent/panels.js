@@ -14,6 +14,9 @@ const EXPECTED_MS = 1_000
 
 /** @typedef {import('./workspace.js').Workspace} Workspace */
 
+/** Returns an element's distance from the top of the page, regardless of scrolling. @param {Element | null} element @returns {number} */
+const topOf = element => (element instanceof HTMLElement ? element.offsetTop + topOf(element.offsetParent) : 0)
+
 class Panel {
   /** @param {Workspace} workspace @param {import('./interaction.js').Interaction} interaction */
   constructor(workspace, interaction) {
@@ -92,7 +95,7 @@ export class Panels {
     const visible = [...this.#panels.values()].filter(({element}) => !element.hidden)
     const layout = visible
       .map(({interaction: {key, isOffered, contact}, element}) =>
-        [key, isOffered, contact.state === 'wrap-up', contact.consults.map(isTalking), element.offsetTop].join(),
+        [key, isOffered, contact.state === 'wrap-up', contact.consults.map(isTalking), topOf(element)].join(),
       )
       .join()
     // No control has moved if the column was empty.

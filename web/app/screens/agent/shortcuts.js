@@ -4,14 +4,12 @@
  */
 import {t} from '../../core/i18n.js'
 import {addShortcut} from '../../core/shortcuts.js'
-import {isTarget} from './typing.js'
 
 const SELECTED = '.panel--selected'
 const OFFER = '.panel--offer'
 
 /** The key, the end of its label's id, and where its control is. */
 const SHORTCUTS = [
-  ['Enter', 'answer', OFFER],
   ['N', 'decline', OFFER],
   ['H', 'hold', SELECTED],
   ['M', 'mute', SELECTED],
@@ -42,21 +40,14 @@ function controlOf(key, scope) {
 
 /** @param {import('./workspace.js').Workspace} workspace @param {AbortSignal} signal */
 export function addShortcuts(workspace, signal) {
-  // These have no `when`: an unhandled Alt+E or Alt+F would open the browser's menu.
-  for (const [key, name, scope] of SHORTCUTS) {
-    addShortcut({keys: `Alt+${key}`, label: t(`agent-${name}`), run: () => controlOf(key, scope)?.click(), signal})
-  }
-  for (const digit of '1234567890') {
-    const control = () => controlOf(digit, SELECTED)
-    const label = t('agent-disposition-number', {digit})
-    addShortcut({keys: `Alt+${digit}`, label, when: () => Boolean(control()), run: () => control()?.click(), signal})
-  }
+  /** @param {string} keys @param {string} label @param {() => HTMLElement | undefined} control */
+  const add = (keys, label, control) => addShortcut({keys, label, when: control, run: () => control()?.click(), signal})
+  add('Enter', t('agent-answer'), () => controlOf('Enter', OFFER) ?? controlOf('Enter', '.idle'))
+  add('Alt+Enter', t('agent-answer'), () => controlOf('Enter', OFFER) ?? controlOf('Enter', '.idle'))
+  for (const [key, name, scope] of SHORTCUTS) add(`Alt+${key}`, t(`agent-${name}`), () => controlOf(key, scope))
+  for (const digit of '1234567890') add(`Alt+${digit}`, t('agent-disposition'), () => controlOf(digit, SELECTED))
   const next = {label: t('agent-next-interaction'), run: () => workspace.cycle(1), signal}
-  addShortcut({keys: 'Alt+X', ...next})
   addShortcut({keys: 'Alt+ArrowDown', ...next})
+  addShortcut({keys: 'Alt+X', ...next})
   addShortcut({keys: 'Alt+ArrowUp', label: t('agent-previous-interaction'), run: () => workspace.cycle(-1), signal})
-  const primary = () => controlOf('Enter', OFFER) ?? controlOf('Enter', '.idle')
-  // A focused control takes Enter for itself.
-  const when = () => Boolean(primary()) && !isTarget({target: document.activeElement}, 'button,a,summary')
-  addShortcut({keys: 'Enter', label: t('agent-answer'), when, run: () => primary()?.click(), signal})
 }

@@ -5,8 +5,7 @@ import {get} from '../../core/api.js'
 import {h, icon, patch, setText} from '../../core/dom.js'
 import {isolate, joinParts} from '../../core/format.js'
 import {nameOf, t} from '../../core/i18n.js'
-import {addShortcut} from '../../core/shortcuts.js'
-import {hint} from './call-card.js'
+import {addShortcut, keyHint} from '../../core/shortcuts.js'
 import {openSearch} from './customer-pane.js'
 import {statusCause} from './idle.js'
 import {contactStatus, mostUrgent, presenceStatus, withDigits} from './model.js'
@@ -35,11 +34,11 @@ export class Toolbar {
     this.workspace = workspace
     const {signal} = workspace
     this.menu = menu({label: t('agent-status-menu'), trigger: this.#status, class: 'btn status', items: () => this.#items()})
-    this.menu.addEventListener('keydown', event => this.#onMenuKey(event))
+    addEventListener('keydown', event => this.#onMenuKey(event), {capture: true, signal})
     parent.append(this.#tools, h('span', {class: 'topbar__rule hide-sm'}), this.menu)
     const openMenu = async () => {
       await workspace.choicesLoaded
-      this.menu.querySelector('button')?.click()
+      this.menu.click()
     }
     const goAvailable = () => workspace.session.state && workspace.perform('status', () => workspace.goAvailable())
     addShortcut({keys: 'Alt+R', label: t('agent-go-available'), run: goAvailable, signal})
@@ -64,17 +63,17 @@ export class Toolbar {
       await this.#loadPhone()
     }
     return [
-      ...(workspace.interactions.length ? [{title: t('agent-status-after-contacts')}] : []),
+      workspace.interactions.length > 0 && {title: t('agent-status-after-contacts')},
       {label: t('agent-available'), lead: dot('good'), current: next.state === 'ready', run: change(() => workspace.goAvailable())},
-      /** @type {const} */ ('-'),
+      '-',
       ...this.#reasons().map(reason => ({
         label: nameOf(reason),
         lead: dot('warn'),
-        hint: reason.digit,
+        hint: reason.digit && keyHint(reason.digit),
         current: next.state === 'not-ready' && next.reason === reason.id,
         run: change(() => act({do: 'not-ready', reason: reason.id})),
       })),
-      /** @type {const} */ ('-'),
+      '-',
       {label: t('agent-my-phone'), icon: 'phone', run: () => workspace.perform('phone', choosePhone)},
       {label: t('agent-go-offline'), icon: 'close', run: change(() => workspace.goOffline())},
     ]
@@ -83,7 +82,8 @@ export class Toolbar {
   /** In the open menu, a digit selects its reason. @param {KeyboardEvent} event */
   #onMenuKey(event) {
     const digit = /^(?:Digit|Numpad)(\d)$/.exec(event.code)?.[1]
-    const item = [...this.menu.querySelectorAll('kbd')].find(key => key.textContent === digit && key.checkVisibility())
+    const hints = this.menu.ariaExpanded === 'true' ? [...document.querySelectorAll('.menu kbd')] : []
+    const item = hints.find(hint => hint.textContent === digit)?.closest('button')
     if (!item) return
     event.preventDefault()
     item.click()
@@ -111,7 +111,7 @@ export class Toolbar {
         {key: 'search', type: 'button', class: 'search search--button push', 'aria-label': t('agent-search'), onclick: () => openSearch(workspace)},
         icon('search'),
         h('span', {class: 'grow truncate'}, t('agent-search')),
-        hint('Ctrl+K'),
+        keyHint('Ctrl+K'),
       ),
       state &&
         h(
@@ -128,11 +128,13 @@ export class Toolbar {
     setText(this.heading, contact ? contactStatus(contact).label : status.label)
     const pending = state?.pending && presenceStatus({state: 'not-ready', ...state.pending}, reasons)
     const since = state?.presence.since ? Date.parse(state.presence.since) - ahead : undefined
-    this.#status.title = state?.pending ? statusCause(workspace, state.pending) : ''
+    const label = pending ? t('agent-status-next', {status: isolate(pending.label)}) : status.label
+    this.menu.ariaLabel = t('agent-status-label', {status: label})
+    this.menu.title = state?.pending ? statusCause(workspace, state.pending) : ''
     patch(
       this.#status,
       dot((pending || status).tone),
-      h('b', {class: 'truncate'}, pending ? t('agent-status-next', {status: isolate(pending.label)}) : status.label),
+      h('b', {class: 'truncate'}, label),
       !pending && timer({since}, {class: 'muted num', 'aria-hidden': 'true'}),
       icon('chevron-down', 'icon--sm'),
     )

@@ -21,8 +21,8 @@ function isCharacter(event) {
   return isPlain && ([...key].length === 1 || ['Dead', 'Process', 'Unidentified'].includes(key))
 }
 
-/** Returns whether the event's target is a visible `selector`. @param {{target: EventTarget | null}} event @param {string} selector */
-export const isTarget = ({target}, selector) => Boolean(/** @type {Element} */ (target).closest?.(selector)?.checkVisibility())
+/** Returns whether the event's target is a visible `selector`. @param {Event} event @param {string} selector */
+const isTarget = ({target}, selector) => Boolean(/** @type {Element} */ (target).closest?.(selector)?.checkVisibility())
 
 /** Focuses the field that receives typed text, and returns whether there is one. */
 function focusField() {
@@ -73,11 +73,7 @@ export function redirectTyping(signal) {
     'keydown',
     event => {
       if (event.defaultPrevented) typedAt = -Infinity
-      else if (event.key === 'Escape' && isTarget(event, 'textarea[data-typed]')) {
-        // Lets Enter answer an offer.
-        const field = /** @type {HTMLElement} */ (event.target)
-        field.blur()
-      } else if (event.key !== ' ' && isCharacter(event)) {
+      else if (event.key !== ' ' && isCharacter(event)) {
         typedAt = performance.now()
         if (!isTarget(event, FIELDS)) focusField()
       }

@@ -38,7 +38,7 @@ export function scheduleCallback(interaction) {
     submitLabel: t('agent-schedule'),
     async onSubmit(form) {
       const data = new FormData(form)
-      const at = Number(instantOf(String(data.get('day')), String(data.get('time'))))
+      const at = instantOf(String(data.get('day')), String(data.get('time')))
       if (!(at > now())) throw new FieldError('time', t('agent-callback-past'))
       const callback = {at: new Date(at).toISOString(), number: numberOf(data)}
       const fieldOf = (/** @type {unknown} */ error) => (codeOf(error) === 'number-not-callable' ? 'number' : 'time')
