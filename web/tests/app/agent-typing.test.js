@@ -22,7 +22,13 @@ redirectTyping()
 
 /** Presses a key, and returns whether it keeps its default action. */
 function press(key, held = '', defaultPrevented = false) {
-  const event = {key, target: focused, ctrlKey: held.includes('Control'), altKey: held.includes('Alt'), defaultPrevented}
+  const event = {
+    key,
+    target: focused,
+    ctrlKey: held.includes('Control'),
+    altKey: held.includes('Alt'),
+    defaultPrevented,
+  }
   event.getModifierState = name => held.includes(name)
   event.preventDefault = () => Object.assign(event, {isCancelled: true})
   event.stopPropagation = () => Object.assign(event, {isStopped: true})

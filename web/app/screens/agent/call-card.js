@@ -33,7 +33,8 @@ export function stateTimer({session}, {contact, screenPop}, attributes) {
 }
 
 /** @param {Interaction} interaction @param {'consult' | 'transfer'} purpose */
-const chooseTarget = async (interaction, purpose) => (await import('./dialogs/target.js')).chooseTarget(interaction, purpose)
+const chooseTarget = async (interaction, purpose) =>
+  (await import('./dialogs/target.js')).chooseTarget(interaction, purpose)
 
 /** Lists the controls of a conversation. They keep their places from connecting to the end. @param {Interaction} interaction */
 function controlsOf(interaction) {
@@ -130,7 +131,11 @@ function conversationControls(workspace, interaction) {
       keyHint(`Alt+${key}`),
     ),
   )
-  return h('div', {key: 'controls', class: 'call__controls', role: 'group', 'aria-label': t('agent-controls')}, ...buttons)
+  return h(
+    'div',
+    {key: 'controls', class: 'call__controls', role: 'group', 'aria-label': t('agent-controls')},
+    ...buttons,
+  )
 }
 
 /** @param {Workspace} workspace @param {Interaction} interaction */
@@ -142,8 +147,16 @@ function offerControls(workspace, interaction) {
     interaction.crm.onAnswer()
     return answered
   }
-  const decline = button(t('agent-decline'), {...bind('N'), ...workspace.trigger(`decline ${key}`, () => interaction.send('decline'))})
-  const accept = button(t('agent-answer'), {kind: 'primary', icon: channelIcon(contact), ...bind('Enter'), ...workspace.trigger(`answer ${key}`, answer)})
+  const decline = button(t('agent-decline'), {
+    ...bind('N'),
+    ...workspace.trigger(`decline ${key}`, () => interaction.send('decline')),
+  })
+  const accept = button(t('agent-answer'), {
+    kind: 'primary',
+    icon: channelIcon(contact),
+    ...bind('Enter'),
+    ...workspace.trigger(`answer ${key}`, answer),
+  })
   accept.append(keyHint('Enter'))
   decline.append(keyHint('Alt+N'))
   const consequence = isCall(contact) ? t('agent-offer-timeout-call') : t('agent-offer-timeout-other')
@@ -157,8 +170,18 @@ function consultRow(workspace, interaction, consult) {
   const number = workspace.interactions.find(({contact}) => contact.contact === id)?.contact.attributes.to
   /** @type {import('./model.js').Target} */
   const to = number ? {number} : agent ? {agent} : (interaction.saved.asked?.[id] ?? {})
-  const party = to.agent ? workspace.name('agents', to.agent) : to.queue ? workspace.name('queues', to.queue) : to.number && formatPhone(to.number)
-  const stage = isConference ? 'conference' : !isTalking(consult) ? 'calling' : isCall(interaction.contact) ? 'talking' : 'writing'
+  const party = to.agent
+    ? workspace.name('agents', to.agent)
+    : to.queue
+      ? workspace.name('queues', to.queue)
+      : to.number && formatPhone(to.number)
+  const stage = isConference
+    ? 'conference'
+    : !isTalking(consult)
+      ? 'calling'
+      : isCall(interaction.contact)
+        ? 'talking'
+        : 'writing'
   /** @param {string} name @param {string} key @param {() => unknown} run */
   const action = (name, key, run) => {
     const element = button(t(`agent-${name}`), {key: name, ...bind(key), ...workspace.trigger(`${name} ${id}`, run)})
@@ -169,11 +192,18 @@ function consultRow(workspace, interaction, consult) {
     'li',
     {key: id, class: 'consult'},
     h('span', {class: 'glyph is-accent'}, icon(isConference ? 'conference' : 'consult')),
-    h('span', {class: 'lines grow', role: 'status'}, h('b', {dir: 'auto'}, party || t('agent-colleague')), h('small', null, t(`agent-consult-${stage}`))),
+    h(
+      'span',
+      {class: 'lines grow', role: 'status'},
+      h('b', {dir: 'auto'}, party || t('agent-colleague')),
+      h('small', null, t(`agent-consult-${stage}`)),
+    ),
     h(
       'span',
       {class: 'row row--wrap'},
-      isTalking(consult) && !isConference && action('conference', 'J', () => interaction.send('conference', {consult: id})),
+      isTalking(consult) &&
+        !isConference &&
+        action('conference', 'J', () => interaction.send('conference', {consult: id})),
       isTalking(consult) && action('complete-transfer', 'G', () => interaction.sendAfterNotes('transfer', {to})),
       action('end-consult', 'Q', () => interaction.send('end-consult', {consult: id})),
     ),
@@ -181,7 +211,8 @@ function consultRow(workspace, interaction, consult) {
 }
 
 /** @param {string} tone @param {string} name the icon @param {...(Node | string)} content */
-const callout = (tone, name, ...content) => h('p', {class: `callout is-${tone}`}, icon(name), h('span', {class: 'grow'}, ...content))
+const callout = (tone, name, ...content) =>
+  h('p', {class: `callout is-${tone}`}, icon(name), h('span', {class: 'grow'}, ...content))
 
 /** Builds the children of an interaction's card. @param {Workspace} workspace @param {Interaction} interaction */
 export function callCard(workspace, interaction) {
@@ -196,9 +227,12 @@ export function callCard(workspace, interaction) {
   ])
   const reason = routingReason(screenPop?.why ?? '', contact.channel)
   const callouts = [
-    isUnverified(contact) && callout('warn', 'alert', h('b', null, t('agent-redial-title')), ' ', t('agent-redial-detail')),
+    isUnverified(contact) &&
+      callout('warn', 'alert', h('b', null, t('agent-redial-title')), ' ', t('agent-redial-detail')),
     isOffered && reason && callout('accent', 'info', reason),
-    isOffered && contact.notes && callout('neutral', 'file', h('b', null, t('agent-notes-so-far')), ' ', h('bdi', {class: 'note'}, contact.notes)),
+    isOffered &&
+      contact.notes &&
+      callout('neutral', 'file', h('b', null, t('agent-notes-so-far')), ' ', h('bdi', {class: 'note'}, contact.notes)),
   ].filter(Boolean)
   const isRecording = contact.recorded && isTalking(contact)
   return [
@@ -206,18 +240,29 @@ export function callCard(workspace, interaction) {
       'div',
       {key: 'head', class: 'call__head'},
       h('span', {class: `glyph glyph--lg is-${tone}`}, icon(channelIcon(contact))),
-      h('div', {class: 'lines call__title'}, h('h2', {class: 'call__name', tabindex: -1}, h('bdi', null, customerName(contact))), h('span', {class: 'muted'}, details)),
+      h(
+        'div',
+        {class: 'lines call__title'},
+        h('h2', {class: 'call__name', tabindex: -1}, h('bdi', null, customerName(contact))),
+        h('span', {class: 'muted'}, details),
+      ),
       h(
         'div',
         {class: 'row row--wrap'},
-        isRecording && (interaction.saved.isPaused ? badge(t('agent-recording-paused'), 'neutral') : badge(t('agent-recording'), 'bad', {dot: true})),
+        isRecording &&
+          (interaction.saved.isPaused
+            ? badge(t('agent-recording-paused'), 'neutral')
+            : badge(t('agent-recording'), 'bad', {dot: true})),
         contact.muted && badge(t('agent-muted'), 'warn'),
         badge(label, tone),
         stateTimer(workspace, interaction, {class: 'call__timer num'}),
       ),
     ),
-    isOffered ? offerControls(workspace, interaction) : contact.state !== 'wrap-up' && conversationControls(workspace, interaction),
+    isOffered
+      ? offerControls(workspace, interaction)
+      : contact.state !== 'wrap-up' && conversationControls(workspace, interaction),
     callouts.length > 0 && h('div', {key: 'callouts', class: 'call__callouts'}, ...callouts),
-    contact.consults.length > 0 && h('ul', {key: 'consults'}, ...contact.consults.map(consult => consultRow(workspace, interaction, consult))),
+    contact.consults.length > 0 &&
+      h('ul', {key: 'consults'}, ...contact.consults.map(consult => consultRow(workspace, interaction, consult))),
   ]
 }

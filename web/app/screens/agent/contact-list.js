@@ -21,7 +21,12 @@ function contactItem(workspace, found) {
   const address = found.address ? formatPhone(found.address) : ''
   const name = found.name || address || t('agent-unknown-customer')
   const number = isCall(found) && parseNumber(found.address ?? '')
-  const call = {icon: 'phone', iconOnly: true, kind: 'ghost', onclick: () => dial(workspace, {number: number || '', queue: found.queue})}
+  const call = {
+    icon: 'phone',
+    iconOnly: true,
+    kind: 'ghost',
+    onclick: () => dial(workspace, {number: number || '', queue: found.queue}),
+  }
   return h(
     'li',
     {key: `${found.contact} ${found.arrived_at}`, class: 'found'},
@@ -94,7 +99,9 @@ export class ContactList {
     return h(
       'div',
       {key: 'contacts', class: 'contact-list'},
-      contacts.length ? h('ul', {class: 'list'}, ...contacts.slice(0, max).map(found => contactItem(this.workspace, found))) : emptyState(empty),
+      contacts.length
+        ? h('ul', {class: 'list'}, ...contacts.slice(0, max).map(found => contactItem(this.workspace, found)))
+        : emptyState(empty),
       ...notes.map(note => note && h('p', {class: 'contact-list__note muted'}, note)),
     )
   }

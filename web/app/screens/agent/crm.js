@@ -4,7 +4,8 @@ import {t} from '../../core/i18n.js'
 import {isAutomatic, openInWindow, showInWindow} from './crm-window.js'
 
 /** A framed page works as in its own tab, but can neither navigate the workspace nor block it with a prompt. */
-const SANDBOX = 'allow-scripts allow-same-origin allow-forms allow-popups allow-popups-to-escape-sandbox allow-downloads'
+const SANDBOX =
+  'allow-scripts allow-same-origin allow-forms allow-popups allow-popups-to-escape-sandbox allow-downloads'
 /** A framed page that takes the focus within this time does so by script, while loading. */
 const LOADING_MS = 3_000
 
@@ -38,7 +39,12 @@ export class CrmPop {
     }
     if (!this.frame) {
       const attributes = {class: 'card crm-frame', title: t('agent-crm-page'), sandbox: SANDBOX, allow: ''}
-      const frame = h('iframe', {...attributes, referrerpolicy: 'no-referrer', 'data-created': Date.now(), src: page.url})
+      const frame = h('iframe', {
+        ...attributes,
+        referrerpolicy: 'no-referrer',
+        'data-created': Date.now(),
+        src: page.url,
+      })
       this.frame = parent.appendChild(/** @type {HTMLIFrameElement} */ (frame))
     }
     this.frame.inert = isOffered

@@ -5,7 +5,17 @@ import {formatDuration, formatNumber, formatPhone, formatRecent, joinParts} from
 import {t} from '../../core/i18n.js'
 import {keyHint} from '../../core/shortcuts.js'
 import {isAutomatic, setAutomatic} from './crm-window.js'
-import {addressOf, channelIcon, channelName, customerName, isCall, isUnverified, listedAttributes, outcomeName, routingReason} from './model.js'
+import {
+  addressOf,
+  channelIcon,
+  channelName,
+  customerName,
+  isCall,
+  isUnverified,
+  listedAttributes,
+  outcomeName,
+  routingReason,
+} from './model.js'
 import {bind} from './shortcuts.js'
 
 /**
@@ -75,7 +85,13 @@ function crmControls(workspace, {crm}) {
   const link = {class: 'btn', href: crm.page.url, target: '_blank', rel: 'noopener noreferrer', onclick, ...bind('O')}
   return [
     h('a', link, t('agent-open-crm'), icon('external', 'icon--sm'), keyHint('Alt+O')),
-    !crm.isFramed && h('label', {class: 'row'}, h('input', {type: 'checkbox', checked: isAutomatic(crm.page), onchange}), h('small', null, t('agent-crm-automatic'))),
+    !crm.isFramed &&
+      h(
+        'label',
+        {class: 'row'},
+        h('input', {type: 'checkbox', checked: isAutomatic(crm.page), onchange}),
+        h('small', null, t('agent-crm-automatic')),
+      ),
   ]
 }
 
@@ -84,10 +100,17 @@ export function customerPane(workspace, interaction) {
   const {contact, screenPop} = interaction
   const {name} = contact.attributes
   const address = addressOf(contact)
-  const addressLabel = isCall(contact) ? t('agent-phone') : contact.channel === 'email' ? t('agent-channel-email') : t('agent-address')
+  const addressLabel = isCall(contact)
+    ? t('agent-phone')
+    : contact.channel === 'email'
+      ? t('agent-channel-email')
+      : t('agent-address')
   const facts = [...(address ? [[addressLabel, formatPhone(address)]] : []), ...listedAttributes(contact)]
   const count = screenPop ? screenPop.past.length + screenPop.more : 0
-  const badges = [isUnverified(contact) && badge(t('agent-unverified'), 'warn'), count > 0 && badge(t('agent-repeat-contact'), 'neutral')].filter(Boolean)
+  const badges = [
+    isUnverified(contact) && badge(t('agent-unverified'), 'warn'),
+    count > 0 && badge(t('agent-repeat-contact'), 'neutral'),
+  ].filter(Boolean)
   const reason = !interaction.isOffered && routingReason(screenPop?.why ?? '', contact.channel)
   return [
     h(
@@ -96,17 +119,34 @@ export function customerPane(workspace, interaction) {
       h(
         'div',
         {class: 'row customer'},
-        name ? avatar(name, {large: true}) : h('span', {class: 'avatar avatar--lg is-neutral'}, icon(channelIcon(contact))),
-        h('div', {class: 'lines grow'}, h('b', {class: 'customer__name'}, h('bdi', null, customerName(contact))), reason && h('small', null, reason)),
+        name
+          ? avatar(name, {large: true})
+          : h('span', {class: 'avatar avatar--lg is-neutral'}, icon(channelIcon(contact))),
+        h(
+          'div',
+          {class: 'lines grow'},
+          h('b', {class: 'customer__name'}, h('bdi', null, customerName(contact))),
+          reason && h('small', null, reason),
+        ),
       ),
       badges.length > 0 && h('div', {class: 'row row--wrap'}, ...badges),
-      facts.length > 0 && h('dl', {class: 'facts'}, ...facts.flatMap(([label, value]) => [h('dt', null, label), h('dd', null, h('bdi', null, value))])),
+      facts.length > 0 &&
+        h(
+          'dl',
+          {class: 'facts'},
+          ...facts.flatMap(([label, value]) => [h('dt', null, label), h('dd', null, h('bdi', null, value))]),
+        ),
       ...crmControls(workspace, interaction),
     ),
     h(
       'div',
       {key: `history ${interaction.key}`, class: 'pane__section'},
-      h('div', {class: 'row'}, h('h2', null, t('agent-history')), count > 0 && h('span', {class: 'count'}, formatNumber(count))),
+      h(
+        'div',
+        {class: 'row'},
+        h('h2', null, t('agent-history')),
+        count > 0 && h('span', {class: 'count'}, formatNumber(count)),
+      ),
       ...history(workspace, interaction),
     ),
   ]

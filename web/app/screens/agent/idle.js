@@ -25,9 +25,15 @@ export function statusCause(workspace, {reason_kind: kind, set_by: by}) {
 function offlineSummary(workspace) {
   const {over, by} = workspace.session
   if (!over) return {tone: 'neutral', title: t('agent-connecting'), details: []}
-  const action = button(t('agent-go-online'), {key: 'online', kind: 'primary', 'data-key': 'Enter', onclick: () => workspace.goOnline()})
+  const action = button(t('agent-go-online'), {
+    key: 'online',
+    kind: 'primary',
+    'data-key': 'Enter',
+    onclick: () => workspace.goOnline(),
+  })
   action.append(keyHint('Enter'))
-  if (over === 'taken-over') return {tone: 'warn', title: t('agent-taken-over'), details: [t('agent-taken-over-detail')], action}
+  if (over === 'taken-over')
+    return {tone: 'warn', title: t('agent-taken-over'), details: [t('agent-taken-over-detail')], action}
   if (over !== 'forced') return {tone: 'neutral', title: t('agent-offline-title'), details: [], action}
   const name = by && workspace.name('agents', by)
   const detail = name ? t('agent-forced-by', {name: isolate(name)}) : t('agent-forced-by-supervisor')
@@ -40,9 +46,17 @@ function summary(workspace, unservedQueue) {
   if (!presence) return offlineSummary(workspace)
   const cause = statusCause(workspace, presence)
   if (presence.state === 'ready') {
-    return {tone: 'good', title: t('agent-waiting'), details: [cause, canRing() ? t('agent-waiting-detail') : t('agent-enable-ring')]}
+    return {
+      tone: 'good',
+      title: t('agent-waiting'),
+      details: [cause, canRing() ? t('agent-waiting-detail') : t('agent-enable-ring')],
+    }
   }
-  const action = button(t('agent-go-available'), {key: 'available', kind: 'primary', ...workspace.trigger('status', () => workspace.goAvailable())})
+  const action = button(t('agent-go-available'), {
+    key: 'available',
+    kind: 'primary',
+    ...workspace.trigger('status', () => workspace.goAvailable()),
+  })
   action.append(keyHint('Alt+R'))
   const need = unservedQueue ? t('agent-queue-unserved', {queue: isolate(unservedQueue)}) : ''
   return {tone: presenceStatus(presence, []).tone, title: t('agent-not-receiving'), details: [cause, need], action}
@@ -74,13 +88,32 @@ export class IdleView {
     patch(
       this.#status,
       h('span', {key: 'icon', class: `glyph glyph--lg is-${tone}`}, icon('headset')),
-      h('div', {key: 'text', class: 'lines call__title'}, h('h2', {class: 'call__name'}, title), ...details.map(detail => detail && h('span', {class: 'muted'}, detail))),
+      h(
+        'div',
+        {key: 'text', class: 'lines call__title'},
+        h('h2', {class: 'call__name'}, title),
+        ...details.map(detail => detail && h('span', {class: 'muted'}, detail)),
+      ),
       action,
     )
     const items = announcements.map(one =>
-      h('li', null, h('span', {class: 'glyph is-accent'}, icon('bell')), h('span', {class: 'lines'}, h('bdi', {class: 'note'}, one.text), h('small', null, announcementSource(workspace, one)))),
+      h(
+        'li',
+        null,
+        h('span', {class: 'glyph is-accent'}, icon('bell')),
+        h(
+          'span',
+          {class: 'lines'},
+          h('bdi', {class: 'note'}, one.text),
+          h('small', null, announcementSource(workspace, one)),
+        ),
+      ),
     )
-    patch(this.#announcements, items.length > 0 && card({title: t('agent-announcements')}, h('ul', {class: 'list card__body card__body--list'}, ...items)))
+    patch(
+      this.#announcements,
+      items.length > 0 &&
+        card({title: t('agent-announcements')}, h('ul', {class: 'list card__body card__body--list'}, ...items)),
+    )
     this.#recentContacts?.render()
   }
 

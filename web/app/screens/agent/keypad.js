@@ -13,7 +13,12 @@ export class Keypad {
     this.workspace = workspace
     this.interaction = interaction
     this.sender = new DtmfSender((digits, id) => this.#recipient().send('send-dtmf', {digits, id}))
-    const attributes = {class: 'input keypad__display num', 'aria-label': t('agent-keypad-digits'), inputmode: 'none', autocomplete: 'off'}
+    const attributes = {
+      class: 'input keypad__display num',
+      'aria-label': t('agent-keypad-digits'),
+      inputmode: 'none',
+      autocomplete: 'off',
+    }
     this.display = /** @type {HTMLInputElement} */ (h('input', attributes))
     // A tone cannot be taken back, so the field accepts no edits.
     this.display.addEventListener('beforeinput', event => {
@@ -27,7 +32,12 @@ export class Keypad {
     })
     this.recipient = h('small', {class: 'truncate'})
     const keys = KEYS.map(key =>
-      h('button', {type: 'button', tabindex: -1, onclick: () => this.#press(key[0])}, key[0], h('small', {'aria-hidden': 'true'}, key.slice(1))),
+      h(
+        'button',
+        {type: 'button', tabindex: -1, onclick: () => this.#press(key[0])},
+        key[0],
+        h('small', {'aria-hidden': 'true'}, key.slice(1)),
+      ),
     )
     this.element = h(
       'div',

@@ -52,7 +52,8 @@ export const isTalking = ({state}) => state === 'connected' || state === 'held'
 export const isUnverified = ({attributes}) => attributes.redial === 'unverified'
 
 /** @param {Contact[]} contacts @returns {Contact | undefined} */
-export const mostUrgent = contacts => contacts.toSorted((a, b) => URGENCY.indexOf(a.state) - URGENCY.indexOf(b.state))[0]
+export const mostUrgent = contacts =>
+  contacts.toSorted((a, b) => URGENCY.indexOf(a.state) - URGENCY.indexOf(b.state))[0]
 
 /** Returns the customer's number or address as recorded. @param {Pick<Contact, 'channel' | 'attributes'>} contact */
 export const addressOf = ({channel, attributes: {from, to, callback}}) =>
@@ -65,12 +66,16 @@ export const customerName = contact =>
 /** Returns the attributes to list. Names with a dot are for integrations. @param {Contact} contact */
 export const listedAttributes = contact =>
   Object.entries(contact.attributes).filter(
-    ([name]) => !SHOWN_ATTRIBUTES.includes(name) && !name.includes('.') && !(name === 'redial' && isUnverified(contact)),
+    ([name]) =>
+      !SHOWN_ATTRIBUTES.includes(name) && !name.includes('.') && !(name === 'redial' && isUnverified(contact)),
   )
 
 /** Returns the dialable form of a telephone number, or '' if `text` is not one. @param {string} text */
 export function parseNumber(text) {
-  const number = text.trim().replace(NATIONAL_PREFIX, '$1').replace(/[\s().\p{Pd}\p{Cf}]/gu, '')
+  const number = text
+    .trim()
+    .replace(NATIONAL_PREFIX, '$1')
+    .replace(/[\s().\p{Pd}\p{Cf}]/gu, '')
   return /^\+?\d{2,32}$/.test(number) ? number : ''
 }
 

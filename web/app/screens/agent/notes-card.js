@@ -18,7 +18,12 @@ export class NotesCard {
     this.interaction = interaction
     /** The notes that the session reported last. */
     this.received = interaction.contact.notes
-    const attributes = {class: 'input notes', 'aria-label': t('agent-notes'), placeholder: t('agent-notes-placeholder'), dir: 'auto'}
+    const attributes = {
+      class: 'input notes',
+      'aria-label': t('agent-notes'),
+      placeholder: t('agent-notes-placeholder'),
+      dir: 'auto',
+    }
     this.field = /** @type {HTMLTextAreaElement} */ (h('textarea', {...attributes, 'data-typed': '', ...bind('W')}))
     this.field.oninput = () => interaction.writeNotes(this.field.value)
     this.field.onclick = () => this.field.focus()
@@ -67,10 +72,14 @@ export class NotesCard {
 
   #dispositionChoices() {
     const {workspace, interaction} = this
-    const codes = workspace.choices.dispositions.filter(({queues}) => !queues?.length || queues.includes(interaction.contact.queue))
+    const codes = workspace.choices.dispositions.filter(
+      ({queues}) => !queues?.length || queues.includes(interaction.contact.queue),
+    )
     const chosen = interaction.saved.disposition
     const choices = withDigits(codes).map(code => {
-      const {onclick: onchange, ...busy} = workspace.trigger(`disposition ${interaction.key} ${code.id}`, () => interaction.setDisposition(code.id))
+      const {onclick: onchange, ...busy} = workspace.trigger(`disposition ${interaction.key} ${code.id}`, () =>
+        interaction.setDisposition(code.id),
+      )
       const attributes = {type: 'radio', name: interaction.key, checked: code.id === chosen, onchange, ...busy}
       return h(
         'label',
@@ -80,7 +89,15 @@ export class NotesCard {
         code.digit && keyHint(`Alt+${code.digit}`),
       )
     })
-    return choices.length > 0 && h('fieldset', null, h('legend', {class: 'label'}, t('agent-disposition')), h('div', {class: 'choices choices--3'}, ...choices))
+    return (
+      choices.length > 0 &&
+      h(
+        'fieldset',
+        null,
+        h('legend', {class: 'label'}, t('agent-disposition')),
+        h('div', {class: 'choices choices--3'}, ...choices),
+      )
+    )
   }
 
   #actions() {
@@ -88,8 +105,20 @@ export class NotesCard {
     const {contact, key, isLive, saved} = interaction
     const isWrapUp = contact.state === 'wrap-up'
     const schedule = async () => (await import('./dialogs/callback.js')).scheduleCallback(interaction)
-    const callback = button(t('agent-schedule-callback'), {key: 'callback', icon: 'callback', disabled: !isLive, ...bind('B'), ...workspace.trigger(`callback ${key}`, schedule)})
-    const complete = button(t('agent-complete'), {key: 'complete', kind: isWrapUp ? 'primary' : undefined, disabled: !isWrapUp, ...bind('F'), ...workspace.trigger(`complete ${key}`, () => interaction.complete())})
+    const callback = button(t('agent-schedule-callback'), {
+      key: 'callback',
+      icon: 'callback',
+      disabled: !isLive,
+      ...bind('B'),
+      ...workspace.trigger(`callback ${key}`, schedule),
+    })
+    const complete = button(t('agent-complete'), {
+      key: 'complete',
+      kind: isWrapUp ? 'primary' : undefined,
+      disabled: !isWrapUp,
+      ...bind('F'),
+      ...workspace.trigger(`complete ${key}`, () => interaction.complete()),
+    })
     callback.append(keyHint('Alt+B'))
     if (isWrapUp) complete.append(keyHint('Alt+F'))
     const onchange = (/** @type {Event} */ {target}) => {
@@ -102,7 +131,13 @@ export class NotesCard {
       h(
         'label',
         {key: 'resolved', class: 'row resolved push'},
-        h('input', {type: 'checkbox', checked: saved.isSolved === true, onchange, 'aria-busy': isSaving ? 'true' : null, ...bind('S')}),
+        h('input', {
+          type: 'checkbox',
+          checked: saved.isSolved === true,
+          onchange,
+          'aria-busy': isSaving ? 'true' : null,
+          ...bind('S'),
+        }),
         t('agent-resolved'),
         keyHint('Alt+S'),
       ),

@@ -48,7 +48,12 @@ export class Notices {
   }
 
   render() {
-    const banners = [this.#outage(), ...this.#closedMedia(), ...this.#reassignments(), ...this.announcements(false).map(one => this.#announcement(one))]
+    const banners = [
+      this.#outage(),
+      ...this.#closedMedia(),
+      ...this.#reassignments(),
+      ...this.announcements(false).map(one => this.#announcement(one)),
+    ]
     patch(this.element, ...banners)
   }
 
@@ -59,7 +64,8 @@ export class Notices {
       localStorage.setItem(this.storageKey, JSON.stringify(acknowledged))
       this.#onDismissed()
     }
-    return banner({key: identify(announcement), 
+    return banner({
+      key: identify(announcement),
       tone: 'accent',
       title: isolate(announcement.text),
       detail: joinParts([t('agent-announcement'), announcementSource(this.workspace, announcement)]),
@@ -90,7 +96,8 @@ export class Notices {
     const {workspace} = this
     return (workspace.session.state?.closed_media ?? []).map(medium => {
       const resume = workspace.trigger(`open ${medium}`, () => act({do: 'open-medium', medium}))
-      return banner({key: `medium ${medium}`, 
+      return banner({
+        key: `medium ${medium}`,
         tone: 'warn',
         title: t('agent-missed-offer'),
         detail: t('agent-medium-paused'),
@@ -105,12 +112,17 @@ export class Notices {
       if (!this.#reassigned.has(key)) this.#loadReassigned(contact)
       const found = this.#reassigned.get(key)
       if (!found) return null
-      const values = {time: formatRecent(found.since), queue: isolate(found.queue_name), colleague: isolate(found.colleague ?? '')}
+      const values = {
+        time: formatRecent(found.since),
+        queue: isolate(found.queue_name),
+        colleague: isolate(found.colleague ?? ''),
+      }
       const onclick = () => {
         dismiss(contact)
         this.#onDismissed()
       }
-      return banner({key: key, 
+      return banner({
+        key: key,
         tone: 'warn',
         title: joinParts([customerName(found), channelName(found.channel)]),
         detail: found.colleague ? t('agent-reassigned-colleague', values) : t('agent-reassigned-queue', values),

@@ -87,7 +87,9 @@ export class Panels {
 
   /** @param {import('./interaction.js').Interaction} interaction @param {string} selector */
   #focus(interaction, selector) {
-    const target = /** @type {HTMLElement | null | undefined} */ (this.#panels.get(interaction)?.element.querySelector(selector))
+    const target = /** @type {HTMLElement | null | undefined} */ (
+      this.#panels.get(interaction)?.element.querySelector(selector)
+    )
     target?.focus()
   }
 
@@ -101,7 +103,10 @@ export class Panels {
     // No control has moved if the column was empty.
     if (this.#layout && layout !== this.#layout) {
       this.#movedAt = performance.now()
-      this.#wasExpected = this.#movedAt - this.workspace.actedAt < EXPECTED_MS && visible.length === 1 && !visible[0].interaction.isOffered
+      this.#wasExpected =
+        this.#movedAt - this.workspace.actedAt < EXPECTED_MS &&
+        visible.length === 1 &&
+        !visible[0].interaction.isOffered
     }
     this.#layout = layout
   }

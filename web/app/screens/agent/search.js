@@ -25,7 +25,11 @@ export function openSearch(workspace, text = '') {
     const customer = input.value.trim()
     const isShort = customer !== '' && (customer.match(/[\p{L}\p{N}]/gu)?.length ?? 0) < CHARACTERS_MIN
     const isLong = new TextEncoder().encode(customer).length > BYTES_MAX
-    error.textContent = isShort ? t('agent-search-short', {count: CHARACTERS_MIN}) : isLong ? t('agent-search-long') : ''
+    error.textContent = isShort
+      ? t('agent-search-short', {count: CHARACTERS_MIN})
+      : isLong
+        ? t('agent-search-long')
+        : ''
     input.ariaInvalid = String(isShort || isLong)
     if (!isShort && !isLong) list.load(customer || undefined)
   }
@@ -35,9 +39,24 @@ export function openSearch(workspace, text = '') {
   }
   const render = () => {
     const title = list.customer === undefined ? t('agent-recent') : t('agent-search-results')
-    patch(results, h('div', {class: 'row row--baseline'}, h('h3', null, title), h('small', {class: 'push'}, t('agent-times-in', {zone: timeZone()}))), list.build())
+    patch(
+      results,
+      h(
+        'div',
+        {class: 'row row--baseline'},
+        h('h3', null, title),
+        h('small', {class: 'push'}, t('agent-times-in', {zone: timeZone()})),
+      ),
+      list.build(),
+    )
   }
-  const form = h('form', {class: 'search-form', role: 'search', onsubmit}, box, button(t('agent-search-submit'), {type: 'submit'}), error)
+  const form = h(
+    'form',
+    {class: 'search-form', role: 'search', onsubmit},
+    box,
+    button(t('agent-search-submit'), {type: 'submit'}),
+    error,
+  )
   const drawer = openDrawer({
     title: t('agent-search'),
     subtitle: t('agent-search-audited'),

@@ -34,7 +34,9 @@ export const bind = key => ({'data-key': key, 'aria-keyshortcuts': `Alt+${key}`}
 
 /** Returns the control of `key`, preferring the selected interaction's. @param {string} key @param {string} scope */
 function controlOf(key, scope) {
-  const controls = [...document.querySelectorAll(`${scope} [data-key="${key}"]`)].filter(control => control.checkVisibility())
+  const controls = [...document.querySelectorAll(`${scope} [data-key="${key}"]`)].filter(control =>
+    control.checkVisibility(),
+  )
   return /** @type {HTMLElement | undefined} */ (controls.find(control => control.closest(SELECTED)) ?? controls[0])
 }
 

@@ -1,6 +1,7 @@
 /** The left pane: the agent's interactions, queues and figures. */
-import {h, icon, patch} from '../../core/dom.js'
+
 import {get} from '../../core/api.js'
+import {h, icon, patch} from '../../core/dom.js'
 import {formatDuration, formatNumber, formatPercent, joinParts} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {stateTimer} from './call-card.js'
@@ -29,7 +30,12 @@ const FIGURES = {
 /** @param {OwnQueue} queue */
 function queueRow({id, name, waiting, longest_wait_ms: longest, needs_you: isUnserved, target_ms: target}) {
   const thresholds = (longest ?? 0) / target
-  const tone = isUnserved || thresholds >= CRITICAL_THRESHOLDS ? 'toned is-bad' : thresholds > 1 ? 'toned is-warn' : !waiting && 'muted'
+  const tone =
+    isUnserved || thresholds >= CRITICAL_THRESHOLDS
+      ? 'toned is-bad'
+      : thresholds > 1
+        ? 'toned is-warn'
+        : !waiting && 'muted'
   return h(
     'tr',
     {key: id},
@@ -56,7 +62,10 @@ export class Sidebar {
       this.#day = await get('/seat/day')
       workspace.invalidate()
     }
-    this.refreshers = [refreshEvery(readQueues, QUEUES_INTERVAL_MS, signal), refreshEvery(readDay, DAY_INTERVAL_MS, signal)]
+    this.refreshers = [
+      refreshEvery(readQueues, QUEUES_INTERVAL_MS, signal),
+      refreshEvery(readDay, DAY_INTERVAL_MS, signal),
+    ]
   }
 
   render() {
@@ -122,7 +131,17 @@ export class Sidebar {
       h(
         'table',
         {class: 'my-queues'},
-        h('thead', null, h('tr', null, h('th', {scope: 'col'}, h('h3', null, t('agent-my-queues'))), column(t('agent-in-queue')), column(t('agent-longest')))),
+        h(
+          'thead',
+          null,
+          h(
+            'tr',
+            null,
+            h('th', {scope: 'col'}, h('h3', null, t('agent-my-queues'))),
+            column(t('agent-in-queue')),
+            column(t('agent-longest')),
+          ),
+        ),
         h('tbody', null, ...queues.slice(0, QUEUES_MAX).map(queueRow)),
       ),
       hidden > 0 && h('small', null, t('agent-more-queues', {count: hidden})),
@@ -137,7 +156,12 @@ export class Sidebar {
         'div',
         null,
         h('dt', null, t(`agent-figure-${name}`)),
-        h('dd', {class: 'num'}, h('b', null, format(own)), team && h('small', null, t('agent-team-figure', {value: format(team)}))),
+        h(
+          'dd',
+          {class: 'num'},
+          h('b', null, format(own)),
+          team && h('small', null, t('agent-team-figure', {value: format(team)})),
+        ),
       ),
     )
     return h(

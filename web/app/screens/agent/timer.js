@@ -6,7 +6,9 @@ const TICK_MS = 250
 
 /** A countdown rounds up, so that it ends at 0:01. @param {number} since @param {number} until */
 const text = (since, until) =>
-  formatDuration(1_000 * Math.max(0, until ? Math.ceil((until - Date.now()) / 1_000) : Math.floor((Date.now() - since) / 1_000)))
+  formatDuration(
+    1_000 * Math.max(0, until ? Math.ceil((until - Date.now()) / 1_000) : Math.floor((Date.now() - since) / 1_000)),
+  )
 
 /**
  * Builds a timer that counts down to `until`, or else up from `since`. Without either, returns null.
@@ -15,7 +17,11 @@ const text = (since, until) =>
  */
 export function timer({since = 0, until = 0}, attributes) {
   if (!since && !until) return null
-  return h('span', {class: 'num', role: 'timer', 'data-since': since, 'data-until': until, ...attributes}, text(since, until))
+  return h(
+    'span',
+    {class: 'num', role: 'timer', 'data-since': since, 'data-until': until, ...attributes},
+    text(since, until),
+  )
 }
 
 /** @param {AbortSignal} signal */

@@ -33,7 +33,12 @@ export class Toolbar {
   constructor(workspace, parent) {
     this.workspace = workspace
     const {signal} = workspace
-    this.menu = menu({label: t('agent-status-menu'), trigger: this.#status, class: 'btn status', items: () => this.#items()})
+    this.menu = menu({
+      label: t('agent-status-menu'),
+      trigger: this.#status,
+      class: 'btn status',
+      items: () => this.#items(),
+    })
     addEventListener('keydown', event => this.#onMenuKey(event), {capture: true, signal})
     parent.append(this.#tools, h('span', {class: 'topbar__rule hide-sm'}), this.menu)
     const openMenu = async () => {
@@ -64,7 +69,12 @@ export class Toolbar {
     }
     return [
       workspace.interactions.length > 0 && {title: t('agent-status-after-contacts')},
-      {label: t('agent-available'), lead: dot('good'), current: next.state === 'ready', run: change(() => workspace.goAvailable())},
+      {
+        label: t('agent-available'),
+        lead: dot('good'),
+        current: next.state === 'ready',
+        run: change(() => workspace.goAvailable()),
+      },
       '-',
       ...this.#reasons().map(reason => ({
         label: nameOf(reason),
@@ -101,14 +111,29 @@ export class Toolbar {
     if (state && !this.hadSession) this.#loadPhone()
     this.hadSession = Boolean(state)
     const site = city && workspace.name('sites', city)
-    const connection = joinParts([site ? t('agent-connected-to', {site}) : '', this.#phone ? t('agent-extension-number', {phone: this.#phone}) : ''])
+    const connection = joinParts([
+      site ? t('agent-connected-to', {site}) : '',
+      this.#phone ? t('agent-extension-number', {phone: this.#phone}) : '',
+    ])
     const isReconnecting = Boolean(lost && state)
     patch(
       this.#tools,
-      state && h('span', {key: 'connection', class: 'row connection'}, dot(isReconnecting ? 'warn' : 'good'), h('small', null, isReconnecting ? t('agent-reconnecting') : connection)),
+      state &&
+        h(
+          'span',
+          {key: 'connection', class: 'row connection'},
+          dot(isReconnecting ? 'warn' : 'good'),
+          h('small', null, isReconnecting ? t('agent-reconnecting') : connection),
+        ),
       h(
         'button',
-        {key: 'search', type: 'button', class: 'search search--button push', 'aria-label': t('agent-search'), onclick: () => openSearch(workspace)},
+        {
+          key: 'search',
+          type: 'button',
+          class: 'search search--button push',
+          'aria-label': t('agent-search'),
+          onclick: () => openSearch(workspace),
+        },
         icon('search'),
         h('span', {class: 'grow truncate'}, t('agent-search')),
         keyHint('Ctrl+K'),
@@ -116,14 +141,24 @@ export class Toolbar {
       state &&
         h(
           'button',
-          {key: 'dial', type: 'button', class: 'btn dial', 'aria-label': t('agent-dial'), 'aria-busy': workspace.isBusy('dial') ? 'true' : null, ...bind('D'), onclick: () => dial(workspace)},
+          {
+            key: 'dial',
+            type: 'button',
+            class: 'btn dial',
+            'aria-label': t('agent-dial'),
+            'aria-busy': workspace.isBusy('dial') ? 'true' : null,
+            ...bind('D'),
+            onclick: () => dial(workspace),
+          },
           icon('phone'),
           h('span', {class: 'dial__label'}, t('agent-dial')),
         ),
     )
 
     const {reasons} = workspace.choices
-    const status = state ? presenceStatus(state.presence, reasons) : {label: over ? t('agent-offline') : t('agent-connecting'), tone: 'neutral'}
+    const status = state
+      ? presenceStatus(state.presence, reasons)
+      : {label: over ? t('agent-offline') : t('agent-connecting'), tone: 'neutral'}
     const contact = mostUrgent(state?.contacts ?? [])
     setText(this.heading, contact ? contactStatus(contact).label : status.label)
     const pending = state?.pending && presenceStatus({state: 'not-ready', ...state.pending}, reasons)

@@ -77,7 +77,8 @@ export class Workspace {
   /** Selects the next or previous interaction. @param {1 | -1} step */
   cycle(step) {
     const {interactions, selected} = this
-    if (selected) this.select(interactions[(interactions.indexOf(selected) + step + interactions.length) % interactions.length])
+    if (selected)
+      this.select(interactions[(interactions.indexOf(selected) + step + interactions.length) % interactions.length])
   }
 
   /** @param {string} id */
@@ -182,7 +183,11 @@ export class Workspace {
     ring(((contact.ends ?? 0) - Date.now()) / 1_000, isOnCall)
     const [queue] = await namesOf('queues', [contact.queue])
     if (!offer.isActive) return
-    const text = t('agent-offer-announcement', {status: contactStatus(contact).label, customer: customerName(contact), queue})
+    const text = t('agent-offer-announcement', {
+      status: contactStatus(contact).label,
+      customer: customerName(contact),
+      queue,
+    })
     announce(text)
     if (isFirst()) notify(text)
   }

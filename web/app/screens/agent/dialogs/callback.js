@@ -26,14 +26,37 @@ export function scheduleCallback(interaction) {
     title: t('agent-schedule-callback'),
     subtitle: t('agent-callback-routing'),
     body: [
-      promised && h('p', {class: 'callout is-warn'}, icon('alert'), t('agent-callback-exists', {time: formatDateTime(promised)})),
+      promised &&
+        h('p', {class: 'callout is-warn'}, icon('alert'), t('agent-callback-exists', {time: formatDateTime(promised)})),
       h(
         'div',
         {class: 'field-pair'},
-        field({label: t('agent-date'), name: 'day', type: 'date', value: dayOf(nextHour), min: dayOf(now()), required: true, autofocus: true}),
-        field({label: t('agent-time'), name: 'time', type: 'time', value: timeOf(nextHour), required: true, hint: timeZone()}),
+        field({
+          label: t('agent-date'),
+          name: 'day',
+          type: 'date',
+          value: dayOf(nextHour),
+          min: dayOf(now()),
+          required: true,
+          autofocus: true,
+        }),
+        field({
+          label: t('agent-time'),
+          name: 'time',
+          type: 'time',
+          value: timeOf(nextHour),
+          required: true,
+          hint: timeZone(),
+        }),
       ),
-      field({label: t('agent-number'), name: 'number', type: 'tel', value: known && formatPhone(known), required: true, maxlength: 64}),
+      field({
+        label: t('agent-number'),
+        name: 'number',
+        type: 'tel',
+        value: known && formatPhone(known),
+        required: true,
+        maxlength: 64,
+      }),
     ],
     submitLabel: t('agent-schedule'),
     async onSubmit(form) {

@@ -19,16 +19,39 @@ const LAST_QUEUE_KEY = 'quorumcall.called-for.'
  */
 export async function openDial({agent, ownQueues}, {number = '', queue, onOpen}) {
   const list = async (/** @type {string} */ filter) => (await get('/seat/targets', {filter})).queues
-  const {queues, selected} = await queueOptions(list, queue ?? localStorage.getItem(LAST_QUEUE_KEY + agent) ?? ownQueues[0]?.id)
-  const options = [...(selected ? [] : [{value: '', label: ''}]), ...queues.map(({id, name}) => ({value: id, label: name}))]
+  const {queues, selected} = await queueOptions(
+    list,
+    queue ?? localStorage.getItem(LAST_QUEUE_KEY + agent) ?? ownQueues[0]?.id,
+  )
+  const options = [
+    ...(selected ? [] : [{value: '', label: ''}]),
+    ...queues.map(({id, name}) => ({value: id, label: name})),
+  ]
   const dialable = parseNumber(number)
   const contactId = contactIds()
   onOpen?.()
   return openDialog({
     title: t('agent-dial'),
     body: [
-      field({label: t('agent-number'), name: 'number', type: 'tel', value: dialable && formatPhone(dialable), required: true, maxlength: 64, autocomplete: 'off', autofocus: true}),
-      field({label: t('agent-queue'), name: 'queue', type: 'select', options, value: selected, required: true, hint: t('agent-dial-queue-hint')}),
+      field({
+        label: t('agent-number'),
+        name: 'number',
+        type: 'tel',
+        value: dialable && formatPhone(dialable),
+        required: true,
+        maxlength: 64,
+        autocomplete: 'off',
+        autofocus: true,
+      }),
+      field({
+        label: t('agent-queue'),
+        name: 'queue',
+        type: 'select',
+        options,
+        value: selected,
+        required: true,
+        hint: t('agent-dial-queue-hint'),
+      }),
     ],
     submitLabel: t('agent-call'),
     async onSubmit(form) {
@@ -37,7 +60,8 @@ export async function openDial({agent, ownQueues}, {number = '', queue, onOpen})
       localStorage.setItem(LAST_QUEUE_KEY + agent, call.queue)
       // A click-to-dial link also reaches agents who are offline.
       await beAtWork()
-      const fieldOf = (/** @type {unknown} */ error) => (['queue-closed', 'channel-not-taken'].includes(codeOf(error)) ? 'queue' : 'number')
+      const fieldOf = (/** @type {unknown} */ error) =>
+        ['queue-closed', 'channel-not-taken'].includes(codeOf(error)) ? 'queue' : 'number'
       await orFieldError(act({do: 'call', contact: contactId(call), ...call}), fieldOf)
     },
   })

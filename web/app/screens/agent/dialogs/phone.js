@@ -16,21 +16,38 @@ export async function choosePhone(workspace) {
   const [current] = await Promise.all([get('/seat/phone'), workspace.choicesLoaded])
   const sites = [...new Set([...workspace.choices.cities, ...(current.site ? [current.site] : [])])]
   const names = await namesOf('sites', sites)
-  const options = [{value: '', label: t('agent-home-site')}, ...sites.map((value, index) => ({value, label: names[index]}))]
+  const options = [
+    {value: '', label: t('agent-home-site')},
+    ...sites.map((value, index) => ({value, label: names[index]})),
+  ]
   return openDialog({
     title: t('agent-my-phone'),
     subtitle: t('agent-phone-scope'),
     body: [
-      field({label: t('agent-extension'), name: 'phone', value: current.phone ?? '', hint: t('agent-extension-hint'), autofocus: true}),
+      field({
+        label: t('agent-extension'),
+        name: 'phone',
+        value: current.phone ?? '',
+        hint: t('agent-extension-hint'),
+        autofocus: true,
+      }),
       field({label: t('agent-site'), name: 'site', type: 'select', options, value: current.site ?? ''}),
-      h('label', {class: 'row'}, h('input', {type: 'checkbox', name: 'alone', checked: current.alone}), t('agent-answer-by-phone')),
+      h(
+        'label',
+        {class: 'row'},
+        h('input', {type: 'checkbox', name: 'alone', checked: current.alone}),
+        t('agent-answer-by-phone'),
+      ),
     ],
     submitLabel: t('agent-save'),
     async onSubmit(form) {
       const data = new FormData(form)
       const [phone, site] = [String(data.get('phone')).trim(), data.get('site')]
       if (!PHONE_NAME.test(phone)) throw new FieldError('phone', t('agent-extension-invalid'))
-      await orFieldError(act({do: 'use-phone', phone: phone || undefined, site: site || undefined, alone: data.has('alone')}), () => 'phone')
+      await orFieldError(
+        act({do: 'use-phone', phone: phone || undefined, site: site || undefined, alone: data.has('alone')}),
+        () => 'phone',
+      )
     },
   })
 }

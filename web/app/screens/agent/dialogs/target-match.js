@@ -3,7 +3,11 @@
 /** @typedef {{to: import('../model.js').Target, name: string}} Option */
 
 /** @param {string} text */
-const fold = text => text.replace(/[`´ʼ‘’]/g, "'").normalize('NFKC').toLowerCase()
+const fold = text =>
+  text
+    .replace(/[`´ʼ‘’]/g, "'")
+    .normalize('NFKC')
+    .toLowerCase()
 
 /** @param {string} text @returns {string[]} */
 const wordsOf = text => fold(text).match(/[\p{L}\p{N}]+/gu) ?? []

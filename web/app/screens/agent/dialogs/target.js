@@ -36,10 +36,21 @@ async function loadOptions(text, allowsNumber) {
   await namesOf('sites', [...new Set(colleagues.map(({site}) => site))])
   const number = allowsNumber && parseNumber(text)
   /** @type {Option[]} */
-  const options = number ? [{group: 'number', to: {number}, name: formatPhone(number), detail: t('agent-target-external'), tone: 'neutral'}] : []
+  const options = number
+    ? [{group: 'number', to: {number}, name: formatPhone(number), detail: t('agent-target-external'), tone: 'neutral'}]
+    : []
   for (const {id, name, waiting, open, longest_wait_ms: longest} of queues) {
-    const backlog = joinParts([t('agent-target-waiting', {count: waiting}), longest === null ? '' : formatDuration(longest)])
-    options.push({group: 'queues', to: {queue: id}, name, detail: open ? backlog : t('agent-target-closed'), tone: open ? 'accent' : 'neutral'})
+    const backlog = joinParts([
+      t('agent-target-waiting', {count: waiting}),
+      longest === null ? '' : formatDuration(longest),
+    ])
+    options.push({
+      group: 'queues',
+      to: {queue: id},
+      name,
+      detail: open ? backlog : t('agent-target-closed'),
+      tone: open ? 'accent' : 'neutral',
+    })
   }
   for (const {id, name, ready, site} of colleagues) {
     const detail = joinParts([ready ? t('agent-available') : t('agent-target-busy'), called('sites', site)])
@@ -51,7 +62,13 @@ async function loadOptions(text, allowsNumber) {
 class TargetPicker {
   /** @type {import('../model.js').Target | undefined} */
   chosen
-  #box = searchBox({label: t('agent-target-search'), autocomplete: 'off', maxlength: 64, autofocus: true, 'data-typed': ''})
+  #box = searchBox({
+    label: t('agent-target-search'),
+    autocomplete: 'off',
+    maxlength: 64,
+    autofocus: true,
+    'data-typed': '',
+  })
   #input = /** @type {HTMLInputElement} */ (this.#box.querySelector('input'))
   #status = h('small', {class: 'targets__status', role: 'status'})
   #list = h('div', {class: 'targets__list'})
@@ -96,7 +113,9 @@ class TargetPicker {
     if (targets(options) !== targets(this.#options)) this.#changedAt = performance.now()
     this.#options = options
     const rows = options.flatMap((option, index) => [
-      option.group !== 'number' && option.group !== options[index - 1]?.group && h('h3', {key: option.group, class: 'label'}, t(`agent-target-${option.group}`)),
+      option.group !== 'number' &&
+        option.group !== options[index - 1]?.group &&
+        h('h3', {key: option.group, class: 'label'}, t(`agent-target-${option.group}`)),
       this.#row(option),
     ])
     patch(this.#list, ...rows)
@@ -132,7 +151,7 @@ class TargetPicker {
     if (step) {
       event.preventDefault()
       const stops = [this.#input, ...this.#list.querySelectorAll('button')]
-      stops[stops.findIndex(stop => stop === document.activeElement) + step]?.focus()
+      stops[stops.indexOf(/** @type {HTMLButtonElement} */ (document.activeElement)) + step]?.focus()
     }
     // Enter also confirms a word in an input method editor.
     if (event.key !== 'Enter' || event.isComposing || event.target !== this.#input) return
