@@ -39,6 +39,8 @@ export class Toolbar {
       class: 'btn status',
       items: () => this.#items(),
     })
+    // The button's text, which includes the status, is its name.
+    this.menu.removeAttribute('aria-label')
     addEventListener('keydown', event => this.#onMenuKey(event), {capture: true, signal})
     parent.append(this.#tools, h('span', {class: 'topbar__rule hide-sm'}), this.menu)
     const openMenu = async () => {
@@ -131,7 +133,6 @@ export class Toolbar {
           key: 'search',
           type: 'button',
           class: 'search search--button push',
-          'aria-label': t('agent-search'),
           onclick: () => openSearch(workspace),
         },
         icon('search'),
@@ -164,10 +165,10 @@ export class Toolbar {
     const pending = state?.pending && presenceStatus({state: 'not-ready', ...state.pending}, reasons)
     const since = state?.presence.since ? Date.parse(state.presence.since) - ahead : undefined
     const label = pending ? t('agent-status-next', {status: isolate(pending.label)}) : status.label
-    this.menu.ariaLabel = t('agent-status-label', {status: label})
     this.menu.title = state?.pending ? statusCause(workspace, state.pending) : ''
     patch(
       this.#status,
+      h('span', {class: 'visually-hidden'}, t('agent-status-label')),
       dot((pending || status).tone),
       h('b', {class: 'truncate'}, label),
       !pending && timer({since}, {class: 'muted num', 'aria-hidden': 'true'}),

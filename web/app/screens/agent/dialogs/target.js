@@ -181,7 +181,14 @@ class TargetPicker {
 /** @param {import('../interaction.js').Interaction} interaction @param {'consult' | 'transfer'} purpose */
 export async function chooseTarget(interaction, purpose) {
   const picker = new TargetPicker(isCall(interaction.contact))
-  await openDialog({title: t(`agent-${purpose}`), subtitle: customerName(interaction.contact), body: picker.element})
+  const closed = openDialog({
+    title: t(`agent-${purpose}`),
+    subtitle: customerName(interaction.contact),
+    body: picker.element,
+  })
+  // A choice closes the dialog, so its only button cancels.
+  picker.element.closest('dialog')?.querySelector('.dialog__foot button')?.replaceChildren(t('action-cancel'))
+  await closed
   const to = picker.chosen
   if (!to) return
   if (purpose === 'transfer') return interaction.sendAfterNotes('transfer', {to})
