@@ -26,7 +26,8 @@ async function precache() {
   const download = async () => {
     for (let path = pending.pop(); path; path = pending.pop()) {
       const response = await fetch(path)
-      if (!(path.startsWith(ASSETS_PATH) ? response.ok : isOwnVersion(response))) throw new Error(`${path} is unavailable`)
+      if (!(path.startsWith(ASSETS_PATH) ? response.ok : isOwnVersion(response)))
+        throw new Error(`${path} is unavailable`)
       await cache.put(path, response)
     }
   }

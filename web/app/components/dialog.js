@@ -22,7 +22,12 @@ const header = ({kind, id, title, subtitle, lead, onClose}) =>
     'div',
     {class: `${kind}__head`},
     lead,
-    h('div', {class: 'lines grow'}, h('h2', {id, tabindex: -1}, title), subtitle && h('span', {class: 'muted'}, subtitle)),
+    h(
+      'div',
+      {class: 'lines grow'},
+      h('h2', {id, tabindex: -1}, title),
+      subtitle && h('span', {class: 'muted'}, subtitle),
+    ),
     button(t('action-close'), {icon: 'close', kind: 'ghost', iconOnly: true, onclick: onClose}),
   )
 
@@ -117,7 +122,11 @@ export function openDrawer({title, subtitle, lead, body, footer, onClose, signal
   }
   const element = h(
     'aside',
-    {class: 'drawer', 'aria-labelledby': id, onkeydown: (/** @type {KeyboardEvent} */ {key}) => key === 'Escape' && close()},
+    {
+      class: 'drawer',
+      'aria-labelledby': id,
+      onkeydown: (/** @type {KeyboardEvent} */ {key}) => key === 'Escape' && close(),
+    },
     header({kind: 'drawer', id, title, subtitle, lead, onClose: close}),
     h('div', {class: 'drawer__body', tabindex: 0}, body),
     footer && h('div', {class: 'drawer__foot'}, footer),

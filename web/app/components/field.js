@@ -10,7 +10,12 @@ import {t} from '../core/i18n.js'
 /** @param {readonly Option[]} options @param {Record<string, any>} [attributes] Those of the `<select>`. */
 export function select(options, {class: className, ...attributes} = {}) {
   const items = options.map(({value, label, disabled}) => h('option', {key: value, value, disabled}, label))
-  return h('span', {class: ['select', className]}, h('select', {class: 'input', ...attributes}, items), icon('chevron-down', 'icon--sm'))
+  return h(
+    'span',
+    {class: ['select', className]},
+    h('select', {class: 'input', ...attributes}, items),
+    icon('chevron-down', 'icon--sm'),
+  )
 }
 
 /**
@@ -28,7 +33,9 @@ export function field({label, options, type = options ? 'select' : 'text', hint,
   return h(
     'div',
     {class: ['field', className], key: rest.name},
-    isChoice ? h('label', {class: 'row'}, control, label) : h('label', {class: 'field__label'}, h('span', {class: 'label'}, label), control),
+    isChoice
+      ? h('label', {class: 'row'}, control, label)
+      : h('label', {class: 'field__label'}, h('span', {class: 'label'}, label), control),
     hint && h('small', {id: hintId}, hint),
   )
 }

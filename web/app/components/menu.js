@@ -33,7 +33,16 @@ function renderItem(item, close) {
   const role = current === undefined ? 'menuitem' : 'menuitemradio'
   return h(
     href ? 'a' : 'button',
-    {class: 'menu__item', role, 'aria-checked': current, tabindex: -1, href, target, type: href ? null : 'button', onclick},
+    {
+      class: 'menu__item',
+      role,
+      'aria-checked': current,
+      tabindex: -1,
+      href,
+      target,
+      type: href ? null : 'button',
+      onclick,
+    },
     item.icon && icon(item.icon),
     lead,
     h('span', {class: 'grow'}, label),
@@ -76,7 +85,8 @@ function open(anchor, label, items) {
   })
   /** @param {Event} event */
   const closeIfOutside = event => event.composedPath().some(node => node === list || node === anchor) || close()
-  for (const name of ['pointerdown', 'focusin', 'resize']) addEventListener(name, closeIfOutside, {signal: listeners.signal})
+  for (const name of ['pointerdown', 'focusin', 'resize'])
+    addEventListener(name, closeIfOutside, {signal: listeners.signal})
   const container = anchor.closest('dialog') ?? document.querySelector('main') ?? document.body
   container.append(list)
   place(list, anchor)
@@ -102,6 +112,12 @@ export function menu({label, trigger, class: className = 'btn', items}) {
     opened?.close()
     if (!wasOpen) open(anchor, label, items())
   }
-  const attributes = {type: 'button', class: className, 'aria-haspopup': 'menu', 'aria-label': trigger ? label : null, onclick}
+  const attributes = {
+    type: 'button',
+    class: className,
+    'aria-haspopup': 'menu',
+    'aria-label': trigger ? label : null,
+    onclick,
+  }
   return h('button', attributes, trigger ?? [label, icon('chevron-down', 'icon--sm')])
 }

@@ -64,7 +64,8 @@ export async function confirmPlan({fields, plan, apply, reasonRequired = false, 
     body: [fields, view, notice, reasonField],
     async onSubmit(form) {
       const reason = String(new FormData(form).get('reason')).trim()
-      if (new TextEncoder().encode(reason).length > REASON_BYTES_MAX) throw new FieldError('reason', t('field-too-long'))
+      if (new TextEncoder().encode(reason).length > REASON_BYTES_MAX)
+        throw new FieldError('reason', t('field-too-long'))
       const seen = await latest
       const current = compute(form)
       latest = current.catch(() => null)

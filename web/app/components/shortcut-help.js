@@ -6,7 +6,9 @@ import {openDialog} from './dialog.js'
 
 export function showShortcutHelp() {
   const unique = new Map(listShortcuts().map(shortcut => [shortcut.keys + shortcut.label, shortcut]))
-  const items = [...unique.values()].map(({keys, label}) => h('li', null, h('span', {class: 'grow'}, label), h('kbd', null, describeKeys(keys))))
+  const items = [...unique.values()].map(({keys, label}) =>
+    h('li', null, h('span', {class: 'grow'}, label), h('kbd', null, describeKeys(keys))),
+  )
   const toggle = h('input', {type: 'checkbox', class: 'switch', role: 'switch', checked: areShortcutsEnabled()})
   toggle.onchange = () => setShortcutsEnabled(toggle.checked)
   return openDialog({

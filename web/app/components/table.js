@@ -107,7 +107,8 @@ export class DataTable extends HTMLElement {
     const sortBy = columns.find(({id}) => id === this.sort?.id)?.sortBy
     const rows = [...this.#rows]
     if (sortBy) rows.sort((one, other) => compare(sortBy(one), sortBy(other), this.sort?.descending))
-    const footers = columns.some(column => column.footer) && columns.map(column => this.#cell(column, column.footer?.()))
+    const footers =
+      columns.some(column => column.footer) && columns.map(column => this.#cell(column, column.footer?.()))
     const body = rows.slice(0, this.#limit).map(row => this.#row(row))
     patch(
       this.#table,
@@ -132,7 +133,11 @@ export class DataTable extends HTMLElement {
     const arrow = isSorted && icon(descending ? 'arrow-down' : 'arrow-up', 'icon--sm')
     return h(
       'th',
-      {scope: 'col', class: [numeric && 'num', className], 'aria-sort': isSorted && (descending ? 'descending' : 'ascending')},
+      {
+        scope: 'col',
+        class: [numeric && 'num', className],
+        'aria-sort': isSorted && (descending ? 'descending' : 'ascending'),
+      },
       sortBy ? h('button', {type: 'button', onclick}, label, arrow) : label,
     )
   }
@@ -146,7 +151,8 @@ export class DataTable extends HTMLElement {
   #row(row) {
     const {columns, keyOf, onActivate, rowAttributes} = this.options
     const cells = columns.map(column => this.#cell(column, column.cell(row)))
-    const activate = (/** @type {Event} */ {target}) => /** @type {Element} */ (target).closest(CONTROLS) || onActivate?.(row)
+    const activate = (/** @type {Event} */ {target}) =>
+      /** @type {Element} */ (target).closest(CONTROLS) || onActivate?.(row)
     const activation = onActivate && {
       'data-activates': true,
       tabindex: cells.some(cell => cell.matches('th') && cell.querySelector('a, button')) ? null : 0,

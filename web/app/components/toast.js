@@ -19,7 +19,12 @@ export function toast(title, {detail, tone = 'good', action} = {}) {
     {class: `toast is-${tone}`, role: tone === 'bad' ? 'alert' : 'status'},
     toneIcon(tone),
     h('span', {class: 'lines grow'}, h('b', null, title), detail && h('small', null, detail)),
-    action && h('span', {onclick: dismiss}, action instanceof Node ? action : button(action.label, {small: true, onclick: () => action.run()})),
+    action &&
+      h(
+        'span',
+        {onclick: dismiss},
+        action instanceof Node ? action : button(action.label, {small: true, onclick: () => action.run()}),
+      ),
     button(t('action-dismiss'), {icon: 'close', kind: 'ghost', small: true, iconOnly: true, onclick: dismiss}),
   )
   const region = document.getElementById('toasts')
@@ -28,7 +33,8 @@ export function toast(title, {detail, tone = 'good', action} = {}) {
   if (region && region.childElementCount > TOASTS_MAX) region.firstElementChild?.remove()
   const expire = () => {
     // An error stays until the user can see the current state again.
-    const isNeeded = element.matches(':hover, :focus-within') || (tone === 'bad' && store.state.connection === 'offline')
+    const isNeeded =
+      element.matches(':hover, :focus-within') || (tone === 'bad' && store.state.connection === 'offline')
     if (isNeeded && element.isConnected) setTimeout(expire, VISIBLE_MS)
     else dismiss()
   }

@@ -16,7 +16,8 @@ const AVATAR_TONES = ['accent', 'violet', 'teal', 'good', 'warn']
 const toneClass = tone => tone && `is-${tone}`
 
 /** Returns the icon that conveys a tone without colour. @param {OptionalTone} [tone] */
-export const toneIcon = tone => icon(tone === 'bad' || tone === 'warn' ? 'alert' : tone === 'good' ? 'check-circle' : 'info')
+export const toneIcon = tone =>
+  icon(tone === 'bad' || tone === 'warn' ? 'alert' : tone === 'good' ? 'check-circle' : 'info')
 
 /**
  * Builds a button, or a link that looks like one if `href` is given.
@@ -110,7 +111,12 @@ export function segmented(label, options, current, onSelect) {
 
 /** @param {{label: string} & Record<string, any>} options The rest are attributes of the input. */
 export const searchBox = ({label, ...attributes}) =>
-  h('label', {class: 'search'}, icon('search'), h('input', {type: 'search', placeholder: label, 'aria-label': label, ...attributes}))
+  h(
+    'label',
+    {class: 'search'},
+    icon('search'),
+    h('input', {type: 'search', placeholder: label, 'aria-label': label, ...attributes}),
+  )
 
 /** @param {{icon?: string, title: Child, detail?: Child, action?: Child}} options */
 export const emptyState = ({icon: name, title, detail, action}) =>
@@ -124,7 +130,12 @@ export const emptyState = ({icon: name, title, detail, action}) =>
   )
 
 export const loadingState = () =>
-  h('div', {class: 'empty empty--loading', role: 'status'}, h('i', {class: 'spinner'}), h('span', {class: 'muted'}, t('state-loading')))
+  h(
+    'div',
+    {class: 'empty empty--loading', role: 'status'},
+    h('i', {class: 'spinner'}),
+    h('span', {class: 'muted'}, t('state-loading')),
+  )
 
 /** @param {unknown} error @param {() => unknown} [retry] */
 export const errorState = (error, retry) =>

@@ -48,7 +48,9 @@ const failoverDelay = ({slow}) => (slow ? SLOW_FAILOVER_MS : undefined)
  */
 export function get(path, query, options = {}) {
   const entries = query instanceof URLSearchParams ? [...query] : Object.entries(query ?? {})
-  const search = String(new URLSearchParams(entries.flatMap(([name, value]) => (value == null ? [] : [[name, `${value}`]]))))
+  const search = String(
+    new URLSearchParams(entries.flatMap(([name, value]) => (value == null ? [] : [[name, `${value}`]]))),
+  )
   return settle(ask('GET', placeOf(search ? `${path}?${search}` : path), undefined, failoverDelay(options)), false)
 }
 
@@ -81,7 +83,8 @@ export const now = () => presentTime() || gatewayTime()
 /** Returns the text that explains a failure to the user. @param {unknown} error */
 export function describeError(error) {
   if (error instanceof Refusal) {
-    if (error.status === 504) return t(error instanceof ApiError && !error.isChange ? 'error-unreachable' : 'error-in-doubt')
+    if (error.status === 504)
+      return t(error instanceof ApiError && !error.isChange ? 'error-unreachable' : 'error-in-doubt')
     const id = `error-code-${error.code}`
     return hasMessage(id) ? t(id) : t('error-other', {detail: error.message})
   }

@@ -125,7 +125,9 @@ export function formatRecent(at, now = Date.now()) {
 
 /** Returns the centre's wall-clock time as `2027-01-31 16:20:00`. @param {number | string | Date} at */
 const wallClock = at =>
-  formatter(Intl.DateTimeFormat, {timeZone: zone, dateStyle: 'short', timeStyle: 'medium'}, 'sv-SE').format(new Date(at))
+  formatter(Intl.DateTimeFormat, {timeZone: zone, dateStyle: 'short', timeStyle: 'medium'}, 'sv-SE').format(
+    new Date(at),
+  )
 
 /** Returns the centre's calendar day, such as 2027-01-31. @param {number | string | Date} at */
 export const dayOf = at => wallClock(at).slice(0, 10)

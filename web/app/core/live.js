@@ -18,7 +18,9 @@ const sources = new Map()
 
 function publish() {
   const states = [...sources.values()]
-  store.set({connection: states.find(state => state === 'offline') ?? states.find(state => state === 'stale') ?? 'online'})
+  store.set({
+    connection: states.find(state => state === 'offline') ?? states.find(state => state === 'stale') ?? 'online',
+  })
 }
 
 /** Tracks the health of one source until `signal` aborts. @param {number} graceMs @param {AbortSignal} signal */

@@ -43,14 +43,16 @@ let active
 export const isWithin = (path, prefix) => path === prefix || path.startsWith(`${prefix}/`)
 
 /** @param {string} path */
-export const routeOf = path => routes.find(route => (route.standalone ? path === route.path : isWithin(path, route.path)))
+export const routeOf = path =>
+  routes.find(route => (route.standalone ? path === route.path : isWithin(path, route.path)))
 
 /** @param {{roles?: string[]}} route */
 export const canOpen = ({roles}) =>
   !roles || roles.some(role => (role === 'agent' ? store.state.user?.agent : hasRole(role)))
 
 /** Loads a route's messages and styles. @param {Route} route */
-export const loadResources = route => Promise.all([...route.messages.map(loadMessages), ...route.styles.map(loadStyles)])
+export const loadResources = route =>
+  Promise.all([...route.messages.map(loadMessages), ...route.styles.map(loadStyles)])
 
 /** @param {string} segment */
 function decode(segment) {
@@ -147,7 +149,14 @@ async function mount(route, frame, user) {
 /** @param {MouseEvent} event */
 function onClick(event) {
   const link = /** @type {Element} */ (event.target).closest('a[href]')
-  const isPlain = !(event.defaultPrevented || event.button || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey)
+  const isPlain = !(
+    event.defaultPrevented ||
+    event.button ||
+    event.ctrlKey ||
+    event.metaKey ||
+    event.shiftKey ||
+    event.altKey
+  )
   if (!link || !isPlain || link.matches('[target], [download], [href^="#"]')) return
   const url = new URL(link.getAttribute('href') ?? '', location.href)
   if (!isInDocument(url)) return

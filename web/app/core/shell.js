@@ -90,7 +90,11 @@ function accountMenu(user) {
     {label: t('shortcuts-title'), icon: 'help', run: showHelp},
     '-',
     {title: t('account-language')},
-    ...Object.entries(LANGUAGES).map(([code, label]) => ({label, current: code === language(), run: () => setLanguage(code)})),
+    ...Object.entries(LANGUAGES).map(([code, label]) => ({
+      label,
+      current: code === language(),
+      run: () => setLanguage(code),
+    })),
     '-',
     {title: t('account-theme')},
     ...THEMES.map(name => ({label: t(`account-theme-${name}`), current: name === theme(), run: () => setTheme(name)})),
@@ -103,14 +107,25 @@ function accountMenu(user) {
 function sidebarContent(user) {
   const all = destinations()
   const role = ROLES.find(name => user.roles.includes(name))
-  const overflow = all.slice(PHONE_ITEMS_MAX).map(({href, label, icon}) => ({href, icon, label: t(label), target: targetOf(href)}))
+  const overflow = all
+    .slice(PHONE_ITEMS_MAX)
+    .map(({href, label, icon}) => ({href, icon, label: t(label), target: targetOf(href)}))
   return [
-    h('div', {class: 'brand'}, h('span', {class: 'brand__mark'}, icon('logo')), h('span', {class: 'sidebar__text'}, 'Quorumcall')),
+    h(
+      'div',
+      {class: 'brand'},
+      h('span', {class: 'brand__mark'}, icon('logo')),
+      h('span', {class: 'sidebar__text'}, 'Quorumcall'),
+    ),
     h(
       'nav',
       {class: 'nav', 'aria-label': t('nav-main')},
       all.map(navItem),
-      h('button', {type: 'button', class: 'nav__item hide-sm', title: t('shortcuts-title'), onclick: showHelp}, itemContent('help', t('shortcuts-title'))),
+      h(
+        'button',
+        {type: 'button', class: 'nav__item hide-sm', title: t('shortcuts-title'), onclick: showHelp},
+        itemContent('help', t('shortcuts-title')),
+      ),
       menu({
         label: t('nav-more'),
         class: 'nav__item nav__more',
@@ -123,7 +138,12 @@ function sidebarContent(user) {
       class: 'account hide-sm',
       trigger: [
         avatar(user.name),
-        h('span', {class: 'lines sidebar__text'}, h('b', {class: 'truncate'}, user.name), role && h('small', null, t(`account-role-${role}`))),
+        h(
+          'span',
+          {class: 'lines sidebar__text'},
+          h('b', {class: 'truncate'}, user.name),
+          role && h('small', null, t(`account-role-${role}`)),
+        ),
       ],
       items: () => accountMenu(user),
     }),
@@ -137,10 +157,24 @@ export function statusBanners() {
   const isWorkspace = location.pathname === '/'
   const offlineDetail = t(isWorkspace ? 'status-offline-workspace' : 'status-offline-detail')
   return [
-    connection === 'offline' && banner({key: 'offline', tone: 'bad', title: t('status-offline'), detail: offlineDetail}),
-    connection === 'stale' && banner({key: 'stale', tone: 'warn', title: t('status-stale'), detail: t('status-stale-detail')}),
-    island && banner({key: 'island', tone: 'warn', title: t('status-island', {site: island}), detail: t('status-island-detail')}),
-    expiry && banner({key: 'expiry', tone: 'accent', title: t('status-expiry', {time: formatTime(expiry)}), detail: isWorkspace && t('status-expiry-workspace')}),
+    connection === 'offline' &&
+      banner({key: 'offline', tone: 'bad', title: t('status-offline'), detail: offlineDetail}),
+    connection === 'stale' &&
+      banner({key: 'stale', tone: 'warn', title: t('status-stale'), detail: t('status-stale-detail')}),
+    island &&
+      banner({
+        key: 'island',
+        tone: 'warn',
+        title: t('status-island', {site: island}),
+        detail: t('status-island-detail'),
+      }),
+    expiry &&
+      banner({
+        key: 'expiry',
+        tone: 'accent',
+        title: t('status-expiry', {time: formatTime(expiry)}),
+        detail: isWorkspace && t('status-expiry-workspace'),
+      }),
   ]
 }
 

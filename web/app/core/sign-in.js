@@ -89,8 +89,21 @@ export async function showSignIn(ssoError) {
   const form = passwordForm({
     path: '/seat/sign-in',
     fields: [
-      field({label: t('sign-in-name'), name: 'name', autocomplete: 'username', autocapitalize: 'none', spellcheck: 'false', ...limits}),
-      field({label: t('sign-in-password'), name: 'password', type: 'password', autocomplete: 'current-password', ...limits}),
+      field({
+        label: t('sign-in-name'),
+        name: 'name',
+        autocomplete: 'username',
+        autocapitalize: 'none',
+        spellcheck: 'false',
+        ...limits,
+      }),
+      field({
+        label: t('sign-in-password'),
+        name: 'password',
+        type: 'password',
+        autocomplete: 'current-password',
+        ...limits,
+      }),
     ],
     submitLabel: t('sign-in-title'),
     rejected: t('sign-in-rejected'),
@@ -124,7 +137,10 @@ export function showInvitation(invitation) {
     rejected: t('invitation-rejected'),
     onSuccess({person}) {
       const proceed = button(t('invitation-continue'), {kind: 'primary', onclick: () => location.reload()})
-      showCard(h('div', null, h('p', {role: 'status'}, t('invitation-user-name', {name: person})), proceed), t('invitation-done'))
+      showCard(
+        h('div', null, h('p', {role: 'status'}, t('invitation-user-name', {name: person})), proceed),
+        t('invitation-done'),
+      )
     },
   })
   const restoreLink = () => history.replaceState(null, '', `#${new URLSearchParams({welcome: invitation})}`)
