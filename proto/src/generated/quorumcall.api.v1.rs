@@ -4137,6 +4137,10 @@ pub struct GetReportRequest {
     /// closed in the period or within this many days of it.
     #[prost(uint32, optional, tag = "8")]
     pub repeat_days: ::core::option::Option<u32>,
+    /// Adds the handled contacts that closed in the period, by disposition, regardless of
+    /// `interval_ms` and `channel`. Scans the period's records; limited to 500,000 contacts.
+    #[prost(bool, tag = "9")]
+    pub dispositions: bool,
 }
 /// A report.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -4149,6 +4153,31 @@ pub struct GetReportResponse {
     /// Whether this node may lack records for the period because it is still fetching them from peers.
     #[prost(bool, tag = "3")]
     pub incomplete: bool,
+    /// Present if requested, except from nodes of releases before 0.1.5.
+    #[prost(message, optional, tag = "4")]
+    pub dispositions: ::core::option::Option<DispositionReport>,
+}
+/// Handled contacts by disposition.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct DispositionReport {
+    /// Ordered by id, then by disposition.
+    #[prost(message, repeated, tag = "1")]
+    pub counts: ::prost::alloc::vec::Vec<DispositionCount>,
+}
+/// The handled contacts of one queue, agent or site that have one disposition.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DispositionCount {
+    /// The contacts' last queue, their last agent, or that agent's site.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The last disposition that an agent set. Absent for contacts without one.
+    #[prost(string, optional, tag = "2")]
+    pub disposition: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(uint32, tag = "3")]
+    pub contacts: u32,
+    /// The subset of `contacts` that an agent marked as resolved.
+    #[prost(uint32, tag = "4")]
+    pub resolved: u32,
 }
 /// The statistics of one queue, agent or site in one interval.
 #[derive(Clone, PartialEq, ::prost::Message)]

@@ -72,6 +72,7 @@ const EXPECTED_ACCESS: &str = "
     GET    /v1/reports/queues             viewer supervisor operator admin
     GET    /v1/reports/agents             viewer supervisor operator admin
     GET    /v1/reports/sites              viewer supervisor operator admin
+    GET    /v1/reports/dispositions       viewer supervisor operator admin
     GET    /v1/reports/contacts           viewer supervisor operator admin
     GET    /v1/curves                     viewer supervisor operator admin
     GET    /v1/events                     viewer supervisor operator admin
