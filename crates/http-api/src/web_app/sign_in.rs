@@ -178,6 +178,7 @@ impl AppState {
             "renewed": user.vouched,
             "gateways": web_app.gateways(),
             "site": self.nodes.site(),
+            "notice": web_app.notice,
             "island": self.nodes.is_island(),
             "time_zone": self.nodes.time_zone(),
             "now": format_time(now_ms()),

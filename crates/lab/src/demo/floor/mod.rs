@@ -198,9 +198,15 @@ impl Floor {
     }
 
     /// Configures the contact centre with `agent_count` agents.
-    pub async fn configure(&self, agent_count: u8, now: LogTime) -> Result<(), FloorError> {
+    pub async fn configure(
+        &self,
+        agent_count: u8,
+        now: LogTime,
+        has_history: bool,
+    ) -> Result<(), FloorError> {
         let refused = |error: CentreFileError| FloorError::Centre(error.to_string());
-        let commands = plan::centre(agent_count, now).and_then(|file| file.to_commands(now));
+        let commands =
+            plan::centre(agent_count, now, has_history).and_then(|file| file.to_commands(now));
         let commands = commands.map_err(refused)?;
         let what = tr!("demo-configure-failed");
         let mut agents = Vec::new();
