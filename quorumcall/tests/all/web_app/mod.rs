@@ -32,3 +32,4 @@ mod slow_link;
 pub mod sso;
 mod team_leads;
 mod translations;
+mod workforce;
