@@ -36,10 +36,8 @@ export class Refusal extends Error {
    * @param {{status: number, code: string, detail: string}} problem
    * @param {number} [after] seconds until a retry makes sense
    */
-  constructor(problem, after = 0) {
-    const {status, code, detail} = problem
+  constructor({status, code, detail}, after = 0) {
     super(detail)
-    this.problem = problem
     this.status = status
     this.code = code
     this.after = after

@@ -383,7 +383,6 @@ stored_events! {
             PassedOut { agent, number }
             RecordingPlayed { ingress, principal, phone, recording }
             ListenerCalled { phone, outcome }
-            DtmfRequested { digits, id }
         }
     }
 }

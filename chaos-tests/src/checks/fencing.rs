@@ -214,7 +214,6 @@ fn repeats_work(ledger: &Ledger, work: &WorkCommand) -> bool {
         | WorkCommand::Conference { .. }
         | WorkCommand::EndConsult { .. }
         | WorkCommand::Mute { .. }
-        | WorkCommand::SendDtmf { .. }
         | WorkCommand::Record { .. } => false,
     }
 }
@@ -426,7 +425,6 @@ fn matches_request<'a>(
                     | WorkCommand::Record { .. }
                     | WorkCommand::SetNotes { .. }
                     | WorkCommand::CallBackAt { .. }
-                    | WorkCommand::SendDtmf { .. }
                     | WorkCommand::EndConsult { .. } => false,
                 };
                 (contact, Some(token), fits)

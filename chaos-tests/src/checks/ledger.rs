@@ -389,7 +389,6 @@ impl Ledger {
             | ContactEvent::Overheard { .. }
             | ContactEvent::Muted { .. }
             | ContactEvent::RecordingAsked { .. }
-            | ContactEvent::DtmfRequested { .. }
             | ContactEvent::PassedOut { .. }
             | ContactEvent::RecordingPlayed { .. }
             | ContactEvent::ListenerCalled { .. }

@@ -225,12 +225,7 @@ impl Reads for TestService {
         let inside = self.read(query.linearizable).await?;
         let (rows, freshness) = (inside.canned.report.clone(), Some(inside.freshness.clone()));
         let incomplete = inside.canned.incomplete;
-        Ok(Response::new(api::GetReportResponse {
-            freshness,
-            rows,
-            incomplete,
-            dispositions: None,
-        }))
+        Ok(Response::new(api::GetReportResponse { freshness, rows, incomplete }))
     }
 
     async fn list_records(

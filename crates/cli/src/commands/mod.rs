@@ -10,7 +10,6 @@ mod announcement;
 mod apply;
 mod audit;
 mod cluster;
-mod config;
 mod contact;
 mod context;
 mod customer;
@@ -38,7 +37,6 @@ use self::announcement::AnnouncementVerb;
 use self::apply::args::{ApplyArgs, DiffArgs};
 use self::audit::AuditVerb;
 use self::cluster::ClusterVerb;
-use self::config::ConfigVerb;
 use self::contact::ContactVerb;
 use self::context::ContextVerb;
 use self::customer::CustomerVerb;
@@ -172,9 +170,6 @@ nouns! {
     Apply(ApplyArgs),
     /// Show the changes that `apply` would make.
     Diff(DiffArgs),
-    /// Export the configuration, and choose what the web app may edit.
-    #[command(subcommand)]
-    Config(ConfigVerb),
 }
 
 impl Command {

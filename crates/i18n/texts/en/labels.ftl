@@ -122,7 +122,6 @@ column-open = OPEN
 column-origin = ORIGIN
 column-other-outcomes = OTHER
 column-outcome = OUTCOME
-column-owner = OWNER
 column-phase = PHASE
 column-position = POS
 column-presence = PRESENCE

@@ -120,7 +120,6 @@ column-open = ПРИЁМ
 column-origin = ИСТОЧНИК
 column-other-outcomes = ПРОЧИЕ
 column-outcome = РЕЗУЛЬТАТ
-column-owner = ВЛАДЕЛЕЦ
 column-phase = ЭТАП
 column-position = МЕСТО
 column-presence = СТАТУС

@@ -62,7 +62,6 @@ impl Expiry {
             SearchKey::Principal(_) => contacts.min(audit),
             SearchKey::Audit
             | SearchKey::Continuity
-            | SearchKey::WebChanges
             | SearchKey::Incidents
             | SearchKey::Incident(_)
             | SearchKey::IncidentNotes(_) => audit,

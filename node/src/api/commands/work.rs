@@ -87,6 +87,5 @@ commands! {
         set_notes: wire::SetNotes => Command::SetNotes,
         call_back_at: wire::CallBackAt => Command::CallBackAt,
         end_consult: wire::EndConsult => Command::EndConsult,
-        send_dtmf: wire::SendDtmf => Command::SendDtmf,
     }
 }

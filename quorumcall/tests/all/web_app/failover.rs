@@ -12,7 +12,6 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 use test_support::ClusterPermit;
 
-use super::agent::answer;
 use super::axe;
 use super::browser::{Browser, SuspendGuard};
 use super::fixture::{WebFixture, start_gateway};
@@ -37,16 +36,14 @@ const ADVANCE_AFTER_SLEEP: &str = "(() => {
 fn is_connected_to(site: &str, states: &[&str], tree: &[AxNode]) -> bool {
     let is = |one: &AxNode, name: &str| one.name.eq_ignore_ascii_case(name);
     let has_heading = |name: &str| tree.iter().any(|one| one.role == "heading" && is(one, name));
-    let connection = format!("connected to {site}").to_lowercase();
-    tree.iter().any(|one| one.name.to_lowercase().starts_with(&connection))
-        && states.iter().any(|state| has_heading(state))
+    tree.iter().any(|one| is(one, site)) && states.iter().any(|state| has_heading(state))
 }
 
 /// Returns whether the accessibility `tree` shows the page connected to `site` and a conversation
 /// in which the customer appears exactly once.
 fn is_conversation_intact(site: &str, tree: &[AxNode]) -> bool {
     let is_customer = |one: &&AxNode| one.role == "heading" && one.name == "Max Example";
-    is_connected_to(site, &["In progress", "On hold"], tree)
+    is_connected_to(site, &["Writing", "On hold"], tree)
         && tree.iter().filter(is_customer).count() == 1
 }
 
@@ -84,8 +81,9 @@ fn fail_over<'a>(
     page.wait_for_script("navigator.serviceWorker.controller !== null");
     page.reload();
     centre.enqueue_email("offer", "sales", &json!({ "name": "Max Example" }));
-    answer(&page);
-    page.find("heading", "In progress");
+    page.find("button", "Answer");
+    page.press("Enter");
+    page.find("heading", "Writing");
     page.fill("textbox", "Notes", "Wants two.");
     reload_in_kyiv(&page, kyiv, is_conversation_intact);
 
@@ -98,7 +96,7 @@ fn fail_over<'a>(
     });
     println!("the page recovered {:.1?} after losing its gateway", lost.elapsed());
     // On a busy machine, failover may outlast the action timeout.
-    if page.shows("The action was not performed") || page.shows("The action may have succeeded") {
+    if page.shows("so it was not done") || page.shows("It may have been done") {
         page.press("Alt+H");
     }
     page.find("heading", "On hold");
@@ -157,13 +155,13 @@ fn page_fails_over_from_frozen_site_and_reports_outage() {
     // On a busy machine, the session may move to Dnipro.
     let is_receiving = || {
         petro.wait_for_script(
-            "['Lviv', 'Dnipro', 'dnipro'].some(site => document.querySelector('.notices').textContent
-                .includes(`Kyiv is down. You are connected through ${site}.`))",
+            "['Lviv', 'Dnipro', 'dnipro'].some(city => document.getElementById('outage').textContent
+                === `Kyiv is down. You are connected through ${city}.`)",
         );
     };
     is_receiving();
     signal(node, Signal::CONT);
-    petro.wait_for_script("document.querySelector('.notices').textContent === ''");
+    petro.wait_for_exact_text("outage", "");
 
     // An outage of his home site is reported even when the page does not fail over.
     signal(node, Signal::STOP);
@@ -179,7 +177,7 @@ fn page_refreshes_after_sleep_and_ignores_stale_offer() {
     let kyiv = start_gateway(&centre.world, "kyiv", &kyiv_address, &lviv_address);
     let _lviv = start_gateway(&centre.world, "lviv", &lviv_address, &kyiv_address);
     let oksana = centre.start_agent_in(&laptop, "oksana", &kyiv);
-    reload_in_kyiv(&oksana, &kyiv, |site, seen| is_connected_to(site, &["Available"], seen));
+    reload_in_kyiv(&oksana, &kyiv, |site, seen| is_connected_to(site, &["Ready"], seen));
     // Record the page's requests.
     oksana.evaluate(
         "window.done = []; window.send = fetch;
@@ -197,8 +195,7 @@ fn page_refreshes_after_sleep_and_ignores_stale_offer() {
 
     let opened = Instant::now();
     drop(lid);
-    oksana
-        .wait_for_condition("ready in Lviv", |seen| is_connected_to("Lviv", &["Available"], seen));
+    oksana.wait_for_condition("ready in Lviv", |seen| is_connected_to("Lviv", &["Ready"], seen));
     println!("the page recovered {:.1?} after the system woke up", opened.elapsed());
     let done = oksana.evaluate("done.join()");
     assert!(!done.as_str().expect("a text").contains("accept"), "{done}");
@@ -220,8 +217,9 @@ fn long_sleep_restores_conversation_or_reports_its_outcome() {
     let lviv = start_gateway(&centre.world, "lviv", &lviv_address, &kyiv_address);
     let petro = centre.start_agent_in(&laptop, "petro", &kyiv);
     centre.enqueue_email("offer", "sales", &json!({ "name": "Max Example" }));
-    answer(&petro);
-    petro.find("heading", "In progress");
+    petro.find("button", "Answer");
+    petro.press("Enter");
+    petro.find("heading", "Writing");
     petro.fill("textbox", "Notes", "Wants two.");
     reload_in_kyiv(&petro, &kyiv, is_conversation_intact);
     let (lid, closed) = (simulate_sleep(&laptop, &petro), Instant::now());
@@ -239,7 +237,7 @@ fn long_sleep_restores_conversation_or_reports_its_outcome() {
     // This time the contact is orphaned before he returns.
     set("unreachable_for = \"5s\"\norphan_after = \"1s\"\n");
     let has_nothing = |agent: &Value| agent["contacts"] == json!([]);
-    let expected = ["Max Example · E-mail", "The contact returned to the queue Sales"];
+    let expected = ["Max Example · e-mail", "It went back to the queue Sales"];
     let lid = laptop.suspend();
     drop(lviv);
     centre.wait_for_resource("agents/petro", has_nothing);
@@ -247,13 +245,14 @@ fn long_sleep_restores_conversation_or_reports_its_outcome() {
     drop(lid);
     petro.wait_for_all(&expected);
     axe::assert_accessible(&petro);
-    petro.click("button", "Dismiss");
+    petro.click("button", "Close");
 
     // He closes his browser while handling the next contact.
     centre.enqueue_email("another", "sales", &json!({ "name": "Max Example" }));
     petro.press("Alt+R");
-    answer(&petro);
-    petro.find("heading", "In progress");
+    petro.find("button", "Answer");
+    petro.press("Enter");
+    petro.find("heading", "Writing");
     let desk = petro.open_tab("about:blank");
     drop(petro);
     centre.wait_for_resource("agents/petro", has_nothing);

@@ -4,7 +4,6 @@
 use rustix::process::{Signal, kill_process};
 use serde_json::json;
 
-use super::agent::answer;
 use super::axe;
 use super::fixture::{WebFixture, start_gateway};
 use super::page::Page;
@@ -27,48 +26,42 @@ const DELAY_TARGETS: &str = "window.gate = new Promise(open => (window.open = op
 /// Script that clicks the first row of a list just as that list changes, and records the message
 /// that the page shows.
 const CLICK_EARLY: &str = "(() => {
-    const list = document.querySelector('.targets__list')
+    const list = document.querySelector('#targets .choices')
     new MutationObserver((_, observer) => {
         if (list.inert) return
         observer.disconnect()
         list.querySelector('button').dispatchEvent(new MouseEvent('click', {bubbles: true, cancelable: true, detail: 1}))
-        window.early = document.querySelector('.targets__status').textContent
+        window.early = document.querySelector('#targets [role=status]').textContent
     }).observe(list, {attributes: true})
     return true
 })()";
-/// Script that clicks `Decline` just as an offer appears, as if aiming at the previous content.
+/// Script that clicks `Not now` just as an offer appears, as if aiming at the previous content.
 const DECLINE_EARLY: &str = "new MutationObserver((_, observer) => {
-        const button = document.querySelector('[data-key=N]')
+        const button = document.querySelector('[data-do=decline]')
         if (!button?.checkVisibility()) return
         observer.disconnect()
         button.dispatchEvent(new MouseEvent('click', {bubbles: true, cancelable: true, detail: 1}))
-    }).observe(document.querySelector('.panels'), {attributes: true, childList: true, subtree: true}), true";
-/// Script that clicks `End` as soon as the connection banner has moved it.
-const END_EARLY: &str = "(() => {
-        const end = document.querySelector('[data-key=E]')
-        const {top} = end.getBoundingClientRect()
-        new MutationObserver((_, observer) => {
-            if (end.getBoundingClientRect().top === top) return
-            observer.disconnect()
-            end.dispatchEvent(new MouseEvent('click', {bubbles: true, cancelable: true, detail: 1}))
-            window.early = document.body.textContent.includes('The page has just changed')
-        }).observe(document.body, {attributes: true, childList: true, subtree: true})
-        return true
-    })()";
-/// Script that clicks the `Resolved` checkbox as a pointer does, which also focuses it.
-const CLICK_RESOLVED: &str = "(box => {
-    box.dispatchEvent(new PointerEvent('pointerdown', {bubbles: true}))
-    box.focus()
-    box.click()
-})(document.querySelector('[data-key=S]'))";
+    }).observe(document.getElementById('contacts'), {attributes: true, childList: true, subtree: true}), true";
+/// Script that clicks `End` just as the connection-lost banner appears above the contact.
+const END_EARLY: &str = "new MutationObserver((_, observer) => {
+        if (document.getElementById('cut-off').hidden) return
+        observer.disconnect()
+        const [end, trouble] = [document.querySelector('[data-do=end]'), document.getElementById('trouble')]
+        // What became of `Hold` may stand there already.
+        const before = trouble.textContent
+        end.dispatchEvent(new MouseEvent('click', {bubbles: true, cancelable: true, detail: 1}))
+        window.early = trouble.textContent
+        trouble.textContent = before
+    }).observe(document.getElementById('cut-off'), {attributes: true}), true";
 /// Script that lists the distinct kinds of action that the page has sent to the gateway.
 const SENT_ACTIONS: &str = "[...new Set(acts.map(act => act.do))].join()";
 
 /// Enqueues an e-mail and has the agent answer it.
 fn answer_email(centre: &WebFixture, page: &Page<'_>, contact: &str, queue: &str) {
     centre.enqueue_email(contact, queue, &json!({ "name": "Max Example" }));
-    answer(page);
-    page.find("heading", "In progress");
+    page.find("button", "Answer");
+    page.press("Enter");
+    page.find("heading", "Writing");
 }
 
 #[test]
@@ -85,19 +78,19 @@ fn typing_goes_to_notes_regardless_of_focus() {
     centre.wait_for_resource("contacts/enquiry-1", |it| it["notes"] != "");
     bohdana.reload();
     bohdana.evaluate(RECORD_ACTIONS);
-    bohdana.find("heading", "In progress");
+    bohdana.find("heading", "Writing");
     bohdana.type_text("Уточнити суму. ");
     bohdana.wait_for_value("He wants a refund. Уточнити суму. ");
     // With a button focused, and after closing a dialog.
-    bohdana.evaluate("document.querySelector('[data-key=E]').focus()");
+    bohdana.evaluate("document.querySelector('[data-do=end]').focus()");
     bohdana.type_text("He is ");
-    bohdana.click("button", "Transfer");
-    bohdana.find("searchbox", "Queue, colleague or number");
+    bohdana.click("button", "Pass on");
+    bohdana.find("searchbox", "Colleague, queue or number");
     bohdana.press("Escape");
     bohdana.wait_for_actions();
     bohdana.type_text("the only one here");
     bohdana.wait_for_value("He wants a refund. Уточнити суму. He is the only one here");
-    bohdana.find("heading", "In progress");
+    bohdana.find("heading", "Writing");
     assert_eq!(
         bohdana.evaluate(SENT_ACTIONS).as_str().unwrap_or_default().replace("notes", ""),
         ""
@@ -106,34 +99,31 @@ fn typing_goes_to_notes_regardless_of_focus() {
     // An offer appears where the agent was about to click.
     bohdana.evaluate(DECLINE_EARLY);
     centre.enqueue_email("enquiry-early", "enquiries", &json!({}));
-    bohdana.wait_for_all(&["The page has just changed"]);
+    bohdana.wait_for_all(&["This page has just changed"]);
     centre.wait_for_resource("contacts/enquiry-early", |it| it["state"] == "offered");
     centre.withdraw("enquiry-early");
     bohdana
-        .wait_for_condition("one customer", |seen| !seen.iter().any(|one| one.name == "Decline"));
+        .wait_for_condition("one customer", |seen| !seen.iter().any(|one| one.name == "Not now"));
 
     // The next offer arrives mid-sentence, after the notes field has gone.
     bohdana.click("button", "End");
     bohdana.find("heading", "Wrap-up");
     // Nothing is preselected. The choice is recorded even without a disposition.
-    assert_eq!(bohdana.evaluate("document.querySelector('[data-key=S]').checked"), false);
-    // A space after a click on the checkbox is text, and does not clear it.
-    bohdana.evaluate(CLICK_RESOLVED);
-    bohdana.type_text(" ok");
-    bohdana.wait_for_value("He wants a refund. Уточнити суму. He is the only one here ok");
+    assert_eq!(bohdana.evaluate("document.querySelector('[data-do=solved]').ariaPressed"), "false");
+    bohdana.press("Alt+S");
     bohdana.wait_for_actions();
     bohdana.press("Alt+F");
-    bohdana.find("heading", "Available");
+    bohdana.find("heading", "Ready");
     centre.wait_for_resource("contacts/enquiry-1", |it| it["resolved"] == true);
     centre.enqueue_email("enquiry-2", "enquiries", &json!({ "name": "Max Example" }));
-    bohdana.find("button", "Decline");
+    bohdana.find("button", "Not now");
     bohdana.evaluate("acts.length = 0");
-    for button in ["N", "Enter"] {
-        bohdana.evaluate(&format!("document.querySelector('[data-key={button}]').focus()"));
+    for button in ["decline", "accept"] {
+        bohdana.evaluate(&format!("document.querySelector('[data-do={button}]').focus()"));
         bohdana.type_text("no new one");
         bohdana.press("Enter");
     }
-    bohdana.find("button", "Decline");
+    bohdana.find("button", "Not now");
     assert_eq!(bohdana.evaluate(SENT_ACTIONS), "");
 }
 
@@ -143,27 +133,27 @@ fn transfer_goes_to_typed_target_despite_slow_list() {
     let denys = centre.start_agent("denys", &centre.gateway);
     denys.evaluate(RECORD_ACTIONS);
     answer_email(&centre, &denys, "subscription", "subscriptions");
-    denys.click("button", "Transfer");
+    denys.click("button", "Pass on");
     denys.find("button", "Deliveries");
     denys.evaluate(CLICK_EARLY);
     denys.type_text("deliver");
-    denys.wait_for_script("window.early?.startsWith('The list has just changed')");
+    denys.wait_for_script("window.early === 'The list has just changed: look again.'");
     // Two queue names match.
     denys.press("Enter");
-    denys.wait_for_all(&["Several matches"]);
+    denys.wait_for_all(&["Several fit"]);
 
     // A partial word selects a target only after the agent has seen the list.
     denys.evaluate(DELAY_TARGETS);
-    denys.fill("searchbox", "Queue, colleague or number", "sland");
+    denys.fill("searchbox", "Colleague, queue or number", "sland");
     denys.press("Enter");
     denys.evaluate("open()");
-    denys.wait_for_all(&["The list has just changed"]);
+    denys.wait_for_all(&["The list has just changed: look again."]);
 
     denys.evaluate(DELAY_TARGETS);
-    denys.fill("searchbox", "Queue, colleague or number", "deliveries");
+    denys.fill("searchbox", "Colleague, queue or number", "deliveries");
     denys.press("Enter");
-    denys.evaluate("document.querySelector('.target').click()");
-    denys.wait_for_script("document.querySelector('dialog[open] .targets') !== null");
+    denys.evaluate("document.querySelector('#targets [name=to]').click()");
+    denys.wait_for_script("document.querySelector('#targets').open");
     assert_eq!(
         denys.evaluate(SENT_ACTIONS),
         "accept",
@@ -185,14 +175,14 @@ fn outage_discards_actions_but_keeps_notes() {
     kill_process(kyiv.pid(), Signal::STOP).expect("the process is running");
     fedir.click("button", "Hold");
     fedir.fill("textbox", "Notes", "Wants a copy.");
-    fedir.wait_for_all(&["The action may have succeeded"]);
-    fedir.wait_for_script("window.early === true");
-    fedir.wait_for_all(&["Connection lost", "Not saved yet"]);
+    fedir.wait_for_all(&["It may have been done"]);
+    fedir.wait_for_script("window.early === 'This page has just changed: look again.'");
+    fedir.wait_for_all(&["No city answers this page."]);
     axe::assert_accessible(&fedir);
     kill_process(kyiv.pid(), Signal::CONT).expect("the process is running");
     // Once the notes arrive, the gateway has read all buffered requests.
     centre.wait_for_resource("contacts/invoice-copy", |it| it["notes"] == "Wants a copy.");
-    fedir.find("heading", "In progress");
+    fedir.find("heading", "Writing");
     let events = centre.get("contacts/invoice-copy/records").to_string();
     assert!(!events.contains("held"), "{events}");
 }

@@ -23,7 +23,6 @@ use storage::StorageError;
 use storage::records::{ErasedCustomers, LoggedRecord, RecordQuery, RecordStore, SearchKey};
 
 use super::DAY;
-use super::dispositions::CONTACTS_MAX;
 
 /// Number of records read into memory at once. With 2,500 agents, one interval statistics record
 /// takes about 0.5 MB.
@@ -57,8 +56,6 @@ pub(super) enum AggregationError {
     Unreadable(#[from] StorageError),
     #[error("the period covers more than {REPEAT_CUSTOMERS_MAX} customers: request fewer days")]
     TooManyCustomers,
-    #[error("the period covers more than {CONTACTS_MAX} handled contacts: request fewer days")]
-    TooManyContacts,
 }
 
 /// The earlier period that a report is compared with.
@@ -211,7 +208,7 @@ fn visit_matching(
 
 /// Calls `visitor` on all on-disk and in-memory records of a period, in log order, until it breaks.
 /// Returns whether the records are complete.
-pub(super) fn visit_all(
+fn visit_all(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
     time: Range<LogTime>,

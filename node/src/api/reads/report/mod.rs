@@ -1,7 +1,6 @@
 //! Historical reports.
 
 mod aggregation;
-mod dispositions;
 mod state_history;
 
 use std::collections::BTreeMap;
@@ -21,14 +20,13 @@ use acd::time::{LogTime, Millis};
 use hours::{TimeOutOfRange, Zone, day_starts, daypart_starts, week_starts};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
-use storage::records::{ErasedCustomers, Expiry, LoggedRecord, RecordStore};
+use storage::records::{ErasedCustomers, LoggedRecord, RecordStore};
 use tonic::Status;
 
 use self::aggregation::{
     AggregationError, ComparisonPeriod, RepeatsQuery, ReportInputs, aggregate_with_comparison,
     days_later,
 };
-use self::dispositions::count_dispositions;
 use super::service::{PERMIT_TIMEOUT, ReadsService, Viewer, malformed};
 use crate::api::auth::visibility::{VisibleScope, has_queue};
 use crate::api::common::missing_records::unreadable_error;
@@ -107,11 +105,9 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                     let first = earlier.as_ref().map_or(inputs.time.start, |e| e.asked.time.start);
                     repeats_query(centre, within, first)
                 });
-                let has_expired = inputs.time.start < Expiry::at(now, centre.retention()).contacts;
-                Ok((inputs, earlier, repeats.transpose()?, has_expired, scope.clone()))
+                Ok((inputs, earlier, repeats.transpose()?, scope.clone()))
             });
-        let (freshness, (inputs, earlier, repeats, has_expired, scope)) = taken.await?;
-        let dispositions = request.dispositions.then(|| (subject, inputs.time.clone()));
+        let (freshness, (inputs, earlier, repeats, scope)) = taken.await?;
         let (records, state) = (self.records.clone(), self.node.state().clone());
         let visible_scope = VisibleScope::new(&scope, &state);
         // Dropped with this future, so that the work stops if the client disconnects.
@@ -122,20 +118,13 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             let recent = state.recent_records();
             let is_wanted = || is_wanted.strong_count() > 0;
             let added =
-                aggregate_with_comparison(&records, &recent, inputs, earlier, repeats, is_wanted)?;
-            let counted =
-                dispositions.map(|query| count_dispositions(&records, &recent, query, is_wanted));
+                aggregate_with_comparison(&records, &recent, inputs, earlier, repeats, is_wanted);
             drop(turn);
-            Ok((added, counted.transpose()?))
+            added
         });
         let added = added.await.map_err(|error| Status::internal(error.to_string()))?;
         drop(call);
-        let ((report, mut incomplete), counted) = added.map_err(aggregation_status)?;
-        let dispositions = counted.map(|(mut counts, lacks_some)| {
-            incomplete |= lacks_some || has_expired;
-            counts.retain(|count| is_in_scope(&visible_scope, subject, &count.id));
-            api::DispositionReport { counts }
-        });
+        let (report, incomplete) = added.map_err(aggregation_status)?;
         if report.has_too_many_rows() {
             let why = format!(
                 "the report would have more than {REPORT_ROWS_MAX} rows: use a longer interval"
@@ -146,7 +135,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let rows = rows.filter(|((_, id), _)| is_in_scope(&visible_scope, subject, id));
         let rows = rows.map(|((from, id), row)| to_wire(from, id, row));
         let (rows, incomplete) = (rows.collect(), incomplete || is_partial);
-        Ok(api::GetReportResponse { freshness: Some(freshness), rows, incomplete, dispositions })
+        Ok(api::GetReportResponse { freshness: Some(freshness), rows, incomplete })
     }
 }
 
@@ -186,9 +175,7 @@ impl AgentsToday {
 fn aggregation_status(why: AggregationError) -> Status {
     match why {
         AggregationError::Unreadable(error) => unreadable_error(&error),
-        AggregationError::TooManyCustomers | AggregationError::TooManyContacts => {
-            Status::invalid_argument(why.to_string())
-        }
+        AggregationError::TooManyCustomers => Status::invalid_argument(why.to_string()),
     }
 }
 
