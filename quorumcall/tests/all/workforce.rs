@@ -3,6 +3,8 @@
 use std::fmt::Write;
 use std::fs;
 use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
 
 use acd::channel::Channel;
 use acd::command::{AgentCommand, Command, ContactCommand, Enqueue};
@@ -181,4 +183,53 @@ fn automatic_move_is_reverted_by_the_next_leader() {
     let audit = floor.operator.run_ok(&["audit", "list", "--linearizable"]);
     assert!(audit.contains("rebalance start") && audit.contains("rebalance revert"), "{audit}");
     assert!(!audit.contains("request-too-old"), "{audit}");
+}
+
+/// Compares the time to enqueue and offer a contact with and without concurrent predictions.
+#[test]
+#[ignore = "benchmark"]
+fn measure_routing_latency_during_predictions() {
+    const SAMPLES: usize = 100;
+    let _turn = ClusterPermit::acquire_loaded();
+    let floor = Floor::open("prediction-latency", 2_500);
+    floor.call_sales(200);
+    floor.operator.watch_until(&["rebalance"], |balance| balance["queue"] == "sales");
+    let identity = Identity::load(&floor.cluster.identity_path(&principal("edge"))).unwrap();
+    let runtime = Runtime::new().unwrap();
+    // The operator's commands reach this node too.
+    let addresses = [floor.cluster.endpoint(1).unwrap().to_owned()];
+    let client = runtime.block_on(async { Client::new(&identity, &addresses, TEST_TIMEOUT) });
+    let client = client.unwrap();
+    let measure = |prefix: &str| {
+        let route = |number| {
+            let contact = ContactId::new(&format!("{prefix}{number}")).unwrap();
+            let call = Enqueue::new(contact, QueueId::new("billing").unwrap(), Channel::Voice);
+            std::thread::sleep(Duration::from_millis(100));
+            let start = Instant::now();
+            runtime.block_on(execute_all(
+                &client,
+                "edge",
+                vec![ContactCommand::Enqueue(call).into()],
+            ));
+            start.elapsed()
+        };
+        let mut times: Vec<_> = (0..SAMPLES).map(route).collect();
+        times.sort();
+        (times[SAMPLES / 2], times[SAMPLES * 99 / 100 - 1])
+    };
+    let alone = measure("alone");
+    let (is_done, operator) = (AtomicBool::new(false), &floor.operator);
+    let (beside, predictions) = std::thread::scope(|scope| {
+        let predictions = scope.spawn(|| {
+            let running = (1..).take_while(|_| !is_done.load(Ordering::Relaxed));
+            let what_if = ["plan", "tomorrow", "--hours", "10-10:30", "--add", "20@lviv/sales"];
+            let predict = |_| [&what_if[..], &["rebalance"]].map(|args| operator.run_ok(args));
+            running.flat_map(predict).count()
+        });
+        let beside = measure("beside");
+        is_done.store(true, Ordering::Relaxed);
+        (beside, predictions.join().unwrap())
+    });
+    println!("median and p99: {alone:.1?} alone, {beside:.1?} beside {predictions} predictions");
+    println!("ratio of the medians: {:.2}", beside.0.div_duration_f64(alone.0));
 }
