@@ -80,6 +80,8 @@ fn opened(appearance: Appearance, size: (u16, u16)) -> Session {
         ],
         ..Default::default()
     }))));
+    session.deliver_snapshot(sample::healthy_snapshot());
+    session.respond_with_series();
     session
 }
 

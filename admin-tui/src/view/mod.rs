@@ -116,6 +116,9 @@ pub(crate) fn shown_series(model: &Model) -> Vec<SeriesKey> {
         (View::Overview | View::Timeline, _) => {
             overview::charted_queue(model).into_iter().collect()
         }
+        (View::Rebalance, _) => {
+            model.balance.options().first().map(|best| best.queue.clone()).into_iter().collect()
+        }
         (View::WallDisplay, Some(dashboard)) => wall_display::charted_queues(model, dashboard),
         (_, Some(dashboard)) => list_view::detailed_queue(model, dashboard)
             .map(|queue| queue.id.clone())

@@ -89,7 +89,7 @@ pub(super) fn draw(
     let bar_width = u32::from((site_width / 2).saturating_sub(COUNT_WIDTH));
     let full = counts.max().unwrap_or(0).max(bar_width).max(1);
     let bar =
-        |count: u32, tone| rich("■".repeat((count * bar_width).div_ceil(full) as usize), tone);
+        |count: u32, tone| rich("▇".repeat((count * bar_width).div_ceil(full) as usize), tone);
     let pitch = if area.height >= height(balance, 2) { 2 } else { 1 };
     let placed: Vec<(u16, _)> = (2..).step_by(pitch).zip(queues.into_iter().take(rows)).collect();
     if let Some(option) = selected.filter(|_| has_arrow) {

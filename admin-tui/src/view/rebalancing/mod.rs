@@ -129,6 +129,7 @@ pub(super) fn draw(
         prediction::draw(
             canvas,
             take_top(&mut rest, height),
+            model,
             balance,
             option,
             &model.balance.courses[at],

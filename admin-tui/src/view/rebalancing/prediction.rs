@@ -16,6 +16,7 @@ use crate::components::pane::Pane;
 use crate::components::rich_text::{RichText, rich};
 use crate::components::theme::Tone;
 use crate::components::wrap::wrap_paragraph;
+use crate::state::model::Model;
 
 const QUEUE_WIDTH: u16 = 13;
 const LABEL_WIDTH: u16 = 9;
@@ -32,6 +33,7 @@ pub(super) fn height(option: &RebalancingOption) -> u16 {
 pub(super) fn draw(
     canvas: &mut Canvas<'_>,
     area: Rect,
+    model: &Model,
     balance: &Rebalancing,
     option: &RebalancingOption,
     course: &[PredictedLevel],
@@ -46,7 +48,7 @@ pub(super) fn draw(
     };
     let own = balance.queues.iter().find(|it| it.queue == option.queue);
     if let Some(queue) = own.filter(|_| !beside.is_empty()) {
-        forecast::draw(canvas, beside, queue, course, balance.horizon_ms);
+        forecast::draw(canvas, beside, model, queue, course, balance.horizon_ms);
     }
     let horizon = tr!("console-prediction-horizon", horizon = duration(balance.horizon_ms));
     let pane = Pane::new(tr!("console-pane-prediction")).summary(rich(horizon, Tone::Dim));

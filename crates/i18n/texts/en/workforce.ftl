@@ -3,7 +3,9 @@
 console-balance-legend = waiting contacts by entry site, available agents by current site
 console-demo-surge = billing gets a surge of calls; press 9 for recommendations
 console-forecast-assumptions = assumes { $rate } offered/min, AHT { $aht }
+console-forecast-measured = measured
 console-forecast-now = now
+console-forecast-predicted = predicted
 console-no-move-to-undo = This console has applied no move. Press 6 to list all moves.
 console-option-recommended = { $option } (recommended)
 console-pane-balance = Demand and capacity

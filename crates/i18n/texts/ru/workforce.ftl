@@ -3,7 +3,9 @@
 console-balance-legend = обращения по площадке входа, свободные операторы по текущей площадке
 console-demo-surge = в очереди billing всплеск звонков; нажмите 9, чтобы увидеть рекомендации
 console-forecast-assumptions = допущение: { $rate } входящих/мин, AHT { $aht }
+console-forecast-measured = факт
 console-forecast-now = сейчас
+console-forecast-predicted = прогноз
 console-no-move-to-undo = Эта консоль не применяла перемещений. Нажмите 6, чтобы увидеть все.
 console-option-recommended = { $option } (рекомендуется)
 console-pane-balance = Спрос и ресурсы

@@ -3,7 +3,9 @@
 console-balance-legend = звернення за майданчиком входу, вільні оператори за поточним майданчиком
 console-demo-surge = у черзі billing сплеск дзвінків; натисніть 9, щоб побачити рекомендації
 console-forecast-assumptions = припущення: { $rate } вхідних/хв, AHT { $aht }
+console-forecast-measured = факт
 console-forecast-now = зараз
+console-forecast-predicted = прогноз
 console-no-move-to-undo = Ця консоль не застосовувала переміщень. Натисніть 6, щоб побачити всі.
 console-option-recommended = { $option } (рекомендовано)
 console-pane-balance = Попит і ресурси
