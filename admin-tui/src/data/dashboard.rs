@@ -75,6 +75,14 @@ impl Site {
     pub(crate) fn agents_connected_at(&self, site: &str) -> u32 {
         self.agents_at.iter().find(|at| at.site == site).map_or(0, |at| at.connected)
     }
+
+    /// Returns how many of this site's own agents are connected at other sites, and how many have a
+    /// session at all.
+    pub(crate) fn displaced_agents(&self) -> (u32, u32) {
+        let elsewhere = self.agents_at.iter().filter(|at| at.site != self.id);
+        let all = self.agents_at.iter().map(|at| at.connected + at.unreachable);
+        (elsewhere.map(|at| at.connected).sum(), all.sum())
+    }
 }
 
 impl Deref for Site {

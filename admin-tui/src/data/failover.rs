@@ -16,6 +16,7 @@ use proto::api::v1::watch_request::Kind;
 use proto::stored::v1 as stored;
 use stored::contact_event::Event as OfContact;
 use stored::drill::NewLeader;
+use stored::drill_plan::Scenario;
 use stored::event::Event;
 
 /// How far back to search the event history for a site's loss.
@@ -179,6 +180,16 @@ impl FailoverProgress {
             }
         }
         last
+    }
+
+    /// Returns the drill's scenario, or `None` if this is not a drill.
+    pub(crate) fn scenario(&self) -> Option<&Scenario> {
+        self.drill.as_ref()?.plan.as_ref()?.scenario.as_ref()
+    }
+
+    /// Returns whether the whole site is affected, rather than only its PBX or one of its links.
+    pub(crate) fn is_site_loss(&self) -> bool {
+        matches!(self.scenario(), Some(Scenario::SiteLoss(_)) | None)
     }
 
     /// Returns whether the drill has ended or the drain has finished, so that polling can stop.

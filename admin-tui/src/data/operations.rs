@@ -8,6 +8,7 @@ use client::labels::{drilled_now, drilled_site};
 use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
+use stored::drill_plan::Scenario;
 
 use super::dashboard::Dashboard;
 use crate::components::theme::Tone;
@@ -277,9 +278,11 @@ fn drill_operation(drill: &stored::Drill, now_ms: u64) -> Operation {
     Operation {
         kind: "drill",
         description: number.clone(),
-        progress: match fails {
-            true => tr!("console-drill-site-down", site),
-            false => tr!("console-drill-site-recovering", site),
+        progress: match drill.plan.as_ref().and_then(|plan| plan.scenario.as_ref()) {
+            _ if !fails => tr!("console-drill-site-recovering", site),
+            Some(Scenario::PbxLoss(_)) => tr!("drill-progress-pbx", site),
+            Some(Scenario::LinkLoss(link)) => tr!("drill-progress-link", site, other = link.other),
+            Some(Scenario::SiteLoss(_)) | None => tr!("console-drill-site-down", site),
         },
         end_text: match fails {
             true => tr!("console-ends-in", time = duration(drill.until_ms.saturating_sub(now_ms))),

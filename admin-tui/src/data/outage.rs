@@ -2,7 +2,9 @@
 
 use std::time::Duration;
 
-use super::dashboard::Dashboard;
+use client::labels::drilled_site;
+
+use super::dashboard::{Dashboard, Site};
 use super::failover::{FailoverProgress, Loss};
 
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
@@ -26,11 +28,23 @@ pub(crate) fn current_outage(dashboard: &Dashboard) -> Option<Loss> {
     lost.or_else(|| drained().map(|site| Loss::Drain(site.id.clone())))
 }
 
+/// Whether most of the affected site's agents have sessions at other sites.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Reconnection {
+    Pending,
+    /// First seen in the snapshot with this log time.
+    At(u64),
+    /// Reached before the console's first snapshot.
+    Earlier,
+}
+
 /// Follows the current outage.
 #[derive(Default)]
 pub(crate) struct OutageTracker {
     loss: Option<Loss>,
     progress: Option<FailoverProgress>,
+    /// `None` before the console's first snapshot.
+    reconnection: Option<Reconnection>,
     site_states: Vec<&'static str>,
     polls_left: u8,
     due: Duration,
@@ -42,8 +56,10 @@ impl OutageTracker {
     pub(crate) fn on_snapshot(&mut self, dashboard: &Dashboard) {
         let loss = current_outage(dashboard);
         if loss != self.loss {
-            *self = Self { loss, ..Self::default() };
+            let reconnection = self.reconnection.map(|_| Reconnection::Pending);
+            *self = Self { loss, reconnection, ..Self::default() };
         }
+        self.track_agents(dashboard);
         let site_states = dashboard.site_states();
         if site_states != self.site_states {
             (self.site_states, self.polls_left, self.due) =
@@ -55,6 +71,24 @@ impl OutageTracker {
         } else if let (Some(Loss::Drain(site)), None) = (&self.loss, &self.progress) {
             self.progress = Some(FailoverProgress { site: site.clone(), ..Default::default() });
         }
+    }
+
+    fn track_agents(&mut self, dashboard: &Dashboard) {
+        let site = match &self.loss {
+            Some(Loss::Site(site)) => Some(site.as_str()),
+            _ => dashboard.drill.as_ref().map(drilled_site),
+        };
+        let (moved, all) =
+            site.and_then(|id| dashboard.site(id)).map_or((0, 0), Site::displaced_agents);
+        self.reconnection = Some(match (self.reconnection, 2 * moved > all) {
+            (None, true) => Reconnection::Earlier,
+            (Some(Reconnection::Pending), true) => Reconnection::At(dashboard.freshness.now_ms),
+            (known, _) => known.unwrap_or(Reconnection::Pending),
+        });
+    }
+
+    pub(crate) fn reconnection(&self) -> Reconnection {
+        self.reconnection.unwrap_or(Reconnection::Pending)
     }
 
     pub(crate) fn loss(&self) -> Option<&Loss> {

@@ -141,6 +141,15 @@ impl TimeSeries {
         (0..count).map(mean).collect()
     }
 
+    /// Returns when a metric last rose to `threshold`, or `None` if it has not been lower since
+    /// `from_ms` or is still lower.
+    pub(crate) fn recovered_ms(&self, metric: Metric, threshold: f64, from_ms: u64) -> Option<u64> {
+        let first = self.points.partition_point(|point| point.at_ms < from_ms);
+        let is_lower = |at: &usize| self.value(metric, *at).is_some_and(|value| value < threshold);
+        let last = (first..self.points.len()).rfind(is_lower)?;
+        Some(self.points.get(last + 1)?.at_ms)
+    }
+
     /// Returns the periods in which a site was out of service.
     pub(crate) fn outages(&self) -> Vec<Range<u64>> {
         let is_out = |point: &Point| point.sites_in_service < point.sites;
@@ -295,6 +304,15 @@ mod tests {
             series(&[(10, 2), (20, 4), (200, 9)]).resample(Metric::Waiting, &(0..200_000), 40);
         assert_eq!(values[..4], [None, Some(2.0), Some(3.0), Some(4.0)]);
         assert_eq!((values[20], values[39]), (None, Some(9.0)));
+    }
+
+    #[test]
+    fn recovery_follows_the_last_dip() {
+        let series = series(&[(10, 1), (20, 9), (30, 2), (40, 8), (50, 9)]);
+        let recovered =
+            |threshold, from_ms| series.recovered_ms(Metric::Waiting, threshold, from_ms);
+        assert_eq!(recovered(5.0, 0), Some(40_000));
+        assert_eq!((recovered(5.0, 35_000), recovered(10.0, 0)), (None, None));
     }
 
     #[test]

@@ -183,6 +183,59 @@ fn backlog_clearance_is_shown_even_if_console_opened_later() {
 }
 
 #[test]
+fn agents_phase_is_reached_when_most_have_reconnected() {
+    let snapshot = |after_ms, moved: u32| {
+        let mut answer = snapshot_after(after_ms, 90_000);
+        let sites = &mut answer.cluster.as_mut().expect("a cluster").sites;
+        let at = |site: &str, connected, unreachable| api::AgentsAtSite {
+            site: site.into(),
+            connected,
+            unreachable,
+        };
+        sites[2].agents_at = vec![at("kyiv", moved, 0), at("lviv", 0, 20 - moved)];
+        answer
+    };
+    let opened = |snapshots: &[(u64, u32)]| {
+        let mut session = Session::new(Appearance::new(Theme::Mono, true), (120, 36));
+        for (after_ms, moved) in snapshots {
+            session.deliver_snapshot(snapshot(*after_ms, *moved));
+        }
+        session.press("f");
+        session.line_containing("agents reconnected")
+    };
+    let line = opened(&[(4_000, 2), (7_000, 15), (9_000, 18)]);
+    assert!(line.contains('✓') && line.contains(" 7s ") && line.contains("18 of 20"), "{line}");
+    let overdue = opened(&[(4_000, 2), (30_000, 3)]);
+    assert!(overdue.contains('▲') && overdue.contains("not yet"), "{overdue}");
+    let unobserved = opened(&[(30_000, 18)]);
+    assert!(unobserved.contains('✓') && !unobserved.contains("30s"), "{unobserved}");
+}
+
+#[test]
+fn pbx_and_link_drills_have_their_own_phases() {
+    use stored::drill_plan::Scenario;
+    let pbx = Scenario::PbxLoss(stored::PbxLoss { site: "lviv".into() });
+    let link = Scenario::LinkLoss(stored::LinkLoss { site: "lviv".into(), other: "kyiv".into() });
+    for (scenario, start) in [(pbx, "PBX at lviv is down"), (link, "lviv~kyiv is down")] {
+        let mut drill = stored::Drill { suspect_ms: None, lost_ms: None, leader: None, ..drill() };
+        let plan = drill.plan.as_mut().expect("a plan");
+        plan.scenario = Some(scenario);
+        plan.test_call = Some(stored::TestCall { queue: "sales".into(), number: None });
+        drill.test_call = Some(stored::drill::TestCallResult {
+            answered_ms: Some(drill.started_ms + 9_000),
+            agent: Some("anna".into()),
+            ..Default::default()
+        });
+        let mut session = Session::new(Appearance::new(Theme::Mono, true), (120, 36));
+        session.deliver_snapshot(with_drill(drill));
+        session.press("f");
+        assert!(session.shows(start) && !session.shows("marked as lost"), "{}", session.text());
+        let call = session.line_containing("test call answered");
+        assert!(call.contains(" 9s ") && call.contains("sales: anna"), "{call}");
+    }
+}
+
+#[test]
 fn finished_drill_report_can_be_copied() {
     let mut session = Session::with_sample();
     session.deliver_snapshot(with_drill(drill()));

@@ -9,7 +9,7 @@ use crate::components::pane::Pane;
 use crate::components::rich_text::{cells, rich};
 use crate::components::theme::Tone;
 use crate::data::dashboard::Dashboard;
-use crate::data::failover::Loss;
+use crate::data::failover::{FailoverProgress, Loss};
 use crate::data::format::{NO_VALUE, capitalise, clock_seconds};
 use crate::state::model::Model;
 use crate::view::tabs::phases::{Phase, phases};
@@ -35,14 +35,27 @@ pub(in crate::view) fn draw(
     let began = progress.filter(|progress| progress.began_ms > 0);
     let began =
         began.map(|progress| tr!("console-outage-began", time = clock_seconds(progress.began_ms)));
+    let is_intact = progress.is_some_and(|progress| is_data_intact(dashboard, loss, progress));
+    let footer = is_intact
+        .then(|| rich("✓ ", Tone::Good).and(tr!("console-phase-no-data-lost"), Tone::Plain));
     let canvas = &mut Pane::keyed('f', &title)
         .summary(rich(began.unwrap_or_default(), Tone::Dim))
+        .footer(footer.unwrap_or_default())
         .draw(canvas, area);
     let Some(progress) = progress else {
         canvas.put(0, 0, &rich(tr!("console-loading"), Tone::Dim));
         return;
     };
-    let phases = phases(model, dashboard, loss, progress);
+    let mut phases = phases(model, dashboard, loss, progress);
+    if progress.is_site_loss() && !matches!(loss, Loss::Drain(_)) {
+        // Leave the minor phases to the failover view, so that the remarks fit.
+        phases.retain(|phase| match phase.id {
+            _ if phase.is_current => true,
+            "cut-off" | "silent" | "report" => false,
+            "back" | "active" => progress.returning_ms.is_some(),
+            _ => true,
+        });
+    }
     let Rect { width, height, .. } = canvas.area;
     let gauge_width = width.saturating_sub(NAME_WIDTH + 2 * TIME_WIDTH + 1).min(GAUGE_WIDTH_MAX);
     let gauge_width = if gauge_width < 4 { 0 } else { gauge_width };
@@ -88,4 +101,15 @@ pub(in crate::view) fn draw(
             (y, spare) = (y + 1, spare - 1);
         }
     }
+}
+
+/// Returns whether the cluster is known to have everything that was committed before the loss. A
+/// quorum proves that unless it results from a recovery, which removes the lost site's nodes.
+fn is_data_intact(dashboard: &Dashboard, loss: &Loss, progress: &FailoverProgress) -> bool {
+    let mut checks = progress.drill.iter().flat_map(|drill| &drill.logs);
+    !matches!(loss, Loss::Drain(_))
+        && progress.lost_ms.is_some()
+        && dashboard.freshness.has_recent_leader()
+        && dashboard.nodes.iter().any(|node| node.site == progress.site)
+        && checks.all(|check| check.same != Some(false))
 }

@@ -5,9 +5,8 @@ use cli::text::sanitise;
 use client::labels::drilled_site;
 use i18n::{localise_received, localise_static, tr};
 
-use super::drain;
 use super::local_list::{Columns, EXTRA_WIDTH, localised_columns};
-use super::phases::{Phase, longest_wait, phases};
+use super::phases::{Phase, drain, longest_wait, phases};
 use crate::components::columns::{Column, number, text, wide};
 use crate::components::list::{Cell, Graphic, ListState, Listing, cell, styled_cell};
 use crate::components::rich_text::{RichText, cells, rich};
@@ -110,6 +109,11 @@ pub(crate) fn related_view(model: &Model, id: &str) -> Option<View> {
         }
         "served" => Some(View::Contacts(longest_wait(model.dashboard()?)?.0.to_owned())),
         "report" => report_view(model),
+        "test-call" => {
+            Some(View::for_contact(&progress.drill.as_ref()?.test_call.as_ref()?.contact))
+        }
+        "agents" => Some(View::Agents),
+        "level" => Some(View::Queues),
         "offer" => None,
         _ => Some(View::for_object("site", &progress.site)),
     }

@@ -5,7 +5,6 @@ pub(super) mod alarm_details;
 pub(super) mod alarms;
 pub(super) mod audit;
 pub(super) mod contacts;
-mod drain;
 pub(super) mod events;
 pub(super) mod failover;
 pub(super) mod local_list;

@@ -256,23 +256,32 @@ console-pane-topology = Topology
 console-permission-denied = permission denied: { $why }
 console-phase-abort-hint = c to end early
 console-phase-aborted = aborted by { $by }: { $why }
+console-phase-agents = agents reconnected
+console-phase-agents-remark = { $moved } of { $all } work at other sites
 console-phase-awaiting-site = waiting for { $site }
 console-phase-backlog-cleared = backlog cleared
 console-phase-backlog-remark = no caller from before is waiting
 console-phase-before-console = before the console opened
+console-phase-carrier = calls arrive elsewhere
+console-phase-carrier-remark = { $elsewhere } at other sites, { $here } at { $site }
 console-phase-leader = { $node } is leader
 console-phase-leader-elsewhere = not interrupted: the leader is elsewhere
 console-phase-leader-gap = no leader for { $gap }
 console-phase-leader-remark = only if it hosted the leader
+console-phase-level = SL on target
+console-phase-level-remark = { $level }% in all queues, target { $target }%
+console-phase-link-down = { $site }~{ $other } is down
 console-phase-longest-wait = oldest in { $queue }: { $wait }
 console-phase-lost = { $site } marked as lost
 console-phase-lost-remark = its ringing contacts are requeued
 console-phase-manual = manual
 console-phase-new-leader = new leader
+console-phase-no-data-lost = no committed data lost
 console-phase-offers-withdrawn = { $count ->
     [one] { $count } offer withdrawn
    *[other] { $count } offers withdrawn
 }
+console-phase-pbx-down = PBX at { $site } is down
 console-phase-report = report finalised
 console-phase-report-hint = r to view
 console-phase-rerouted = calls rerouted
@@ -286,6 +295,7 @@ console-phase-stranded = { $count ->
     [one] { $count } contact without ingress
    *[other] { $count } contacts without ingress
 }
+console-phase-test-call = test call answered
 console-phase-unreachable = { $site } is unreachable
 console-plan-pending = already in progress: the plan appears when the cluster responds
 console-prompt-empty = enter a command or a view name

@@ -245,24 +245,33 @@ console-pane-topology = Топология
 console-permission-denied = нет права на просмотр: { $why }
 console-phase-abort-hint = c — закончить раньше
 console-phase-aborted = досрочно, { $by }: { $why }
+console-phase-agents = операторы на связи
+console-phase-agents-remark = { $moved } из { $all } на других площадках
 console-phase-awaiting-site = ожидание { $site }
 console-phase-backlog-cleared = все обслужены
 console-phase-backlog-remark = из той очереди никто не ждёт
 console-phase-before-console = ещё до открытия консоли
+console-phase-carrier = звонки идут в обход
+console-phase-carrier-remark = на других площадках: { $elsewhere }, на { $site }: { $here }
 console-phase-leader = лидер — { $node }
 console-phase-leader-elsewhere = без перерыва: лидер вне площадки
 console-phase-leader-gap = без лидера { $gap }
 console-phase-leader-remark = только если лидер был там
+console-phase-level = SL в норме
+console-phase-level-remark = { $level }% по всем очередям, цель { $target }%
+console-phase-link-down = { $site }~{ $other }: обрыв
 console-phase-longest-wait = дольше всех в { $queue }: { $wait }
 console-phase-lost = { $site } потеряна
 console-phase-lost-remark = её вызовы возвращаются в очередь
 console-phase-manual = вручную
 console-phase-new-leader = новый лидер
+console-phase-no-data-lost = зафиксированные данные целы
 console-phase-offers-withdrawn = { $count ->
     [one] { $count } предложение отозвано
     [few] { $count } предложения отозваны
    *[other] { $count } предложений отозвано
 }
+console-phase-pbx-down = АТС { $site } отключена
 console-phase-report = отчёт готов
 console-phase-report-hint = r — показать
 console-phase-rerouted = звонки переданы
@@ -277,6 +286,7 @@ console-phase-stranded = { $count ->
     [few] { $count } обращения без шлюза
    *[other] { $count } обращений без шлюза
 }
+console-phase-test-call = тестовый звонок
 console-phase-unreachable = { $site } без связи
 console-plan-pending = это уже выполняется: план появится, как только ответит кластер
 console-prompt-empty = введите команду или название экрана

@@ -245,24 +245,33 @@ console-pane-topology = Топологія
 console-permission-denied = немає права на перегляд: { $why }
 console-phase-abort-hint = c — закінчити раніше
 console-phase-aborted = достроково, { $by }: { $why }
+console-phase-agents = оператори на зв’язку
+console-phase-agents-remark = { $moved } із { $all } на інших майданчиках
 console-phase-awaiting-site = очікування { $site }
 console-phase-backlog-cleared = усіх обслужено
 console-phase-backlog-remark = із тодішньої черги ніхто не чекає
 console-phase-before-console = ще до відкриття консолі
+console-phase-carrier = дзвінки йдуть в обхід
+console-phase-carrier-remark = на інших майданчиках: { $elsewhere }, на { $site }: { $here }
 console-phase-leader = лідер — { $node }
 console-phase-leader-elsewhere = без перерви: лідер деінде
 console-phase-leader-gap = без лідера { $gap }
 console-phase-leader-remark = лише якщо лідер був там
+console-phase-level = SL у нормі
+console-phase-level-remark = { $level }% в усіх чергах, ціль { $target }%
+console-phase-link-down = { $site }~{ $other }: обрив
 console-phase-longest-wait = найдовше в { $queue }: { $wait }
 console-phase-lost = { $site } втрачено
 console-phase-lost-remark = його виклики повертаються в чергу
 console-phase-manual = вручну
 console-phase-new-leader = новий лідер
+console-phase-no-data-lost = зафіксовані дані збережено
 console-phase-offers-withdrawn = { $count ->
     [one] { $count } пропозицію відкликано
     [few] { $count } пропозиції відкликано
    *[other] { $count } пропозицій відкликано
 }
+console-phase-pbx-down = АТС { $site } вимкнено
 console-phase-report = звіт готовий
 console-phase-report-hint = r — показати
 console-phase-rerouted = дзвінки передано
@@ -277,6 +286,7 @@ console-phase-stranded = { $count ->
     [few] { $count } звернення без шлюзу
    *[other] { $count } звернень без шлюзу
 }
+console-phase-test-call = тестовий дзвінок
 console-phase-unreachable = { $site } без зв’язку
 console-plan-pending = це вже виконується: план з’явиться, щойно відповість кластер
 console-prompt-empty = введіть команду або назву екрана

@@ -1,13 +1,15 @@
 //! The phases of a drill or failover, each with its time since the failure and its objective.
 
+pub(super) mod drain;
+mod drill;
+mod service;
+
 use cli::commands::{OFFER_GOALS_MS, detection_goal_ms};
 use cli::output::duration;
-use i18n::{localise_received, tr};
+use i18n::tr;
 
-use super::drain;
 use crate::components::bar::Gauge;
 use crate::components::theme::Tone;
-use crate::data::backlog::BacklogState;
 use crate::data::dashboard::Dashboard;
 use crate::data::failover::{FailoverProgress, Loss};
 use crate::data::topology::node_name;
@@ -31,10 +33,12 @@ pub(crate) struct Phase {
     pub objective_ms: Option<u64>,
     /// Whether this is the first phase that has not been reached.
     pub is_current: bool,
+    /// Whether the phase has not been reached although its objective has passed.
+    pub is_overdue: bool,
 }
 
 impl Phase {
-    pub(super) fn new(
+    fn new(
         progress: &FailoverProgress,
         id: &'static str,
         at_ms: Option<u64>,
@@ -57,6 +61,7 @@ impl Phase {
             tone,
             objective_ms: None,
             is_current: false,
+            is_overdue: false,
         }
     }
 
@@ -78,8 +83,8 @@ impl Phase {
     /// Returns how much of the objective the phase has used, or `None` if it has no objective.
     pub(crate) fn gauge(&self, progress: &FailoverProgress, now_ms: u64) -> Option<Gauge> {
         let is_pending = self.tone == Tone::Dim;
-        let used_ms =
-            self.at_ms.or(is_pending.then_some(now_ms))?.saturating_sub(progress.began_ms);
+        let used_ms = self.at_ms.or((is_pending || self.is_overdue).then_some(now_ms))?;
+        let used_ms = used_ms.saturating_sub(progress.began_ms);
         let share =
             used_ms as f64 / self.objective_ms.filter(|_| progress.began_ms > 0)?.max(1) as f64;
         Some(Gauge::new(
@@ -88,8 +93,25 @@ impl Phase {
         ))
     }
 
+    /// Marks the phase as reached, even if its time is unknown.
+    fn reached(self) -> Self {
+        match self.at_ms {
+            Some(_) => self,
+            None => Self { elapsed: String::new(), tone: Tone::Plain, ..self },
+        }
+    }
+
+    /// Turns a pending phase into a warning once its objective has passed.
+    fn checked_at(self, progress: &FailoverProgress, now_ms: u64) -> Self {
+        let has_passed = |objective_ms| now_ms > progress.began_ms + objective_ms;
+        match self.tone == Tone::Dim && self.objective_ms.is_some_and(has_passed) {
+            true => Self { is_overdue: true, tone: Tone::Warning, ..self },
+            false => self,
+        }
+    }
+
     /// Sets the objective. A phase that was reached later than that becomes a warning.
-    pub(super) fn with_objective(self, progress: &FailoverProgress, objective_ms: u64) -> Self {
+    fn with_objective(self, progress: &FailoverProgress, objective_ms: u64) -> Self {
         let taken_ms = self.at_ms.map_or(0, |at_ms| at_ms.saturating_sub(progress.began_ms));
         let is_late = taken_ms >= objective_ms + DISPLAY_PRECISION_MS;
         Self {
@@ -119,33 +141,36 @@ pub(crate) fn phases(
 }
 
 fn failure_phases(model: &Model, dashboard: &Dashboard, progress: &FailoverProgress) -> Vec<Phase> {
+    let mut all = Vec::from_iter(drill::start_phase(progress));
+    if progress.is_site_loss() {
+        all.extend(site_loss_phases(model, dashboard, progress));
+    } else {
+        all.extend(election(dashboard, progress));
+        all.extend(drill::carrier_phase(progress));
+    }
+    all.extend(drill::test_call_phase(progress));
+    all.extend(drill::end_phase(progress, dashboard.now_ms(model.now)));
+    let was_detected = progress.suspect_ms.or(progress.lost_ms).is_some();
+    if progress.is_site_loss() && (was_detected || !progress.is_over()) {
+        all.extend(recovery_phases(model, dashboard, progress));
+    }
+    all.extend(drill::report_phase(progress));
+    all.sort_by_key(|phase| (phase.at_ms.unwrap_or(u64::MAX), phase.tone != Tone::Plain));
+    all
+}
+
+fn site_loss_phases(
+    model: &Model,
+    dashboard: &Dashboard,
+    progress: &FailoverProgress,
+) -> Vec<Phase> {
     let phase = |id, at_ms, what: &str, remark: &str| Phase::new(progress, id, at_ms, what, remark);
     let site = &progress.site;
-    let mut all = Vec::new();
-    if let Some(drill) = &progress.drill {
-        let by = &drill.by;
-        let by = match &drill.reason {
-            Some(reason) => tr!("console-phase-simulated-reason", by, reason),
-            None => tr!("console-phase-simulated", by),
-        };
-        all.push(phase(
-            "cut-off",
-            Some(progress.began_ms),
-            &tr!("drill-progress-partitioned", site),
-            &by,
-        ));
-    }
-    all.push(phase("silent", progress.suspect_ms, &tr!("console-phase-unreachable", site), ""));
-    match &progress.leader {
-        Some(leader) => {
-            let node = dashboard.nodes.iter().find(|node| node.id == leader.node);
-            let node = node.map_or_else(|| tr!("node-numbered", node = leader.node), node_name);
-            let gap = tr!("console-phase-leader-gap", gap = duration(leader.gap_ms));
-            let elected =
-                phase("leader", Some(leader.at_ms), &tr!("console-phase-leader", node), &gap);
-            // Offers cannot resume before the election, so their objective bounds it too.
-            all.push(elected.with_objective(progress, offer_objective_ms(progress)));
-        }
+    let mut all =
+        vec![phase("silent", progress.suspect_ms, &tr!("console-phase-unreachable", site), "")];
+    match election(dashboard, progress) {
+        // Offers cannot resume before the election, so their objective bounds it too.
+        Some(elected) => all.push(elected.with_objective(progress, offer_objective_ms(progress))),
         None if progress.suspect_ms.is_none() && !progress.is_over() => {
             let remark = tr!("console-phase-leader-remark");
             all.push(phase("leader", None, tr!("console-phase-new-leader"), remark));
@@ -161,19 +186,19 @@ fn failure_phases(model: &Model, dashboard: &Dashboard, progress: &FailoverProgr
         tr!("console-phase-lost-remark"),
     );
     all.push(lost.with_objective(progress, detection_goal_ms(progress.leader.is_some())));
-    all.extend(rerouted_phase(progress));
-    all.extend(backlog_phase(model, dashboard, progress));
-    all.extend(drill_end_phase(progress, dashboard.now_ms(model.now)));
-    if !progress.is_over() || progress.suspect_ms.or(progress.lost_ms).is_some() {
-        all.extend(recovery_phases(model, dashboard, progress));
-    }
-    if let Some(drill) = &progress.drill {
-        let hint = if progress.is_over() { tr!("console-phase-report-hint") } else { "" };
-        let report = phase("report", drill.ended_ms, tr!("console-phase-report"), "");
-        all.push(Phase { hint, ..report });
-    }
-    all.sort_by_key(|phase| phase.at_ms.unwrap_or(u64::MAX));
+    all.extend(drill::rerouted_phase(progress));
+    all.extend(service::phases(model, dashboard, progress));
     all
+}
+
+/// Returns the phase in which a new leader was elected, if there was an election.
+fn election(dashboard: &Dashboard, progress: &FailoverProgress) -> Option<Phase> {
+    let leader = progress.leader.as_ref()?;
+    let node = dashboard.nodes.iter().find(|node| node.id == leader.node);
+    let node = node.map_or_else(|| tr!("node-numbered", node = leader.node), node_name);
+    let gap = tr!("console-phase-leader-gap", gap = duration(leader.gap_ms));
+    let what = tr!("console-phase-leader", node);
+    Some(Phase::new(progress, "leader", Some(leader.at_ms), &what, &gap))
 }
 
 /// Returns the objective for resuming offers. Nodes do not report their profile, so this is the
@@ -198,95 +223,11 @@ fn first_offer(progress: &FailoverProgress) -> Phase {
         .with_objective(progress, offer_objective_ms(progress))
 }
 
-/// Returns the phase in which the drilled site's offers are rerouted, or `None` if there were none.
-fn rerouted_phase(progress: &FailoverProgress) -> Option<Phase> {
-    let drill = progress.drill.as_ref()?;
-    let at_ms = drill.moved_offer.as_ref().map(|moved| moved.at_ms);
-    let taken_back = drill.taken_back;
-    let is_open = progress.lost_ms.is_none() && !progress.is_over();
-    let remark = match taken_back {
-        0 => String::new(),
-        count => tr!("console-phase-offers-withdrawn", count),
-    };
-    (at_ms.is_some() || taken_back > 0 || is_open)
-        .then(|| Phase::new(progress, "moved", at_ms, tr!("console-phase-rerouted"), &remark))
-}
-
-/// Returns the phase in which the backlog present at the loss is cleared, or `None` if the site was
-/// never declared lost.
-fn backlog_phase(
-    model: &Model,
-    dashboard: &Dashboard,
-    progress: &FailoverProgress,
-) -> Option<Phase> {
-    if progress.lost_ms.is_none() && progress.is_over() {
-        return None;
-    }
-    // Contacts ringing at the site are requeued only once it is declared lost.
-    let served =
-        progress.lost_ms.map_or(BacklogState::Waiting, |_| model.backlog.state(progress.began_ms));
-    let what = tr!("console-phase-backlog-cleared");
-    let phase = |at_ms, remark: &str| Phase::new(progress, "served", at_ms, what, remark);
-    Some(match served {
-        BacklogState::ClearedAt(at_ms) | BacklogState::ClearedEarlier(Some(at_ms)) => {
-            phase(Some(at_ms), tr!("console-phase-backlog-remark"))
-        }
-        BacklogState::ClearedEarlier(None) => Phase {
-            elapsed: String::new(),
-            tone: Tone::Plain,
-            ..phase(None, tr!("console-phase-before-console"))
-        },
-        BacklogState::Waiting => {
-            let stranded: u64 =
-                dashboard.queues.iter().map(|queue| u64::from(queue.stranded)).sum();
-            let remark = match (stranded, longest_wait(dashboard)) {
-                (0, Some((queue, wait))) => {
-                    tr!("console-phase-longest-wait", queue, wait = duration(wait))
-                }
-                (0, None) => String::new(),
-                (count, _) => tr!("console-phase-stranded", count),
-            };
-            Phase {
-                elapsed: tr!("drill-goal-pending").into(),
-                tone: Tone::Dim,
-                ..phase(None, &remark)
-            }
-        }
-    })
-}
-
 /// Returns the queue with the longest wait, and that wait in milliseconds.
 pub(super) fn longest_wait(dashboard: &Dashboard) -> Option<(&str, u64)> {
     let waits =
         dashboard.queues.iter().filter_map(|queue| Some((&*queue.id, queue.oldest_wait_ms?)));
     waits.max_by_key(|(_, wait)| *wait)
-}
-
-/// Returns the phase in which a drill's simulated failure ends.
-fn drill_end_phase(progress: &FailoverProgress, now_ms: u64) -> Option<Phase> {
-    let drill = progress.drill.as_ref()?;
-    let planned_ms = drill.until_ms.saturating_sub(progress.began_ms);
-    let what = tr!("console-phase-failure-ended");
-    let phase = |at_ms, remark: &str| Phase::new(progress, "over", at_ms, what, remark);
-    Some(match &drill.aborted {
-        Some(aborted) => {
-            let (by, why) = (&aborted.by, localise_received(&aborted.why));
-            let remark = tr!("console-phase-aborted", by, why);
-            Phase { tone: Tone::Warning, ..phase(Some(aborted.at_ms), &remark) }
-        }
-        None if drill.until_ms <= now_ms => {
-            phase(Some(drill.until_ms), "").with_objective(progress, planned_ms)
-        }
-        None => {
-            let left = duration((drill.until_ms - now_ms).next_multiple_of(1_000));
-            let hint = tr!("console-phase-abort-hint");
-            Phase {
-                elapsed: tr!("console-time-left", left),
-                hint,
-                ..phase(None, "").with_objective(progress, planned_ms)
-            }
-        }
-    })
 }
 
 /// Returns the phases of the site's return to service.

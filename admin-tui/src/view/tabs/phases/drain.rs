@@ -5,18 +5,10 @@ use cli::output::duration;
 use cli::status::SiteRow;
 use i18n::{localise_static, tr};
 
-use super::phases::Phase;
+use super::Phase;
 use crate::components::theme::Tone;
 use crate::data::dashboard::Dashboard;
 use crate::data::failover::FailoverProgress;
-
-/// Marks a phase as reached, even if its time is unknown.
-fn mark_reached(phase: Phase) -> Phase {
-    match phase.at_ms {
-        Some(_) => phase,
-        None => Phase { elapsed: String::new(), tone: Tone::Plain, ..phase },
-    }
-}
 
 /// Marks a phase as due in `left_ms`.
 fn mark_due(phase: Phase, left_ms: u64) -> Phase {
@@ -45,7 +37,7 @@ pub(super) fn phases(
             let remark = tr!("console-drain-phase-requeue");
             mark_due(offers(remark), drain.deadline_ms.saturating_sub(now_ms))
         }
-        _ => mark_reached(offers("")),
+        _ => offers("").reached(),
     };
     let state = localise_static("drained");
     let drained = |remark: &str| {
@@ -53,7 +45,7 @@ pub(super) fn phases(
     };
     let (engaged, waiting) = (row.engaged, row.waiting);
     let drained = match is_drained {
-        true => mark_reached(drained("")),
+        true => drained("").reached(),
         false => drained(&tr!("console-drain-progress", count = waiting, engaged)),
     };
     let drained = match row.drain.as_ref().filter(|_| progress.began_ms > 0) {
@@ -70,12 +62,12 @@ pub(super) fn phases(
         Some(drain) if !drain.expired => mark_due(active, drain.expiry_ms.saturating_sub(now_ms)),
         _ => active,
     };
-    let leader = if is_elsewhere { mark_reached(leader) } else { leader };
-    vec![leader, mark_reached(cordon), offers, drained, active]
+    let leader = if is_elsewhere { leader.reached() } else { leader };
+    vec![leader, cordon.reached(), offers, drained, active]
 }
 
 /// Returns a one-line summary of the drain.
-pub(super) fn state(row: &SiteRow) -> (String, Tone) {
+pub(in crate::view) fn state(row: &SiteRow) -> (String, Tone) {
     let (site, state) = (&row.id, row.state_text());
     let line = tr!("site-is-in-state", site, state);
     let (engaged, waiting) = (row.engaged, row.waiting);
