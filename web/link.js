@@ -36,8 +36,10 @@ export class Refusal extends Error {
    * @param {{status: number, code: string, detail: string}} problem
    * @param {number} [after] seconds until a retry makes sense
    */
-  constructor({status, code, detail}, after = 0) {
+  constructor(problem, after = 0) {
+    const {status, code, detail} = problem
     super(detail)
+    this.problem = problem
     this.status = status
     this.code = code
     this.after = after

@@ -1,46 +1,73 @@
 /**
- * Keeps the pages, so that a refresh works while their gateway does not answer. Only their files: what people do and see
- * always comes from a gateway.
+ * Caches one version of the application, so that reloading and navigation work while the page's own
+ * site is down. API responses are never cached. The gateway prepends `self.manifest`, so each release
+ * installs a new worker.
  */
 
-const FILES = /^\/(wall|floor|pages\/.*|texts\/.*)?$/
-/** A gateway that takes longer is taken for silent. */
-const PATIENCE_MS = 700
-/** Then nothing waits for a file any more. While their own city is lost, wallboards go on asking for theirs. */
-const GIVEN_UP_MS = 30_000
+const worker = /** @type {ServiceWorkerGlobalScope & {manifest: Manifest}} */ (/** @type {unknown} */ (self))
+/** @typedef {{version: string, files: string[], routes: string[]}} Manifest */
+const {version, files, routes} = worker.manifest
 
-/** Pages that came from the cache: so do their other files, at once. @type {Set<string>} */
-const kept = new Set()
+/** A gateway that takes longer to send a document counts as down. */
+const DOCUMENT_TIMEOUT_MS = 700
+/** Leaves connections and bandwidth for the page's own requests. */
+const PARALLEL_DOWNLOADS = 3
+/** The failover scripts load their timer from this unversioned URL. */
+const TIMER_PATH = '/pages/ticks.js'
+const ASSETS_PATH = `/assets/${version}/`
 
-addEventListener('install', () => skipWaiting())
-addEventListener('activate', event => event.waitUntil(clients.claim()))
-addEventListener('fetch', event => {
-  const {origin, pathname} = new URL(event.request.url)
-  if (event.request.method === 'GET' && origin === location.origin && FILES.test(pathname)) {
-    event.respondWith(answer(event, pathname))
+/** @param {Response} response */
+const isOwnVersion = response => response.ok && Boolean(response.headers.get('etag')?.includes(version))
+
+/** Fails unless all files are of this version. The previous worker then stays in control. */
+async function precache() {
+  const cache = await caches.open(version)
+  const pending = [...routes, TIMER_PATH, ...files.map(name => ASSETS_PATH + name)]
+  const download = async () => {
+    for (let path = pending.pop(); path; path = pending.pop()) {
+      const response = await fetch(path)
+      if (!(path.startsWith(ASSETS_PATH) ? response.ok : isOwnVersion(response)))
+        throw new Error(`${path} is unavailable`)
+      await cache.put(path, response)
+    }
+  }
+  await Promise.all(Array.from({length: PARALLEL_DOWNLOADS}, download))
+  await worker.skipWaiting()
+}
+
+async function deleteOtherVersions() {
+  for (const name of await caches.keys()) if (name !== version) await caches.delete(name)
+  await worker.clients.claim()
+}
+
+/** @param {string} path */
+const cached = path => caches.match(path, {cacheName: version, ignoreVary: true})
+
+/** Responds with the gateway's document if it arrives in time. @param {FetchEvent} event @param {string} route */
+async function loadDocument(event, route) {
+  const fallback = await cached(route)
+  if (!fallback) return fetch(event.request)
+  const fresh = fetch(event.request).then(async response => {
+    // The content security policy changes with the CRM's address.
+    if (isOwnVersion(response) && response.headers.get('etag') !== fallback.headers.get('etag')) {
+      await (await caches.open(version)).put(route, response.clone())
+    }
+    return response.status < 500 ? response : fallback
+  })
+  const settled = fresh.catch(() => fallback)
+  event.waitUntil(settled)
+  return Promise.race([settled, new Promise(resolve => setTimeout(resolve, DOCUMENT_TIMEOUT_MS, fallback))])
+}
+
+worker.addEventListener('install', event => event.waitUntil(precache()))
+worker.addEventListener('activate', event => event.waitUntil(deleteOtherVersions()))
+worker.addEventListener('fetch', event => {
+  const {request} = event
+  const {origin, pathname} = new URL(request.url)
+  if (request.method !== 'GET' || origin !== location.origin) return
+  const route = routes.find(path => path === `/${pathname.split('/')[1]}`)
+  if (route && request.mode === 'navigate') event.respondWith(loadDocument(event, route))
+  else if (pathname.startsWith(ASSETS_PATH) || pathname === TIMER_PATH) {
+    event.respondWith(cached(pathname).then(response => response ?? fetch(request)))
   }
 })
-
-/** @param {FetchEvent} event @param {string} path */
-async function answer(event, path) {
-  const cache = await caches.open('pages')
-  const before = await cache.match(path)
-  const isPage = event.request.mode === 'navigate'
-  const limit = isPage ? undefined : {signal: AbortSignal.timeout(GIVEN_UP_MS)}
-  const now = fetch(event.request, limit).then(async fresh => {
-    // Wallboards ask every 30 s, and many keep their files on a memory card.
-    const isNew = ['etag', 'content-security-policy'].some(
-      name => fresh.headers.get(name) !== before?.headers.get(name),
-    )
-    if (fresh.ok && isNew) await cache.put(path, fresh.clone())
-    return fresh.ok ? fresh : (before ?? fresh)
-  })
-  if (!before) return now
-  event.waitUntil(now.catch(() => {}))
-  // The next time, the page has all of them from the same release.
-  if (kept.has(event.clientId)) return before
-  const late = new Promise(done => setTimeout(done, PATIENCE_MS, before))
-  const first = await Promise.race([now.catch(() => before), late])
-  if (first === before && isPage) kept.add(event.resultingClientId)
-  return first
-}

@@ -107,6 +107,7 @@ const SECTIONS: &[Section] = &[
             "foreign-origin";
             "no-session";
             "too-late";
+            "file-owned";
             "number-not-callable";
             "not-found";
             "method-not-allowed";

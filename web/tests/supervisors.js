@@ -1,42 +1,31 @@
-/** What pages let supervisors change. `supervisors.rs` compares it with what nodes do. */
+/** Lists what the dashboard lets supervisors change. `supervisors.rs` compares it with what nodes allow. */
 import {text} from 'node:stream/consumers'
-import {kept} from './browser.js'
+import {applyGrades, moveChoices, startingPlacement} from '../app/screens/dashboard/actions/move-rules.js'
+import {hasAgent, hasContact, hasQueue, hasSite, manages} from '../app/screens/dashboard/scope.js'
 
-kept.set('quorumcall.language', 'en')
-Object.defineProperty(globalThis, 'navigator', {value: {languages: []}})
-globalThis.document = {documentElement: {}, querySelectorAll: () => []}
-const {choices, wanted} = await import('../move.js')
-const {hasAgent, hasContact, hasQueue, hasSite, leads} = await import('../part.js')
+const {parts: scopes, agents, queues, sites} = JSON.parse(await text(process.stdin))
 
-const {parts, agents, queues, sites} = JSON.parse(await text(process.stdin))
+const subsets = all => all.reduce((some, one) => some.concat(some.map(others => [...others, one])), [[]])
 
-/** Every choice of some of them, also none and all. */
-const subsets = all => all.reduce((some, one) => [...some, ...some.map(others => [...others, one])], [[]])
-
-/** The moves of an agent that a supervisor can choose in the form: the queues, and the city. */
-function moves(part, agent, forMs) {
-  if (!hasAgent(part, agent)) return []
-  const may = choices(part, agent, forMs === 'for-good')
-  const shown = queues.filter(may.hasQueue)
-  const all = subsets(shown).flatMap(chosen =>
-    sites.filter(may.hasSite).map(site => {
-      const filled = new FormData()
-      for (const queue of shown) filled.set(`queue:${queue}`, chosen.includes(queue) ? '1' : '')
-      filled.set('home_site', site)
-      filled.set('for_ms', forMs)
-      const {queues, home_site: home} = wanted(agent, filled)
-      return `${Object.keys(queues).sort()} in ${home}`
-    }),
-  )
+/** Lists the placements that a supervisor can choose in the move dialog. */
+function moves(scope, agent, isPermanent) {
+  if (!hasAgent(scope, agent)) return []
+  const allowed = moveChoices(scope, agent, isPermanent)
+  const shown = queues.filter(allowed.hasQueue)
+  const all = subsets(shown).flatMap(chosen => {
+    const grades = Object.fromEntries(shown.map(queue => [queue, Number(chosen.includes(queue))]))
+    const served = Object.keys(applyGrades(startingPlacement(agent, isPermanent).queues, grades)).sort()
+    return sites.filter(allowed.hasSite).map(site => `${served} in ${site}`)
+  })
   return all.sort()
 }
 
-const answers = parts.map(part => ({
-  queues: queues.filter(queue => hasQueue(part, queue)),
-  sites: sites.filter(site => hasSite(part, site)),
-  led: agents.filter(agent => leads(part, agent)).map(({agent}) => agent),
-  agents: agents.filter(agent => hasAgent(part, agent)).map(({agent}) => agent),
-  contacts: agents.map(agent => queues.filter(queue => hasContact(part, queue, agent))),
-  moves: agents.map(agent => ['3600000', 'for-good'].map(forMs => moves(part, agent, forMs))),
+const answers = scopes.map(scope => ({
+  queues: queues.filter(queue => hasQueue(scope, queue)),
+  sites: sites.filter(site => hasSite(scope, site)),
+  led: agents.filter(agent => manages(scope, agent)).map(({agent}) => agent),
+  agents: agents.filter(agent => hasAgent(scope, agent)).map(({agent}) => agent),
+  contacts: agents.map(agent => queues.filter(queue => hasContact(scope, queue, agent))),
+  moves: agents.map(agent => [false, true].map(isPermanent => moves(scope, agent, isPermanent))),
 }))
 console.log(JSON.stringify(answers))

@@ -17,9 +17,9 @@ use crate::command::{
     Request, SiteCommand, Submission, TransferTarget, WorkCommand,
 };
 use crate::config::{
-    AgentOptions, CalendarOptions, ChoiceOptions, Interval, Object, PhoneNumber, PrincipalOptions,
-    QueueOptions, Requirement, Requirements, SettingsOptions, SiteOptions, SkillOptions, in_range,
-    limit, normalise_requirements,
+    AgentOptions, CalendarOptions, ChoiceOptions, EditableKind, Interval, Object, PhoneNumber,
+    PrincipalOptions, QueueOptions, Requirement, Requirements, SettingsOptions, SiteOptions,
+    SkillOptions, in_range, limit, normalise_requirements,
 };
 use crate::features::with_command_groups;
 use crate::ids::{AgentId, ContactId, NodeId, QueueId, SiteId};
@@ -259,6 +259,7 @@ stored_commands! {
         SetNotes { contact, token, notes }
         CallBackAt { contact, token, callback, number; at as at_ms }
         EndConsult { contact, token, consult }
+        SendDtmf { contact, token, digits, id }
     }
 }
 
@@ -458,6 +459,7 @@ stored_commands! {
 
 stored_words! {
     AccessKind { Record, Customer, Search, Export }
+    EditableKind { Skill, Calendar, Queue, Agent, Break, Disposition, Principal }
 }
 
 fn limited_criteria(filter: Vec<Label>) -> Result<Vec<Label>, Rejection> {

@@ -383,6 +383,7 @@ stored_events! {
             PassedOut { agent, number }
             RecordingPlayed { ingress, principal, phone, recording }
             ListenerCalled { phone, outcome }
+            DtmfRequested { digits, id }
         }
     }
 }

@@ -131,6 +131,7 @@ fn contact_events() -> Vec<ContactEvent> {
         C::ConferenceStarted { consult: contact() },
         C::Muted { muted: true },
         C::RecordingAsked { on: true },
+        C::DtmfRequested { digits: crate::text::DtmfDigits::new("1#").unwrap(), id: 7 },
         C::NotesSet { notes: samples::notes() },
         C::PassedOut { agent: agent(), number: number() },
         C::RecordingPlayed {

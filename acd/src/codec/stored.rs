@@ -5,6 +5,7 @@
 //! error.
 
 use alloc::boxed::Box;
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -23,7 +24,7 @@ use crate::limits;
 use crate::rejection::Rejection;
 use crate::roles::{Role, Roles};
 use crate::site::NodeRole;
-use crate::text::{Address, Attributes, Label, Notes};
+use crate::text::{Address, Attributes, DtmfDigits, Label, Notes};
 use crate::time::{AttendedTime, LogTime, Millis};
 use crate::timetable::Rules;
 pub(crate) use crate::values::stored::Stored;
@@ -215,6 +216,16 @@ impl<T: Stored<M>, M> Stored<Vec<M>> for Vec<T> {
     }
 }
 
+impl<T: Stored<M> + Ord, M> Stored<Vec<M>> for BTreeSet<T> {
+    fn to_stored(&self) -> Vec<M> {
+        self.iter().map(T::to_stored).collect()
+    }
+
+    fn from_stored(stored: Vec<M>, at: &'static str) -> Result<Self, Rejection> {
+        stored.into_iter().map(|stored| T::from_stored(stored, at)).collect()
+    }
+}
+
 // -- Text ---------------------------------------------------------------------------------------
 
 /// Implements [`Stored`] for string types that have `new` and `as_str`.
@@ -237,7 +248,7 @@ macro_rules! stored_text {
 pub(crate) use stored_text;
 
 stored_text!(QueueId, AgentId, SiteId, SkillId, CalendarId, PrincipalId, ContactId, AlarmId);
-stored_text!(TeamId);
+stored_text!(TeamId, DtmfDigits);
 stored_text!(ChoiceId, ChoiceKey, Language, WebhookId, EventName);
 stored_text!(Label, Notes, Address, Rules, PhoneName, PhoneNumber, CardUrl, WebUrl);
 

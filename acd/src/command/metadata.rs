@@ -338,6 +338,7 @@ fn work_metadata(command: &WorkCommand) -> CommandMetadata<'_> {
         | W::SetNotes { .. }
         | W::CallBackAt { .. }
         | W::EndConsult { .. } => level::CALL_CONTROL,
+        W::SendDtmf { .. } => level::DTMF,
         W::Accept { .. }
         | W::Decline { .. }
         | W::Hold { .. }

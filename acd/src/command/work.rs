@@ -2,7 +2,7 @@
 
 use crate::config::PhoneNumber;
 use crate::ids::{AgentId, ContactId, OfferToken, QueueId};
-use crate::text::{Label, Notes};
+use crate::text::{DtmfDigits, Label, Notes};
 use crate::time::LogTime;
 
 /// Target of a transfer or a consultation.
@@ -164,6 +164,17 @@ pub enum WorkCommand {
         /// The contact of the consultation to end.
         consult: ContactId,
     },
+    /// Sends DTMF tones to the other party of a connected call.
+    SendDtmf {
+        /// The call, or a consultation with an external number.
+        contact: ContactId,
+        /// The fencing token of the offer that assigned the contact to the agent.
+        token: OfferToken,
+        /// The tones to send.
+        digits: DtmfDigits,
+        /// A random number that a retry repeats, so that the ingress plays the tones only once.
+        id: u64,
+    },
 }
 
 impl WorkCommand {
@@ -182,6 +193,7 @@ impl WorkCommand {
             | Self::Conference { contact, token, .. }
             | Self::Mute { contact, token, .. }
             | Self::Record { contact, token, .. }
+            | Self::SendDtmf { contact, token, .. }
             | Self::SetNotes { contact, token, .. }
             | Self::CallBackAt { contact, token, .. }
             | Self::EndConsult { contact, token, .. } => (contact, *token),

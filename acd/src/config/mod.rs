@@ -9,6 +9,7 @@ pub(crate) mod drill_plan;
 mod drill_schedule;
 mod numbers;
 mod options;
+mod ownership;
 mod phone;
 mod provider;
 pub(crate) mod queue;
@@ -36,6 +37,7 @@ pub use options::{
     AgentOptions, CalendarOptions, ChoiceOptions, PrincipalOptions, QueueOptions, SettingsOptions,
     SiteOptions, SkillOptions,
 };
+pub use ownership::EditableKind;
 pub use phone::{Phone, PhoneName, PhoneNumber};
 pub use provider::{GroupRoles, Provider};
 pub use queue::{

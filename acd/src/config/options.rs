@@ -8,6 +8,7 @@
 //! with and without the field then agree.
 
 use alloc::boxed::Box;
+use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use prost::Message;
@@ -15,6 +16,7 @@ use proto::stored::v1;
 
 use super::drill_schedule::DrillSettings;
 use super::numbers::NumberPlan;
+use super::ownership::EditableKind;
 use super::rebalancing::RebalancingRules;
 use super::screen_pop::PastFor;
 use crate::level;
@@ -166,6 +168,8 @@ options! {
         rto: Option<Millis>, since(level::CONTINUITY) as rto_ms;
         /// The recovery point objective, against which the continuity report measures data loss.
         rpo: Option<Millis>, since(level::CONTINUITY) as rpo_ms;
+        /// The kinds of object that the web app owns, and that `apply` leaves alone.
+        web_owned: BTreeSet<EditableKind>, since(level::WEB_OWNERSHIP) as web_owned;
     }
 }
 

@@ -10,7 +10,7 @@ use crate::audit_log::AuditLink;
 use crate::channel::Channel;
 use crate::collections::digest::Digest;
 use crate::collections::lists::deduplicated;
-use crate::command::{Command, Request};
+use crate::command::{Command, ConfigCommand, Request};
 use crate::config::{PhoneNumber, Priority, ServiceTarget};
 use crate::customer_id::{canonical, is_withheld, plain};
 use crate::event::NotReadyReason;
@@ -417,6 +417,32 @@ impl AuditRecord {
             link: None,
             before: None,
         }
+    }
+
+    /// Returns whether the entry records a lasting change to an object of `centre.toml`, made in a
+    /// session of the web app. Temporary moves and closures do not count.
+    pub fn is_web_change(&self) -> bool {
+        use ConfigCommand as C;
+        /// How [`Self::way`] begins for other credentials than a password or single sign-on.
+        const OTHER_CREDENTIALS: [&str; 4] = ["certificate ", "key ", "SSH ", "ssh "];
+
+        let is_lasting = matches!(
+            self.command,
+            Command::Config(
+                C::Put(_)
+                    | C::PutPrincipal { .. }
+                    | C::MoveAgent { duration: None, .. }
+                    | C::DeleteSkill { .. }
+                    | C::DeleteCalendar { .. }
+                    | C::DeleteQueue { .. }
+                    | C::DeleteAgent { .. }
+                    | C::DeleteChoice { .. }
+                    | C::DeletePrincipal { .. }
+            )
+        );
+        let is_web_session =
+            |way: &Label| !OTHER_CREDENTIALS.iter().any(|start| way.as_str().starts_with(start));
+        is_lasting && self.refused.is_none() && self.way.as_ref().is_some_and(is_web_session)
     }
 }
 

@@ -165,6 +165,8 @@ pub const DEMAND_STATISTICS: u32 = 5;
 /// The feature level that introduced scheduled drills, drills of PBXs and links, test calls, and
 /// drill reports in the audit log.
 pub const DRILL_SCHEDULES: u32 = 5;
+/// The feature level from which agents can send DTMF tones from their desktops.
+pub const DTMF: u32 = 5;
 /// The feature level from which a call event that an ingress reports late is recorded at the time
 /// when it happened, not when it was reported.
 pub const EVENT_AGE: u32 = 5;
@@ -190,5 +192,7 @@ pub const RELAYS: u32 = 5;
 pub const VERIFIED_BACKUPS: u32 = 5;
 /// The feature level from which the use of a wallboard's API key counts as a sign-in.
 pub const WALLBOARD_SIGN_IN: u32 = 5;
+/// The feature level from which the web app can own kinds of configuration object.
+pub const WEB_OWNERSHIP: u32 = 5;
 /// The feature level that introduced schedules, hourly rates and automatic rebalancing.
 pub const WORKFORCE: u32 = 5;

@@ -23,6 +23,8 @@ pub const LABEL_BYTES_MAX: usize = 200;
 /// Notes take at most 200,000 contacts × 2 KB = 400 MB, or twice that if agents who transferred the
 /// contacts wrote all of them.
 pub const NOTES_BYTES_MAX: usize = 2_000;
+/// Maximum number of DTMF digits in one command.
+pub const DTMF_DIGITS_MAX: usize = 32;
 /// Maximum total size in bytes of a contact's attributes. The worst case, 200,000 contacts × 4
 /// KiB = 800 MB, still fits a small server.
 pub const ATTRIBUTES_BYTES_MAX: usize = 4_096;

@@ -134,6 +134,35 @@ impl fmt::Debug for Notes {
     }
 }
 
+/// DTMF digits: 1–32 characters of `0`–`9`, `*` and `#`. Cloning is cheap.
+#[derive(Clone, PartialEq, Eq)]
+pub struct DtmfDigits(EcoString);
+
+impl DtmfDigits {
+    /// Parses digits. Returns [`Rejection::Malformed`], without quoting `text`, if they are invalid.
+    pub fn new(text: &str) -> Result<Self, Rejection> {
+        let max = limits::DTMF_DIGITS_MAX;
+        let is_key = |byte: u8| byte.is_ascii_digit() || byte == b'*' || byte == b'#';
+        if (1..=max).contains(&text.len()) && text.bytes().all(is_key) {
+            return Ok(Self(EcoString::from(text)));
+        }
+        let what = alloc::format!("DTMF must be 1 to {max} characters of 0-9, * and #");
+        Err(Rejection::Malformed { what })
+    }
+
+    /// Returns the digits as a string slice.
+    pub fn as_str(&self) -> &str {
+        &self.0
+    }
+}
+
+impl fmt::Debug for DtmfDigits {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        // The digits may be an account number or a PIN, and must never be logged.
+        write!(f, "DtmfDigits({} digits)", self.0.len())
+    }
+}
+
 /// A node's peer address: `host:port` in at most 259 bytes of printable ASCII. Cloning is cheap.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Address(EcoString);

@@ -214,6 +214,7 @@ fn repeats_work(ledger: &Ledger, work: &WorkCommand) -> bool {
         | WorkCommand::Conference { .. }
         | WorkCommand::EndConsult { .. }
         | WorkCommand::Mute { .. }
+        | WorkCommand::SendDtmf { .. }
         | WorkCommand::Record { .. } => false,
     }
 }
@@ -425,6 +426,7 @@ fn matches_request<'a>(
                     | WorkCommand::Record { .. }
                     | WorkCommand::SetNotes { .. }
                     | WorkCommand::CallBackAt { .. }
+                    | WorkCommand::SendDtmf { .. }
                     | WorkCommand::EndConsult { .. } => false,
                 };
                 (contact, Some(token), fits)

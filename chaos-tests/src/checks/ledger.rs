@@ -389,6 +389,7 @@ impl Ledger {
             | ContactEvent::Overheard { .. }
             | ContactEvent::Muted { .. }
             | ContactEvent::RecordingAsked { .. }
+            | ContactEvent::DtmfRequested { .. }
             | ContactEvent::PassedOut { .. }
             | ContactEvent::RecordingPlayed { .. }
             | ContactEvent::ListenerCalled { .. }

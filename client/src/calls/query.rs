@@ -98,10 +98,12 @@ questions! {
         get_screen(GetScreenRequest) -> GetScreenResponse,
     }
     SeatClient, read {
+        find_contacts(FindContactsRequest) -> FoundContacts,
         get_card(GetCardRequest) -> Card,
         get_day(GetDayRequest) -> Day,
         get_names(GetNamesRequest) -> Names,
         get_returned(GetReturnedRequest) -> Returned,
+        list_own_queues(ListOwnQueuesRequest) -> OwnQueues,
         list_targets(ListTargetsRequest) -> Targets,
     }
     SignInClient, read {

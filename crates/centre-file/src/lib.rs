@@ -14,7 +14,8 @@
 //! [`COMPILED_DAYS`] days; the leader extends them using the rules stored in the cluster.
 //!
 //! [`reconcile`] builds on the file format, and plans the changes that make a running centre match a
-//! file. The crate has no user interface.
+//! file, or that apply edits from the web app. [`export`] writes a running centre as a file, and
+//! [`people`] reads agents and roles from CSV. The crate has no user interface.
 
 mod calendar;
 mod codes;
@@ -22,8 +23,10 @@ mod compile;
 mod drills;
 mod duration;
 mod error;
+mod export;
 mod object_entry;
 mod parts;
+pub mod people;
 mod plan;
 mod queue;
 pub mod reconcile;
@@ -32,6 +35,7 @@ mod sign_in;
 mod site_entries;
 mod size;
 mod text;
+pub mod text_table;
 mod workforce;
 
 use acd::command::Command;
@@ -52,6 +56,7 @@ pub use self::drills::{
 };
 pub use self::duration::{Duration, InvalidDuration};
 pub use self::error::CentreFileError;
+pub use self::export::export;
 pub use self::object_entry::{ObjectEntry, agent_file_form, queue_file_form};
 pub(crate) use self::parts::{limit_to_level, next_command};
 pub(crate) use self::plan::{referenced_queues, without_queue_references};
@@ -105,6 +110,23 @@ impl CentreFile {
     ///
     /// The number of intervals in local hours can be checked only when they are compiled.
     pub fn parse(text: &str) -> Result<Self, CentreFileError> {
+        let file = Self::deserialise(text)?;
+        plan::check_file(&file)?;
+        Ok(file)
+    }
+
+    /// Parses a file like [`Self::parse`], but accepts references to undefined objects of the kinds
+    /// that the web app can own. [`reconcile::Plan::new`] resolves or rejects them.
+    pub fn parse_partial(text: &str) -> Result<Self, CentreFileError> {
+        let file = Self::deserialise(text)?;
+        match plan::check_file(&file) {
+            Ok(()) => Ok(file),
+            Err(CentreFileError::UnknownReference { kind, .. }) if kind != "site" => Ok(file),
+            Err(error) => Err(error),
+        }
+    }
+
+    fn deserialise(text: &str) -> Result<Self, CentreFileError> {
         size::check_size(text)?;
         let file: Self =
             toml::from_str(text).map_err(|error| CentreFileError::from_toml(&error, text))?;
@@ -112,7 +134,6 @@ impl CentreFile {
             let why = Rejection::LimitReached { what: "agents", max: limits::AGENTS_MAX as u64 };
             return Err(CentreFileError::Invalid { entry: "[[agent]]".to_owned(), why });
         }
-        plan::check_file(&file)?;
         Ok(file)
     }
 
@@ -164,7 +185,7 @@ impl CentreFile {
     /// Local hours are compiled from the day of `now`, the operator's current time. A file yields
     /// the same objects throughout a day.
     pub fn to_objects(&self, now: LogTime) -> Result<Vec<Object>, CentreFileError> {
-        plan::objects(self, now)
+        plan::objects(self, now, &[])
     }
 
     /// Returns the commands that create this centre, in dependency order. They replace existing

@@ -2,7 +2,10 @@
 //! configurations.
 
 use acd::codec::put_from_stored;
-use acd::config::{CodeList, Object};
+use acd::config::{
+    AgentConfig, CodeConfig, CodeList, Object, QueueConfig, SiteConfig, WholeAgent, WholeChoice,
+    WholeQueue, WholeSite,
+};
 use acd::limits;
 use acd::rejection::Rejection;
 use i18n::tr;
@@ -13,13 +16,13 @@ use stored::config_command::put;
 use toml::{Table, Value};
 
 use crate::{
-    AgentEntry, BreakEntry, CalendarEntry, DispositionEntry, Duration, PrincipalEntry, QueueEntry,
-    SettingsEntry, SiteEntry, SkillEntry,
+    AgentEntry, BreakEntry, CalendarEntry, DispositionEntry, Duration, LocalHours, OpeningHours,
+    PrincipalEntry, QueueEntry, SettingsEntry, SiteEntry, SkillEntry,
 };
 
 /// The TOML tables whose entries are independent, and so are compared and displayed as separate
 /// fields. Any other table is a single value.
-const FLATTENED_TABLES: [&str; 8] = [
+const FLATTENED_TABLES: [&str; 10] = [
     "capacity",
     "drills",
     "head_starts",
@@ -27,8 +30,13 @@ const FLATTENED_TABLES: [&str; 8] = [
     "names",
     "queues",
     "skills",
+    "special",
     "target",
+    "weekly",
 ];
+
+/// The keys of a calendar's weekly hours.
+pub(crate) const WEEKDAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 
 /// The fields of `centre.toml` that hold a duration, or a table of durations.
 pub(super) const DURATION_FIELDS: [&str; 17] = [
@@ -65,6 +73,32 @@ impl ObjectEntry {
         Table::try_from(Entry::of(object)).ok().map(Self)
     }
 
+    /// Like [`Self::of`], but with opening hours and reporting days as they were entered, not as the
+    /// instants computed from them.
+    pub(crate) fn entered(object: &Object) -> Self {
+        let mut entry = Entry::of(object);
+        match (&mut entry, object) {
+            (Entry::Calendar(entry), Object::Calendar(calendar)) => {
+                if let Some(Ok(hours)) = calendar.rules.as_ref().map(LocalHours::from_stored) {
+                    entry.hours = OpeningHours::Local(hours);
+                }
+            }
+            (Entry::Settings(entry), Object::Settings(settings)) => {
+                entry.time_zone = settings.days.as_ref().and_then(|it| it.as_str().parse().ok());
+                if entry.time_zone.is_some() {
+                    entry.day_starts.clear();
+                }
+            }
+            _ => {}
+        }
+        // Cannot fail for a validated object; see `Self::of`.
+        Self(Table::try_from(entry).unwrap_or_default())
+    }
+
+    pub(crate) fn into_table(self) -> Table {
+        self.0
+    }
+
     /// Returns each field with its value as TOML, except the id and the lists of instants, which
     /// can have thousands of entries.
     pub fn fields(&self) -> Vec<(String, String)> {
@@ -81,12 +115,44 @@ impl ObjectEntry {
                         }
                     }
                 }
+                Value::Array(dates) if name == "holidays" => {
+                    let dates = dates.iter().filter_map(Value::as_str);
+                    fields.extend(dates.map(|date| (format!("{name}.{date}"), date.to_owned())));
+                }
                 _ if name == "id" || name == "open" || name == "day_starts" => {}
                 value => fields.push((name.clone(), value.to_string())),
             }
         }
         fields
     }
+}
+
+/// Returns the object with all optional fields reset to their defaults.
+pub(crate) fn with_defaults(object: &Object) -> Option<Object> {
+    Some(match object {
+        Object::Site(site) => {
+            let SiteConfig { id, name, .. } = &site.config;
+            WholeSite::from(SiteConfig::new(id.clone(), name.clone())).into()
+        }
+        Object::Queue(queue) => {
+            let QueueConfig { id, name, .. } = &queue.config;
+            WholeQueue::from(QueueConfig::new(id.clone(), name.clone())).into()
+        }
+        Object::Agent(agent) => {
+            let AgentConfig { id, name, home_site, .. } = &agent.config;
+            let config = AgentConfig::new(id.clone(), name.clone(), home_site.clone());
+            WholeAgent::from(config).into()
+        }
+        Object::Choice(choice) => {
+            let (names, queues) = (Vec::new(), Vec::new());
+            let config =
+                CodeConfig { names, key: None, is_work: false, queues, ..choice.config.clone() };
+            WholeChoice::from(config).into()
+        }
+        Object::Skill(_) | Object::Calendar(_) | Object::Principal(_) | Object::Settings(_) => {
+            return None;
+        }
+    })
 }
 
 /// Appends the entries of `table` under dotted names, recursing into `skills`.

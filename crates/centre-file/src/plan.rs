@@ -13,17 +13,24 @@ use acd::scope::Scope;
 use acd::time::LogTime;
 use i18n::tr;
 
+use crate::reconcile::{self, ObjectKind};
 use crate::{CentreFile, CentreFileError, Parsed, Text};
 
 /// Validates everything that is independent of the current time.
 pub(super) fn check_file(file: &CentreFile) -> Result<(), CentreFileError> {
-    ValidatedObjects::of(file).map(drop)
+    ValidatedObjects::of(file, &[]).map(drop)
 }
 
 /// Returns a file's objects at `now`, in this order: sites, skills, calendars, queues, agents,
-/// reason and disposition codes, principals, settings.
-pub(super) fn objects(file: &CentreFile, now: LogTime) -> Result<Vec<Object>, CentreFileError> {
-    let ValidatedObjects { sites, queues, agents, codes, principals } = ValidatedObjects::of(file)?;
+/// reason and disposition codes, principals, settings. The file may also refer to the `external`
+/// objects.
+pub(super) fn objects(
+    file: &CentreFile,
+    now: LogTime,
+    external: &[reconcile::Object],
+) -> Result<Vec<Object>, CentreFileError> {
+    let ValidatedObjects { sites, queues, agents, codes, principals } =
+        ValidatedObjects::of(file, external)?;
     let mut out: Vec<Object> = sites.into_iter().map(Object::from).collect();
     out.extend(file.skills.iter().map(|skill| skill.to_whole().into()));
     for calendar in &file.calendars {
@@ -49,8 +56,9 @@ struct ValidatedObjects {
 }
 
 impl ValidatedObjects {
-    fn of(file: &CentreFile) -> Result<Self, CentreFileError> {
-        let defined = DefinedIds::of(file)?;
+    fn of(file: &CentreFile, external: &[reconcile::Object]) -> Result<Self, CentreFileError> {
+        let mut defined = DefinedIds::of(file)?;
+        defined.extend(external);
         let mut sites = Vec::with_capacity(file.sites.len());
         for site in &file.sites {
             sites.push(site.to_whole().map_err(refused("site", &site.id))?);
@@ -197,6 +205,19 @@ impl<'a> DefinedIds<'a> {
             )?,
             queues: collect_unique_ids("queue", file.queues.iter().map(|entry| &entry.id))?,
         })
+    }
+
+    fn extend(&mut self, external: &'a [reconcile::Object]) {
+        for reconcile::Object { kind, id } in external {
+            let ids = match kind {
+                ObjectKind::Site => &mut self.sites,
+                ObjectKind::Skill => &mut self.skills,
+                ObjectKind::Calendar => &mut self.calendars,
+                ObjectKind::Queue => &mut self.queues,
+                _ => continue,
+            };
+            ids.insert(id);
+        }
     }
 
     fn check_queue(&self, config: &QueueConfig) -> Result<(), CentreFileError> {

@@ -1,5 +1,7 @@
 //! `[[site]]`, `[[skill]]` and `[settings]`.
 
+use std::collections::BTreeSet;
+
 use acd::config::{
     NumberPlan, Retention, ReturnMode, Settings, SettingsOptions, SiteConfig, SiteOptions,
     SkillOptions, WholeSettings, WholeSite, WholeSkill, normalise_customer_attributes,
@@ -310,7 +312,7 @@ impl SettingsEntry {
             keep,
             provider,
             customer_attributes,
-            options: SettingsOptions { numbers, rebalancing, drills, rto, rpo },
+            options: SettingsOptions { numbers, rebalancing, drills, rto, rpo, web_owned: _ },
         } = settings;
         let Settings {
             unreachable_for,
@@ -354,6 +356,8 @@ impl SettingsEntry {
                 numbers: self.numbers.as_ref().map(NumbersEntry::to_config).transpose()?,
                 rto: self.rto.map(|rto| rto.0),
                 rpo: self.rpo.map(|rpo| rpo.0),
+                // Ownership is not part of the file. A plan keeps the running centre's.
+                web_owned: BTreeSet::new(),
                 rebalancing: self
                     .rebalancing
                     .as_ref()

@@ -225,7 +225,12 @@ impl Reads for TestService {
         let inside = self.read(query.linearizable).await?;
         let (rows, freshness) = (inside.canned.report.clone(), Some(inside.freshness.clone()));
         let incomplete = inside.canned.incomplete;
-        Ok(Response::new(api::GetReportResponse { freshness, rows, incomplete }))
+        Ok(Response::new(api::GetReportResponse {
+            freshness,
+            rows,
+            incomplete,
+            dispositions: None,
+        }))
     }
 
     async fn list_records(

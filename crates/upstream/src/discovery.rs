@@ -32,6 +32,8 @@ pub struct ClusterView {
     pub down: BTreeSet<String>,
     /// Sites that are out of service. `None` if the reporting node is partitioned.
     pub outages: Option<Outages>,
+    /// The IANA name of the centre's time zone. Empty if the centre has none.
+    pub time_zone: String,
 }
 
 /// The sites that are out of service because of an unplanned outage, by site id.
@@ -76,7 +78,7 @@ pub async fn query_cluster(client: &Client) -> Result<ClusterView, ClientError> 
     let answer = client.ask(api::GetClusterRequest::default()).await?;
     // A partitioned node reaches no peers, so its view of their liveness is meaningless.
     let has_quorum = is_current(&answer);
-    let api::ClusterStatus { nodes, sites, version: feature_level, .. } =
+    let api::ClusterStatus { nodes, sites, version: feature_level, time_zone, .. } =
         answer.cluster.unwrap_or_default();
     let outage = |site: api::SiteStatus| match site.state?.state? {
         State::Lost(_) => Some((site.id, Outage::Lost)),
@@ -90,7 +92,13 @@ pub async fn query_cluster(client: &Client) -> Result<ClusterView, ClientError> 
     };
     let down: BTreeSet<_> = nodes.iter().filter(is_down).map(|node| node.address.clone()).collect();
     let nodes = nodes.into_iter().map(|node| (node.site, node.address)).collect();
-    Ok(ClusterView { nodes, feature_level, down, outages: has_quorum.then_some(outages) })
+    Ok(ClusterView {
+        nodes,
+        feature_level,
+        down,
+        outages: has_quorum.then_some(outages),
+        time_zone,
+    })
 }
 
 /// Creates a client and endpoints for `nodes`, with those of the local site first.

@@ -3974,6 +3974,10 @@ pub struct ListAuditRequest {
     /// recovery. These have their own index. Nodes of earlier releases ignore this field.
     #[prost(bool, tag = "7")]
     pub continuity_only: bool,
+    /// Only the applied entries that changed a configuration object from the web app. These have
+    /// their own index. Nodes of earlier releases ignore this field.
+    #[prost(bool, tag = "12")]
+    pub web_changes_only: bool,
 }
 /// A page of audit entries.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -4133,6 +4137,10 @@ pub struct GetReportRequest {
     /// closed in the period or within this many days of it.
     #[prost(uint32, optional, tag = "8")]
     pub repeat_days: ::core::option::Option<u32>,
+    /// Adds the handled contacts that closed in the period, by disposition, regardless of
+    /// `interval_ms` and `channel`. Scans the period's records; limited to 500,000 contacts.
+    #[prost(bool, tag = "9")]
+    pub dispositions: bool,
 }
 /// A report.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -4145,6 +4153,31 @@ pub struct GetReportResponse {
     /// Whether this node may lack records for the period because it is still fetching them from peers.
     #[prost(bool, tag = "3")]
     pub incomplete: bool,
+    /// Present if requested, except from nodes of releases before 0.1.5.
+    #[prost(message, optional, tag = "4")]
+    pub dispositions: ::core::option::Option<DispositionReport>,
+}
+/// Handled contacts by disposition.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct DispositionReport {
+    /// Ordered by id, then by disposition.
+    #[prost(message, repeated, tag = "1")]
+    pub counts: ::prost::alloc::vec::Vec<DispositionCount>,
+}
+/// The handled contacts of one queue, agent or site that have one disposition.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DispositionCount {
+    /// The contacts' last queue, their last agent, or that agent's site.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The last disposition that an agent set. Absent for contacts without one.
+    #[prost(string, optional, tag = "2")]
+    pub disposition: ::core::option::Option<::prost::alloc::string::String>,
+    #[prost(uint32, tag = "3")]
+    pub contacts: u32,
+    /// The subset of `contacts` that an agent marked as resolved.
+    #[prost(uint32, tag = "4")]
+    pub resolved: u32,
 }
 /// The statistics of one queue, agent or site in one interval.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -13052,6 +13085,73 @@ pub struct Names {
     #[prost(string, repeated, tag = "3")]
     pub sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
+/// A request for the agent's queues.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListOwnQueuesRequest {}
+/// The queues that an agent serves.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct OwnQueues {
+    /// The queues, longest wait first.
+    #[prost(message, repeated, tag = "1")]
+    pub queues: ::prost::alloc::vec::Vec<own_queues::Queue>,
+}
+/// Nested message and enum types in `OwnQueues`.
+pub mod own_queues {
+    /// A queue.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Queue {
+        /// The queue's name and backlog.
+        #[prost(message, optional, tag = "1")]
+        pub status: ::core::option::Option<super::targets::Queue>,
+        /// The answer time of the queue's service level target.
+        #[prost(uint64, tag = "2")]
+        pub target_ms: u64,
+    }
+}
+/// A search for closed contacts.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FindContactsRequest {
+    /// A customer's number, id or name, or a part of one: 3 characters to 200 bytes. Absent selects the
+    /// agent's own contacts.
+    #[prost(string, optional, tag = "1")]
+    pub customer: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// Closed contacts that an agent may see.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct FoundContacts {
+    /// The contacts, the latest first: at most 50.
+    #[prost(message, repeated, tag = "1")]
+    pub contacts: ::prost::alloc::vec::Vec<found_contacts::Contact>,
+    /// Whether older contacts may match too. A name or a part of a number is looked for only in the
+    /// latest records.
+    #[prost(bool, tag = "2")]
+    pub more: bool,
+    /// Whether this node's records are incomplete, so that contacts may be missing.
+    #[prost(bool, tag = "3")]
+    pub incomplete: bool,
+}
+/// Nested message and enum types in `FoundContacts`.
+pub mod found_contacts {
+    /// A closed contact.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Contact {
+        /// The contact's id.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The outcome, disposition and notes.
+        #[prost(message, optional, tag = "2")]
+        pub summary: ::core::option::Option<super::card::Past>,
+        /// The customer's name. Absent if it is unknown.
+        #[prost(string, optional, tag = "3")]
+        pub name: ::core::option::Option<::prost::alloc::string::String>,
+        /// The customer's number or address. Absent if it is unknown.
+        #[prost(string, optional, tag = "4")]
+        pub address: ::core::option::Option<::prost::alloc::string::String>,
+        /// The time in conversation, including hold.
+        #[prost(uint64, tag = "5")]
+        pub duration_ms: u64,
+    }
+}
 /// Generated client implementations.
 pub mod seat_client {
     #![allow(
@@ -13245,6 +13345,50 @@ pub mod seat_client {
                 .insert(GrpcMethod::new("quorumcall.api.v1.Seat", "GetNames"));
             self.inner.unary(req, path, codec).await
         }
+        /// Lists the queues that the agent serves, with their backlog.
+        pub async fn list_own_queues(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListOwnQueuesRequest>,
+        ) -> std::result::Result<tonic::Response<super::OwnQueues>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Seat/ListOwnQueues",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Seat", "ListOwnQueues"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Finds closed contacts by customer, or the agent's own. The read is recorded in the audit log.
+        pub async fn find_contacts(
+            &mut self,
+            request: impl tonic::IntoRequest<super::FindContactsRequest>,
+        ) -> std::result::Result<tonic::Response<super::FoundContacts>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Seat/FindContacts",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Seat", "FindContacts"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -13287,6 +13431,16 @@ pub mod seat_server {
             &self,
             request: tonic::Request<super::GetNamesRequest>,
         ) -> std::result::Result<tonic::Response<super::Names>, tonic::Status>;
+        /// Lists the queues that the agent serves, with their backlog.
+        async fn list_own_queues(
+            &self,
+            request: tonic::Request<super::ListOwnQueuesRequest>,
+        ) -> std::result::Result<tonic::Response<super::OwnQueues>, tonic::Status>;
+        /// Finds closed contacts by customer, or the agent's own. The read is recorded in the audit log.
+        async fn find_contacts(
+            &self,
+            request: tonic::Request<super::FindContactsRequest>,
+        ) -> std::result::Result<tonic::Response<super::FoundContacts>, tonic::Status>;
     }
     /// Reads for the agent workspace.
     #[derive(Debug)]
@@ -13565,6 +13719,94 @@ pub mod seat_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetNamesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Seat/ListOwnQueues" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListOwnQueuesSvc<T: Seat>(pub Arc<T>);
+                    impl<
+                        T: Seat,
+                    > tonic::server::UnaryService<super::ListOwnQueuesRequest>
+                    for ListOwnQueuesSvc<T> {
+                        type Response = super::OwnQueues;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListOwnQueuesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Seat>::list_own_queues(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListOwnQueuesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Seat/FindContacts" => {
+                    #[allow(non_camel_case_types)]
+                    struct FindContactsSvc<T: Seat>(pub Arc<T>);
+                    impl<T: Seat> tonic::server::UnaryService<super::FindContactsRequest>
+                    for FindContactsSvc<T> {
+                        type Response = super::FoundContacts;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::FindContactsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Seat>::find_contacts(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = FindContactsSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -14978,6 +15220,30 @@ pub mod work_client {
                 .insert(GrpcMethod::new("quorumcall.api.v1.Work", "Record"));
             self.inner.unary(req, path, codec).await
         }
+        /// Sends DTMF tones to the other party of a call.
+        pub async fn send_dtmf(
+            &mut self,
+            request: impl tonic::IntoRequest<
+                super::super::super::stored::v1::work_command::SendDtmf,
+            >,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Work/SendDtmf",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Work", "SendDtmf"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -15091,6 +15357,13 @@ pub mod work_server {
             &self,
             request: tonic::Request<
                 super::super::super::stored::v1::work_command::Record,
+            >,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
+        /// Sends DTMF tones to the other party of a call.
+        async fn send_dtmf(
+            &self,
+            request: tonic::Request<
+                super::super::super::stored::v1::work_command::SendDtmf,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
     }
@@ -15876,6 +16149,54 @@ pub mod work_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RecordSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Work/SendDtmf" => {
+                    #[allow(non_camel_case_types)]
+                    struct SendDtmfSvc<T: Work>(pub Arc<T>);
+                    impl<
+                        T: Work,
+                    > tonic::server::UnaryService<
+                        super::super::super::stored::v1::work_command::SendDtmf,
+                    > for SendDtmfSvc<T> {
+                        type Response = super::Answer;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<
+                                super::super::super::stored::v1::work_command::SendDtmf,
+                            >,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Work>::send_dtmf(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SendDtmfSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

@@ -1130,6 +1130,9 @@ pub struct SettingsOptions {
     /// If absent, drills run only on demand. Since feature level 5.
     #[prost(message, optional, tag = "5")]
     pub drills: ::core::option::Option<DrillSettings>,
+    /// The kinds of object that the web app owns, in ascending order. `centre.toml` owns the others. Since feature level 5.
+    #[prost(enumeration = "EditableKind", repeated, tag = "6")]
+    pub web_owned: ::prost::alloc::vec::Vec<i32>,
 }
 /// Scheduled drills.
 #[derive(Eq, Hash)]
@@ -1635,6 +1638,59 @@ impl Strategy {
             "STRATEGY_LEAST_OCCUPIED" => Some(Self::LeastOccupied),
             "STRATEGY_MOST_SKILLED" => Some(Self::MostSkilled),
             "STRATEGY_ROUND_ROBIN" => Some(Self::RoundRobin),
+            _ => None,
+        }
+    }
+}
+/// A kind of configuration object that the web app can edit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum EditableKind {
+    /// Rejected.
+    Unspecified = 0,
+    /// Skills.
+    Skill = 1,
+    /// Opening hours and holidays.
+    Calendar = 2,
+    /// Queues.
+    Queue = 3,
+    /// Agents.
+    Agent = 4,
+    /// Not-ready reason codes.
+    Break = 5,
+    /// Disposition codes.
+    Disposition = 6,
+    /// Principals and their roles.
+    Principal = 7,
+}
+impl EditableKind {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "EDITABLE_KIND_UNSPECIFIED",
+            Self::Skill => "EDITABLE_KIND_SKILL",
+            Self::Calendar => "EDITABLE_KIND_CALENDAR",
+            Self::Queue => "EDITABLE_KIND_QUEUE",
+            Self::Agent => "EDITABLE_KIND_AGENT",
+            Self::Break => "EDITABLE_KIND_BREAK",
+            Self::Disposition => "EDITABLE_KIND_DISPOSITION",
+            Self::Principal => "EDITABLE_KIND_PRINCIPAL",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "EDITABLE_KIND_UNSPECIFIED" => Some(Self::Unspecified),
+            "EDITABLE_KIND_SKILL" => Some(Self::Skill),
+            "EDITABLE_KIND_CALENDAR" => Some(Self::Calendar),
+            "EDITABLE_KIND_QUEUE" => Some(Self::Queue),
+            "EDITABLE_KIND_AGENT" => Some(Self::Agent),
+            "EDITABLE_KIND_BREAK" => Some(Self::Break),
+            "EDITABLE_KIND_DISPOSITION" => Some(Self::Disposition),
+            "EDITABLE_KIND_PRINCIPAL" => Some(Self::Principal),
             _ => None,
         }
     }
@@ -6952,7 +7008,7 @@ pub struct WorkCommand {
     /// Required.
     #[prost(
         oneof = "work_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16"
     )]
     pub command: ::core::option::Option<work_command::Command>,
 }
@@ -7096,6 +7152,22 @@ pub mod work_command {
         #[prost(bool, tag = "3")]
         pub muted: bool,
     }
+    /// Sends DTMF tones to the other party of a connected call. Since feature level 5.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct SendDtmf {
+        /// The contact: a call, or a consultation with an external number.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The offer's fencing token.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+        /// 1-32 characters of `0`-`9`, `*` and `#`.
+        #[prost(string, tag = "3")]
+        pub digits: ::prost::alloc::string::String,
+        /// A random number that a retry repeats, so that the ingress plays the tones only once.
+        #[prost(uint64, tag = "4")]
+        pub id: u64,
+    }
     /// Sets the contact's notes, for later agents and the record, during the conversation or wrap-up. The current agent
     /// replaces the whole text. New text from an agent who has transferred the contact, or sent after it closes, is
     /// appended. Since feature level 3.
@@ -7193,6 +7265,8 @@ pub mod work_command {
         EndConsult(EndConsult),
         #[prost(message, tag = "15")]
         Record(Record),
+        #[prost(message, tag = "16")]
+        SendDtmf(SendDtmf),
     }
 }
 /// The target of a transfer or consultation.
@@ -8018,7 +8092,7 @@ pub struct ContactEvent {
     /// Required.
     #[prost(
         oneof = "contact_event::Event",
-        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39"
+        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39, 40"
     )]
     pub event: ::core::option::Option<contact_event::Event>,
 }
@@ -8027,6 +8101,16 @@ pub mod contact_event {
     /// An empty payload.
     #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Nothing {}
+    /// The agent requested DTMF tones for the other party. Only the contact's ingress receives this event.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct DtmfRequested {
+        /// 1-32 characters of `0`-`9`, `*` and `#`.
+        #[prost(string, tag = "1")]
+        pub digits: ::prost::alloc::string::String,
+        /// The id of the request. An event with an id that the ingress has already played is a retry.
+        #[prost(uint64, tag = "2")]
+        pub id: u64,
+    }
     /// The contact was enqueued.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Enqueued {
@@ -8331,6 +8415,8 @@ pub mod contact_event {
         /// Since feature level 5.
         #[prost(message, tag = "39")]
         UnverifiedCaller(Nothing),
+        #[prost(message, tag = "40")]
+        DtmfRequested(DtmfRequested),
     }
 }
 /// An event about an agent.

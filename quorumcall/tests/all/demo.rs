@@ -27,7 +27,7 @@ use crate::world::TEST_TIMEOUT;
 
 /// Options that minimise the demo's load. With the `wan` timing profile, a busy machine does not
 /// trigger elections.
-const LIGHT_LOAD: [&str; 4] = ["--profile", "wan", "--agents", "20"];
+const LIGHT_LOAD: [&str; 6] = ["--profile", "wan", "--agents", "20", "--history", "0"];
 
 fn demo(args: &[&str]) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
@@ -204,6 +204,40 @@ fn site_failover_neither_loses_nor_duplicates_offers() {
 
     assert_eq!(node_count(&directory), 0, "all processes have stopped");
     assert!(directory.join("node-1.log").exists() && directory.join("cluster/node-1").exists());
+    std::fs::remove_dir_all(directory).expect("ours");
+}
+
+#[test]
+fn generated_history_is_labelled_reported_and_planned() {
+    let _turn = ClusterPermit::acquire_loaded();
+    let directory = dir("demo-history");
+    let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
+    command.args(["demo", "--profile", "wan", "--agents", "20", "--history", "2"]);
+    command.args(["--headless", "--duration", "5m", "--data"]).arg(&directory);
+    let demo = command.stdout(Stdio::null()).stderr(Stdio::piped()).spawn();
+    let mut demo = demo.expect("the binary starts");
+    let mut stderr = BufReader::new(demo.stderr.take().expect("a pipe"));
+    let mut printed = String::new();
+    while !printed.contains("is generated.") {
+        assert!(stderr.read_line(&mut printed).expect("UTF-8") > 0, "the demo ended: {printed}");
+    }
+    let identity = directory.join("cluster/operator.identity");
+    let run = |args: &[&str]| {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
+        let output = command.arg("--identity").arg(&identity).args(args).output();
+        let output = output.expect("the binary starts");
+        assert!(output.status.success(), "{args:?}: {}", text(&output.stderr));
+        text(&output.stdout).to_owned()
+    };
+    let csv = run(&["report", "contacts", "--from", "yesterday", "--to", "today", "--file", "-"]);
+    assert!(csv.lines().next().is_some_and(|heading| heading.ends_with(",notes")), "{csv}");
+    assert!(csv.contains("generated=demo history") && csv.contains("the doorbell is broken."));
+    let plan = run(&["plan", "yesterday"]);
+    assert!(plan.to_lowercase().contains("billing"), "{plan}");
+
+    kill_process(Pid::from_child(&demo), Signal::INT).expect("the process is running");
+    stderr.read_to_string(&mut printed).expect("UTF-8");
+    assert!(demo.wait().expect("the process exits").success(), "{printed}");
     std::fs::remove_dir_all(directory).expect("ours");
 }
 

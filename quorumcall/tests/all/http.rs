@@ -22,6 +22,12 @@ const GUIDE: &str = include_str!("../../../docs/http.md");
 /// The roles that each HTTP route is expected to require; any one of them suffices. Routes without
 /// roles are for signed-in users.
 const EXPECTED_ROLES: &str = "
+    GET    /v1/config                      viewer supervisor operator admin gateway
+    GET    /v1/config/export               viewer supervisor operator admin gateway
+    POST   /v1/config/plan
+    POST   /v1/config/apply
+    POST   /v1/config/owner
+    POST   /v1/config/import
     GET    /v1/contacts                    viewer supervisor operator admin gateway
     POST   /v1/contacts                    ingress gateway
     PUT    /v1/contacts/{contact}          ingress gateway
@@ -47,6 +53,7 @@ const EXPECTED_ROLES: &str = "
     GET    /v1/reports/queues              viewer supervisor operator admin gateway
     GET    /v1/reports/agents              viewer supervisor operator admin gateway
     GET    /v1/reports/sites               viewer supervisor operator admin gateway
+    GET    /v1/reports/dispositions        viewer supervisor operator admin gateway
     GET    /v1/reports/contacts            viewer supervisor operator admin gateway
     GET    /v1/curves                      viewer supervisor operator admin gateway wallboard
     GET    /v1/events                      viewer supervisor operator admin gateway
@@ -54,6 +61,12 @@ const EXPECTED_ROLES: &str = "
     POST   /v1/announcements               supervisor
     DELETE /v1/announcements/{announcement} supervisor
     GET    /v1/rebalancing                 viewer supervisor operator admin gateway
+    POST   /v1/rebalancing/preview         viewer supervisor operator admin gateway
+    POST   /v1/queues/{queue}/reroute
+    GET    /v1/staffing-plan               viewer supervisor operator admin gateway
+    POST   /v1/what-if                     viewer supervisor operator admin gateway
+    GET    /v1/dashboard
+    POST   /v1/alarms/{alarm}/acknowledge
     GET    /v1/incidents                   viewer supervisor operator admin gateway
     GET    /v1/incidents/{incident}        viewer supervisor operator admin gateway
     POST   /v1/incidents/{incident}/notes  supervisor operator admin
@@ -61,6 +74,22 @@ const EXPECTED_ROLES: &str = "
     GET    /v1/webhooks/{webhook}          operator admin gateway
     PUT    /v1/webhooks/{webhook}          admin
     DELETE /v1/webhooks/{webhook}          admin
+    GET    /v1/admin/accounts
+    GET    /v1/admin/accounts/{principal}
+    POST   /v1/admin/accounts/{principal}/invite
+    POST   /v1/admin/accounts/{principal}/deactivate
+    POST   /v1/admin/accounts/{principal}/reactivate
+    POST   /v1/admin/accounts/{principal}/keys
+    POST   /v1/admin/accounts/{principal}/revoke-key
+    POST   /v1/admin/wallboard-keys
+    POST   /v1/admin/webhooks/{webhook}
+    POST   /v1/admin/webhooks/{webhook}/remove
+    GET    /v1/admin/audit                 viewer supervisor operator admin
+    GET    /v1/admin/audit/{action}/undo
+    POST   /v1/admin/audit/{action}/undo
+    GET    /v1/admin/erasures
+    POST   /v1/admin/erasures
+    POST   /v1/admin/erasures/preview
 ";
 
 /// Objects exposed by both the CLI's `-o json` and the HTTP API, with the field names that appear
@@ -559,6 +588,8 @@ fn every_route_admits_only_its_intended_roles() {
                     r#"{"audience":{"site":"kyiv"},"text":"Hello"}"#
                 }
                 "POST" if path.contains("incident") => r#"{"text":"Hello"}"#,
+                "POST" if path.contains("rebalancing") => r#"{"action":"widen","queue":"support"}"#,
+                "POST" if path.contains("what-if") => r#"{"date":"2000-01-01"}"#,
                 "PUT" | "POST" => r#"{"queue":"support","channel":"email"}"#,
                 _ => "",
             };

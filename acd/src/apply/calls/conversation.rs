@@ -20,7 +20,7 @@ use crate::reply::Reply;
 use crate::site::Site;
 use crate::state::centre::Centre;
 use crate::table::Slot;
-use crate::text::Label;
+use crate::text::{DtmfDigits, Label};
 use crate::time::{AttendedTime, Millis};
 use crate::{level, limits};
 
@@ -121,6 +121,7 @@ impl Centre {
                 self.schedule_agent_callback(slot, engagement, callback, at, number)
             }
             WorkCommand::EndConsult { consult, .. } => self.end_consult(slot, &consult),
+            WorkCommand::SendDtmf { digits, id, .. } => self.request_dtmf(slot, digits, id),
         }
     }
 
@@ -573,6 +574,17 @@ impl Centre {
             }
             _ => Err(self.wrong_state(slot)),
         }
+    }
+
+    /// Emits an event that asks the call's ingress to play DTMF tones. The contact does not change,
+    /// so the ingress recognises a retry by its `id`.
+    fn request_dtmf(&mut self, slot: Slot<Contact>, digits: DtmfDigits, id: u64) -> Outcome {
+        let contact = self.contacts.get(slot);
+        if !contact.channel.needs_bridging() || !matches!(contact.stage, Stage::Connected { .. }) {
+            return Err(self.wrong_state(slot));
+        }
+        self.emit_contact_event(slot, ContactEvent::DtmfRequested { digits, id });
+        Ok(Reply::Done)
     }
 
     /// Returns whether the contact is an outbound call that has not been answered yet.

@@ -14,7 +14,7 @@ use crate::command::{
 };
 use crate::config::{Priority, Requirements};
 use crate::ids::{ContactId, NodeId, OfferToken};
-use crate::text::{Attributes, Notes};
+use crate::text::{Attributes, DtmfDigits, Notes};
 
 pub(super) fn contacts() -> Vec<ContactCommand> {
     use ContactCommand as C;
@@ -113,6 +113,12 @@ pub(super) fn work() -> Vec<WorkCommand> {
         call_back(None),
         call_back(Some(number())),
         W::EndConsult { contact: contact.clone(), token, consult: consult.clone() },
+        W::SendDtmf {
+            contact: contact.clone(),
+            token,
+            digits: DtmfDigits::new("1#").unwrap(),
+            id: 7,
+        },
     ]
 }
 

@@ -7,7 +7,7 @@ use crate::command::{ListenerPhone, MonitorMode};
 use crate::config::{Grade, Phone, PhoneNumber, Priority, Strategy};
 use crate::ids::{AgentId, ContactId, OfferToken, PrincipalId, QueueId, SiteId};
 use crate::record::ContactRecord;
-use crate::text::{Label, Notes};
+use crate::text::{DtmfDigits, Label, Notes};
 use crate::time::{AttendedTime, LogTime, Millis};
 
 /// Why an offer went to a particular site.
@@ -306,6 +306,14 @@ pub enum ContactEvent {
     RecordingAsked {
         /// `true` to start recording the call, or `false` to pause the recording.
         on: bool,
+    },
+    /// The agent requested DTMF tones for the other party. Nodes send this event only to the
+    /// contact's ingress.
+    DtmfRequested {
+        /// The tones to send.
+        digits: DtmfDigits,
+        /// The id of the request, which is the same in a retry.
+        id: u64,
     },
     /// The agent transferred the customer to an external number.
     PassedOut {

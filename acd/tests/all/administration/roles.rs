@@ -225,6 +225,9 @@ table! {
     C::Work(W::CallBackAt { .. }) => W::CallBackAt {
         contact: c1(), token: TOKEN, callback: contact("x"), at: at(9_999), number: None,
     } => [Agent, Gateway];
+    C::Work(W::SendDtmf { .. }) => W::SendDtmf {
+        contact: c1(), token: TOKEN, digits: acd::text::DtmfDigits::new("1").unwrap(), id: 1
+    } => [Agent, Gateway];
     C::Work(W::EndConsult { .. }) =>
         W::EndConsult { contact: c1(), token: TOKEN, consult: contact("x") } => [Agent, Gateway];
     C::Agent(A::Call { .. }) => A::Call {

@@ -7,6 +7,7 @@ use acd::event::ContactEvent;
 use acd::event_history::{HistoryEvent, SimpleEvent};
 use acd::limits;
 use acd::record::Outcome;
+use acd::text::DtmfDigits;
 use acd::time::Millis;
 
 use crate::contacts::histories::restore;
@@ -281,6 +282,26 @@ fn agent_can_start_and_pause_recording_even_on_hold() {
     s.end("cust");
     let late = WorkCommand::Record { contact: contact("cust"), token, on: true };
     assert_eq!(s.refused("anna", late).code(), "wrong-state");
+}
+
+#[test]
+fn dtmf_is_sent_only_while_the_call_is_connected() {
+    let mut s = consulting();
+    let (digits, token) = (DtmfDigits::new("12*#").unwrap(), s.token("cust"));
+    let send =
+        WorkCommand::SendDtmf { contact: contact("cust"), token, digits: digits.clone(), id: 7 };
+    s.work("cust", |_, _| send.clone());
+    assert_eq!(s.history("cust").last(), Some(&&ContactEvent::DtmfRequested { digits, id: 7 }));
+    s.hold("cust");
+    assert_eq!(s.refused("anna", send).code(), "wrong-state");
+}
+
+#[test]
+fn dtmf_digits_are_validated_and_never_printed() {
+    for invalid in ["", "1a", "1 2", "1&before=9", "١", &"1".repeat(limits::DTMF_DIGITS_MAX + 1)] {
+        assert_eq!(DtmfDigits::new(invalid).unwrap_err().code(), "malformed", "{invalid}");
+    }
+    assert_eq!(format!("{:?}", DtmfDigits::new("4821").unwrap()), "DtmfDigits(4 digits)");
 }
 
 #[test]

@@ -58,6 +58,19 @@ impl Model {
         Ok(Reply::Done)
     }
 
+    pub fn request_dtmf(
+        &mut self,
+        id: &ContactId,
+        digits: acd::text::DtmfDigits,
+        request: u64,
+    ) -> Outcome {
+        if self.c(id).stage != Stage::Connected || !self.c(id).channel.needs_bridging() {
+            return Err(self.wrong_state(id));
+        }
+        self.emit_contact_event(id, ContactEvent::DtmfRequested { digits, id: request });
+        Ok(Reply::Done)
+    }
+
     pub fn start_conference(&mut self, id: &ContactId, consult: ContactId) -> Outcome {
         if !self.c(id).is_talking() {
             return Err(self.wrong_state(id));

@@ -65,6 +65,9 @@ impl Model {
             WorkCommand::Record { on, .. } => self.request_recording(id, on),
             WorkCommand::Conference { consult, .. } => self.start_conference(id, consult),
             WorkCommand::EndConsult { consult, .. } => self.end_consult(id, &consult),
+            WorkCommand::SendDtmf { digits, id: request, .. } => {
+                self.request_dtmf(id, digits, request)
+            }
             WorkCommand::End { .. } if self.is_calling(id) => {
                 self.end_call(id, None);
                 Ok(Reply::Done)

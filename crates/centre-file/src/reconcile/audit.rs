@@ -101,7 +101,7 @@ fn closed_until(command: &Command) -> Option<u64> {
 
 /// Returns the configuration object that `command` creates or updates, if any, with defaults for
 /// the fields it leaves unchanged.
-fn object_from_command(command: &Command) -> Option<Whole> {
+pub(super) fn object_from_command(command: &Command) -> Option<Whole> {
     let command = match command {
         Command::Site(SiteCommand::Put { config, .. }) => {
             return Some(WholeSite::from(config.clone()).into());

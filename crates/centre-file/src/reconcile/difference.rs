@@ -3,24 +3,30 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use acd::config::{
-    AgentConfig, CodeConfig, Object as Whole, QueueConfig, SiteConfig, WholeAgent, WholeCalendar,
-    WholeChoice, WholeQueue, WholeSettings, WholeSite,
-};
+use acd::config::{Object as Whole, WholeCalendar, WholeSettings};
 use acd::ids::{PrincipalId, Revision};
-use acd::time::LogTime;
+use acd::time::{LogTime, Millis};
 use acd::timetable::Rules;
 use i18n::{localise_static, tr};
 use jiff::Timestamp;
+use jiff::civil::Date;
 use serde::Serialize;
 
 use super::object::{Object, ObjectKind};
-use super::running::RunningConfig;
+use super::running::{RunningConfig, VersionedObject};
 use crate::ObjectEntry;
+use crate::object_entry::{WEEKDAYS, with_defaults};
 
 /// The name of the diff's pseudo-field for the recurrence rules that generate future opening hours
 /// and reporting days.
 const RECURRENCE_FIELD: &str = "goes on by";
+
+/// The field of a calendar's holidays. Each added or removed date is a change of its own.
+pub(super) const HOLIDAYS_FIELD: &str = "holidays";
+
+/// The horizon below which a plan renews computed times. The leader extends them long before, so
+/// only a cluster that cannot evaluate the recurrence rules gets this far.
+const RENEWAL_HORIZON: Millis = Millis::days(100);
 
 /// The maximum number of characters of a recurrence rule shown in a diff.
 const RULE_CHARS_MAX: usize = 60;
@@ -65,9 +71,18 @@ pub struct FieldChange {
     pub after: Option<String>,
 }
 
-/// Formats as `wrap_up: "20s" → "45s"`.
+/// Formats as `wrap_up: "20s" → "45s"` or `holiday added: 1 January 2027`.
 impl fmt::Display for FieldChange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match (self.field.as_str(), &self.before, &self.after) {
+            (HOLIDAYS_FIELD, None, Some(date)) => {
+                return f.write_str(&tr!("apply-holiday-added", date = long_date(date)));
+            }
+            (HOLIDAYS_FIELD, Some(date), None) => {
+                return f.write_str(&tr!("apply-holiday-removed", date = long_date(date)));
+            }
+            _ => {}
+        }
         // Other field names come from the file and are not translated.
         let field = if self.field == RECURRENCE_FIELD {
             localise_static(RECURRENCE_FIELD)
@@ -84,11 +99,19 @@ impl fmt::Display for FieldChange {
     }
 }
 
+/// Formats an ISO date with the name of its month.
+fn long_date(iso: &str) -> String {
+    let Ok(date) = iso.parse::<Date>() else { return iso.to_owned() };
+    let mut months = tr!("calendar-month-names").split(' ');
+    let month = months.nth(usize::from(date.month().unsigned_abs()) - 1).unwrap_or_default();
+    format!("{} {month} {}", date.day(), date.year())
+}
+
 /// Returns all differences between the `desired` objects and the running configuration, sorted by
 /// object.
 ///
-/// With `prune`, objects missing from `desired` are removed, except for `caller`, the principal
-/// that applies the file.
+/// With `prune`, objects missing from `desired` are removed, except for the kinds that the web app
+/// owns and for `caller`, the principal that applies the file.
 pub(super) fn differences(
     desired: Vec<Whole>,
     running: &RunningConfig,
@@ -109,19 +132,14 @@ pub(super) fn differences(
         changes.extend(change);
     }
     if prune {
+        let web_owned = running.web_owned();
         let unnamed = running.objects.iter().filter(|(object, _)| {
             !desired.contains_key(*object)
                 && object.kind != ObjectKind::Settings
+                && !web_owned.contains(&object.kind)
                 && !is_self(object, caller)
         });
-        changes.extend(unnamed.map(|(object, existing)| ObjectChange {
-            object: object.clone(),
-            kind: ChangeKind::Removed,
-            revision: existing.revision,
-            fields: Vec::new(),
-            before: Some(existing.whole.clone()),
-            after: None,
-        }));
+        changes.extend(unnamed.map(|(object, existing)| removed(object, existing)));
         changes.sort_by(|a, b| a.object.cmp(&b.object));
     }
     changes
@@ -143,7 +161,9 @@ pub(super) fn added(object: &Object, after: &Whole) -> ObjectChange {
     };
     let mut fields = diff_objects(None, after);
     fields.retain(is_shown);
-    if let Whole::Calendar(calendar) = after {
+    if let Whole::Calendar(calendar) = after
+        && calendar.rules.is_none()
+    {
         let openings = tr!("calendar-opening-count", count = calendar.config.open.len());
         fields.push(FieldChange { field: "open".into(), before: None, after: Some(openings) });
     }
@@ -154,6 +174,17 @@ pub(super) fn added(object: &Object, after: &Whole) -> ObjectChange {
         fields,
         before: None,
         after: Some(after.clone()),
+    }
+}
+
+pub(super) fn removed(object: &Object, existing: &VersionedObject) -> ObjectChange {
+    ObjectChange {
+        object: object.clone(),
+        kind: ChangeKind::Removed,
+        revision: existing.revision,
+        fields: Vec::new(),
+        before: Some(existing.whole.clone()),
+        after: None,
     }
 }
 
@@ -169,11 +200,22 @@ pub(super) fn changed(
     }
     let mut fields = diff_objects(Some(before), after);
     let (rules_before, rules_after) = (recurrence_rules(before), recurrence_rules(after));
-    let is_renewal = rules_before == rules_after
-        && fields.iter().all(|field| field.field == "covers_until")
-        && extends_horizon(before, after, now);
-    let kind = if is_renewal { ChangeKind::Renewed } else { ChangeKind::Changed };
-    fields.extend(diff_instants(before, after, kind, now));
+    let is_entered_alike =
+        rules_before == rules_after && fields.iter().all(|field| field.field == "covers_until");
+    let horizons = common_horizons(before, after, now).filter(|_| is_entered_alike);
+    let kind = match horizons {
+        Some((old, _)) if rules_before.is_some() && old > now.plus(RENEWAL_HORIZON) => return None,
+        Some((old, new)) if old < new => ChangeKind::Renewed,
+        _ => ChangeKind::Changed,
+    };
+    if let (ChangeKind::Renewed, Whole::Calendar(_), Some((old, new))) = (kind, after, horizons) {
+        let [before, after] = [old, new].map(|until| Some(format!("{:?}", instant(until))));
+        fields = vec![FieldChange { field: "covers_until".into(), before, after }];
+    }
+    // Instants that follow from entered values would only obscure them.
+    if rules_after.is_none() || fields.is_empty() {
+        fields.extend(diff_instants(before, after, kind, now));
+    }
     // Show the rules only if no other field reveals the change.
     if rules_before != rules_after && fields.is_empty() {
         let (before, after) = (rules_before.map(shortened), rules_after.map(shortened));
@@ -189,40 +231,28 @@ pub(super) fn changed(
     })
 }
 
-/// Returns the object with all optional fields reset to their defaults.
-fn with_defaults(object: &Whole) -> Option<Whole> {
-    Some(match object {
-        Whole::Site(site) => {
-            let SiteConfig { id, name, .. } = &site.config;
-            WholeSite::from(SiteConfig::new(id.clone(), name.clone())).into()
-        }
-        Whole::Queue(queue) => {
-            let QueueConfig { id, name, .. } = &queue.config;
-            WholeQueue::from(QueueConfig::new(id.clone(), name.clone())).into()
-        }
-        Whole::Agent(agent) => {
-            let AgentConfig { id, name, home_site, .. } = &agent.config;
-            let config = AgentConfig::new(id.clone(), name.clone(), home_site.clone());
-            WholeAgent::from(config).into()
-        }
-        Whole::Choice(choice) => {
-            let (names, queues) = (Vec::new(), Vec::new());
-            let config =
-                CodeConfig { names, key: None, is_work: false, queues, ..choice.config.clone() };
-            WholeChoice::from(config).into()
-        }
-        Whole::Skill(_) | Whole::Calendar(_) | Whole::Principal(_) | Whole::Settings(_) => {
-            return None;
-        }
-    })
-}
-
-/// Returns the differing fields, sorted by name.
+/// Returns the entered values that differ, sorted by name, with weekdays in their usual order.
 fn diff_objects(before: Option<&Whole>, after: &Whole) -> Vec<FieldChange> {
     let fields = |object: &Whole| {
-        ObjectEntry::of(object).iter().flat_map(ObjectEntry::fields).collect::<Fields>()
+        let mut fields: Fields = ObjectEntry::entered(object).fields().into_iter().collect();
+        if let Whole::Settings(settings) = object {
+            let kinds = settings.options.web_owned.iter().map(|kind| ObjectKind::from(*kind));
+            let kinds: Vec<_> = kinds.map(ObjectKind::keyword).collect();
+            if !kinds.is_empty() {
+                fields.insert("web_owned".into(), format!("{kinds:?}"));
+            }
+        }
+        fields
     };
-    diff_fields(before.map(fields).unwrap_or_default(), fields(after))
+    let mut found = diff_fields(before.map(fields).unwrap_or_default(), fields(after));
+    for change in found.iter_mut().filter(|change| change.field.starts_with(HOLIDAYS_FIELD)) {
+        change.field = HOLIDAYS_FIELD.into();
+    }
+    found.sort_by_key(|change| {
+        let day = change.field.strip_prefix("weekly.")?;
+        WEEKDAYS.iter().position(|it| *it == day)
+    });
+    found
 }
 
 /// An object's field values as TOML, by name.
@@ -258,19 +288,18 @@ fn shortened(rules: &Rules) -> String {
     if short.len() < text.len() { format!("{short}…") } else { short }
 }
 
-/// Returns whether `after` extends the compiled times of `before` and agrees with them up to the
-/// old horizon.
-fn extends_horizon(before: &Whole, after: &Whole, now: LogTime) -> bool {
+/// Returns the ends of the two objects' computed times, if the times agree up to the earlier end.
+fn common_horizons(before: &Whole, after: &Whole, now: LogTime) -> Option<(LogTime, LogTime)> {
     match (before, after) {
         (Whole::Calendar(before), Whole::Calendar(after)) => {
-            before.config.covers_until < after.config.covers_until
-                && after.config.agrees_with(&before.config, now)
+            let horizons = (before.config.covers_until, after.config.covers_until);
+            after.config.agrees_with(&before.config, now).then_some(horizons)
         }
         (Whole::Settings(before), Whole::Settings(after)) => {
-            before.config.day_starts.last() < after.config.day_starts.last()
-                && after.config.has_days_of(&before.config, now)
+            let horizons = (*before.config.day_starts.last()?, *after.config.day_starts.last()?);
+            after.config.has_days_of(&before.config, now).then_some(horizons)
         }
-        _ => false,
+        _ => None,
     }
 }
 

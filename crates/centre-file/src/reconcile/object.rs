@@ -4,10 +4,10 @@ use std::fmt;
 
 use acd::config::{self, CodeList};
 use i18n::tr;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 /// The kinds of configuration object, in display order.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ObjectKind {
     Settings,
@@ -19,6 +19,38 @@ pub enum ObjectKind {
     Break,
     Disposition,
     Principal,
+}
+
+impl ObjectKind {
+    /// Returns the name of the kind's table in `centre.toml`.
+    pub fn keyword(self) -> &'static str {
+        match self {
+            Self::Settings => "settings",
+            Self::Site => "site",
+            Self::Skill => "skill",
+            Self::Calendar => "calendar",
+            Self::Queue => "queue",
+            Self::Agent => "agent",
+            Self::Break => "break",
+            Self::Disposition => "disposition",
+            Self::Principal => "principal",
+        }
+    }
+
+    /// Returns the kind's localised name, in the plural.
+    pub fn plural(self) -> &'static str {
+        match self {
+            Self::Settings => tr!("apply-object-settings"),
+            Self::Site => tr!("config-kind-sites"),
+            Self::Skill => tr!("config-kind-skills"),
+            Self::Calendar => tr!("config-kind-calendars"),
+            Self::Queue => tr!("config-kind-queues"),
+            Self::Agent => tr!("config-kind-agents"),
+            Self::Break => tr!("config-kind-breaks"),
+            Self::Disposition => tr!("config-kind-dispositions"),
+            Self::Principal => tr!("config-kind-principals"),
+        }
+    }
 }
 
 /// Identifies a configuration object. The singleton settings object has the id `settings`.

@@ -1,11 +1,13 @@
 //! The plan that makes a running centre match a file.
 
+use acd::command::Command;
 use acd::ids::PrincipalId;
 
 use super::difference::{ObjectChange, differences};
 use super::islands::apply_island_default;
 use super::object::{Object, ObjectKind};
 use super::order::{OverflowCycle, Wave, plan_waves};
+use super::ownership::{keep_ownership, without_kinds};
 use super::removal::Removal;
 use super::running::RunningConfig;
 use crate::{CentreFile, CentreFileError, limit_to_level};
@@ -33,7 +35,8 @@ pub enum PlanError {
 
 impl Plan {
     /// Plans the changes that `caller` must send. With `prune`, objects that are not in the file
-    /// are removed.
+    /// are removed. The kinds that the web app owns are left alone, and the file may refer to their
+    /// running objects.
     ///
     /// # Errors
     ///
@@ -44,18 +47,43 @@ impl Plan {
         caller: &PrincipalId,
         prune: bool,
     ) -> Result<Self, PlanError> {
-        let wanted = file.to_objects(running.now).map_err(PlanError::File)?;
+        let web_owned = running.web_owned();
+        let file = &without_kinds(file, &web_owned);
+        let external = running.objects.keys().filter(|object| web_owned.contains(&object.kind));
+        let external: Vec<_> = external.cloned().collect();
+        let wanted = crate::plan::objects(file, running.now, &external).map_err(PlanError::File)?;
         let mut wanted: Vec<_> = wanted
             .into_iter()
             .map(|object| limit_to_level(running.feature_level, object))
             .collect();
         apply_island_default(&mut wanted, file, running);
+        keep_ownership(&mut wanted, running);
         let own = Object { kind: ObjectKind::Principal, id: caller.as_str().into() };
         let is_named = file.principals.iter().any(|entry| entry.id.0 == *caller);
-        let keeps_own = prune && !is_named && running.objects.contains_key(&own);
+        let keeps_own = prune
+            && !is_named
+            && !web_owned.contains(&own.kind)
+            && running.objects.contains_key(&own);
         let changes = differences(wanted, running, prune, caller);
-        let waves = plan_waves(&changes, running, caller).map_err(PlanError::Cycle)?;
+        let plan = Self::of_changes(changes, running, caller).map_err(PlanError::Cycle)?;
+        Ok(Self { kept: keeps_own.then_some(own).into_iter().collect(), ..plan })
+    }
+
+    /// Returns the command of a plan that has at most one, with its expected revision.
+    pub fn only_command(&self, feature_level: u32) -> Option<Command> {
+        let step = self.waves.first()?.first()?;
+        let ObjectChange { before, revision, .. } = &self.changes[step.change];
+        Some(step.next_command(feature_level, before.as_ref(), Some(*revision))?.0)
+    }
+
+    /// Orders `changes`, which are sorted by object.
+    pub(super) fn of_changes(
+        changes: Vec<ObjectChange>,
+        running: &RunningConfig,
+        caller: &PrincipalId,
+    ) -> Result<Self, OverflowCycle> {
+        let waves = plan_waves(&changes, running, caller)?;
         let removal = Removal::of(&changes, running, caller);
-        Ok(Self { changes, waves, removal, kept: keeps_own.then_some(own).into_iter().collect() })
+        Ok(Self { changes, waves, removal, kept: Vec::new() })
     }
 }

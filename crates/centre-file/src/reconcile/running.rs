@@ -7,14 +7,17 @@ use acd::config::Object as Whole;
 use acd::ids::Revision;
 use acd::limits;
 use acd::time::LogTime;
-use client::{Client, ClientError, reads};
+use client::{ClientError, reads};
 use i18n::tr;
 use proto::api::v1 as api;
 use proto::api::v1::configured_object::Object as Wire;
 use tonic::{Response, Status};
 
+use super::cluster::Cluster;
 use super::legacy;
-use super::object::Object;
+use super::object::{Object, ObjectKind};
+use crate::ObjectEntry;
+use crate::export::minimal_entry;
 
 /// Maximum number of objects in a centre.
 const OBJECTS_MAX: usize = limits::SITES_MAX
@@ -54,10 +57,32 @@ pub struct VersionedObject {
     pub whole: Whole,
 }
 
-async fn fetch_objects(client: &Client) -> Result<Vec<api::ConfiguredObject>, ClientError> {
-    client
+impl VersionedObject {
+    /// Returns the object's `centre.toml` entry as JSON, without default values.
+    pub fn minimal_entry(&self) -> Entry {
+        to_json(minimal_entry(&self.whole))
+    }
+
+    /// Returns the object's `centre.toml` entry as JSON, including default values.
+    pub fn full_entry(&self) -> Entry {
+        to_json(ObjectEntry::entered(&self.whole).into_table())
+    }
+}
+
+/// An object's table in `centre.toml`, as JSON.
+pub type Entry = serde_json::Map<String, serde_json::Value>;
+
+fn to_json(table: toml::Table) -> Entry {
+    // Cannot fail: TOML keys are strings.
+    let json = |value: toml::Value| serde_json::to_value(value).unwrap_or_default();
+    table.into_iter().map(|(key, value)| (key, json(value))).collect()
+}
+
+async fn fetch_objects(cluster: &Cluster) -> Result<Vec<api::ConfiguredObject>, ClientError> {
+    cluster
+        .client()
         .read(|channel| async move {
-            let request = api::GetConfigurationRequest { whole: true };
+            let request = cluster.request(api::GetConfigurationRequest { whole: true });
             let mut stream = reads(channel).get_configuration(request).await?.into_inner();
             let mut objects = Vec::new();
             while let Some(object) = stream.message().await? {
@@ -72,18 +97,30 @@ async fn fetch_objects(client: &Client) -> Result<Vec<api::ConfiguredObject>, Cl
 }
 
 impl RunningConfig {
+    /// Returns the objects of one kind with their ids, sorted by id.
+    pub fn of_kind(&self, kind: ObjectKind) -> impl Iterator<Item = (&str, &VersionedObject)> {
+        let from = self.objects.range(Object { kind, id: String::new() }..);
+        let objects = from.take_while(move |(object, _)| object.kind == kind);
+        objects.map(|(object, versioned)| (object.id.as_str(), versioned))
+    }
+
+    /// Returns the configuration as a canonical `centre.toml`.
+    pub fn export(&self) -> String {
+        crate::export(self.objects.values().map(|it| &it.whole))
+    }
+
     /// Reads the whole configuration.
     ///
     /// # Errors
     ///
     /// Fails if no node responds, or if the response is malformed.
-    pub async fn read(client: Client) -> Result<Self, ReadError> {
-        let mut reported = fetch_objects(&client).await?;
+    pub async fn read(cluster: &Cluster) -> Result<Self, ReadError> {
+        let mut reported = fetch_objects(cluster).await?;
         let mut feature_level = None;
         if !reported.iter().any(|reported| matches!(reported.object, Some(Wire::Whole(_)))) {
             // Read the parts after the objects. A concurrent change to a part then leaves us with
             // an outdated object revision, so a command that expects it is rejected.
-            let parts = client.ask(api::GetRulesRequest {}).await?;
+            let parts = cluster.query(api::GetRulesRequest {}).await?;
             feature_level = Some(parts.version);
             reported = legacy::assemble(reported, parts);
         }

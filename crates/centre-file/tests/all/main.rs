@@ -1,4 +1,8 @@
 //! Tests that run file-defined contact centres on the real state machine.
 
+mod edits;
+mod export;
+mod fixture;
 mod opening_hours;
+mod people;
 mod pooling;

@@ -10,6 +10,7 @@ mod announcement;
 mod apply;
 mod audit;
 mod cluster;
+mod config;
 mod contact;
 mod context;
 mod customer;
@@ -37,6 +38,7 @@ use self::announcement::AnnouncementVerb;
 use self::apply::args::{ApplyArgs, DiffArgs};
 use self::audit::AuditVerb;
 use self::cluster::ClusterVerb;
+use self::config::ConfigVerb;
 use self::contact::ContactVerb;
 use self::context::ContextVerb;
 use self::customer::CustomerVerb;
@@ -170,6 +172,9 @@ nouns! {
     Apply(ApplyArgs),
     /// Show the changes that `apply` would make.
     Diff(DiffArgs),
+    /// Export the configuration, and choose what the web app may edit.
+    #[command(subcommand)]
+    Config(ConfigVerb),
 }
 
 impl Command {

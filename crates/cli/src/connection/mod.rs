@@ -8,6 +8,7 @@ use std::future::Future;
 use std::time::Duration;
 
 use acd::ids::PrincipalId;
+use centre_file::reconcile::{Cluster, ReadError, RunningConfig};
 use client::{Client, Identity, Question, is_current};
 use i18n::tr;
 use proto::api::v1 as api;
@@ -17,6 +18,7 @@ use tokio::time::timeout;
 
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{IslandConnection, Options};
+use crate::output::missing_field_failure;
 
 pub use self::access::{Access, addresses};
 pub use self::island::QUERY_TIMEOUT;
@@ -102,6 +104,15 @@ impl ClusterConnection {
     /// Runs a query and waits for the response.
     pub fn read<Q: Question>(&self, query: Q) -> Result<Q::Answer, Failure> {
         Ok(self.runtime.block_on(self.client.ask(query))?)
+    }
+
+    /// Reads the whole configuration.
+    pub(crate) fn read_configuration(&self) -> Result<RunningConfig, Failure> {
+        let cluster = Cluster::new(self.client.clone());
+        self.runtime.block_on(RunningConfig::read(&cluster)).map_err(|error| match error {
+            ReadError::Request(error) => Failure::from(error),
+            ReadError::Malformed(what) => missing_field_failure(what),
+        })
     }
 
     /// Sends a request and waits for the result.

@@ -155,6 +155,9 @@ pub(super) fn routes() -> Vec<Route> {
             .with_docs("withdrawAnnouncement", "Withdraw an announcement", WRITER_ROLES)
             .with_parameters(&[Parameter::text("reason", "Reason for the audit log.")])
             .with_statuses(&[(204, "Success.")]),
+        // Browsers that have failed over to another site's gateway may send only `GET` and `POST`.
+        Route::post("/seat/announcements/{announcement}/withdraw", Access::User, withdraw)
+            .calls("Announcements/Submit"),
     ]
 }
 

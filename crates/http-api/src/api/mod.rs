@@ -1,11 +1,16 @@
 //! The resources of the public API. Each module declares its routes next to their handlers.
 
+mod admin;
+mod alarms;
 mod announcements;
 pub(crate) mod centre;
+mod config;
 mod contacts;
+mod dashboard;
 mod errors;
 pub(crate) mod events;
 mod incidents;
+mod planning;
 mod rebalancing;
 mod reports;
 pub(crate) mod supervision;
@@ -28,12 +33,17 @@ pub(crate) const SESSION_SECTIONS: &[SectionView] = &[announcements::session_sec
 /// Returns the routes of all resources, including their variants for wallboards.
 pub(crate) fn routes() -> impl Iterator<Item = Route> {
     [
+        admin::routes(),
+        alarms::routes(),
         announcements::routes(),
         centre::routes(),
+        config::routes(),
         contacts::routes(),
+        dashboard::routes(),
         errors::routes(),
         events::routes(),
         incidents::routes(),
+        planning::routes(),
         rebalancing::routes(),
         reports::routes(),
         supervision::routes(),

@@ -22,6 +22,8 @@ use crate::protocol::responses::{Body, no_content};
 /// Minimum number of DNS labels in the parent domain that all gateways share. Browsers reject
 /// cookies set for a single-label domain such as `example`.
 const DOMAIN_LABELS_MIN: usize = 2;
+/// Maximum length of the notice, which the web app shows on one line.
+const NOTICE_CHARS_MAX: usize = 120;
 /// How long a browser may cache a CORS preflight response, in seconds.
 const PREFLIGHT_MAX_AGE_S: &str = "7200";
 
@@ -35,6 +37,8 @@ pub struct WebAppConfig {
     domain: Option<String>,
     /// The file with the OpenID client secret, if there is one.
     client_secret: Option<PathBuf>,
+    /// A text that labels every screen, for example as a test system.
+    pub(crate) notice: Option<String>,
 }
 
 /// The unvalidated `[pages]` section of `gateway.toml`, which configures the web app.
@@ -45,6 +49,7 @@ pub struct RawPagesConfig {
     #[serde(default)]
     others: Vec<String>,
     client_secret_file: Option<PathBuf>,
+    notice: Option<String>,
 }
 
 /// A web origin: scheme, host and port, normalised as browsers do.
@@ -147,7 +152,11 @@ impl RawPagesConfig {
             }
         }
         let client_secret = self.client_secret_file.map(|file| dir.join(file));
-        Ok(WebAppConfig { gateways, is_https, domain, client_secret })
+        let notice = self.notice;
+        if notice.as_ref().is_some_and(|notice| notice.chars().count() > NOTICE_CHARS_MAX) {
+            return Err(format!("`pages.notice` must have at most {NOTICE_CHARS_MAX} characters"));
+        }
+        Ok(WebAppConfig { gateways, is_https, domain, client_secret, notice })
     }
 }
 
@@ -182,7 +191,7 @@ impl WebAppConfig {
         let others = others.iter().map(|other| (*other).to_owned()).collect();
         let has_certificate = address.starts_with("https");
         let address = address.to_owned();
-        let written = RawPagesConfig { address, others, client_secret_file: None };
+        let written = RawPagesConfig { address, others, client_secret_file: None, notice: None };
         written.validate_origins(has_certificate, Path::new(""))
     }
 

@@ -1,39 +1,54 @@
 //! Serves the web app's static files, which are embedded in the binary.
 
-use std::collections::HashMap;
+use std::env;
 use std::hash::{DefaultHasher, Hasher};
-use std::io::Read;
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, PoisonError};
 
-use flate2::read::GzDecoder;
 use hyper::header::{
     ACCEPT_ENCODING, CACHE_CONTROL, CONTENT_ENCODING, CONTENT_SECURITY_POLICY, ETAG, HeaderMap,
     HeaderName, HeaderValue, IF_NONE_MATCH, REFERRER_POLICY, STRICT_TRANSPORT_SECURITY, VARY,
 };
 use hyper::{Response, StatusCode};
 
+use super::assets::{self, Asset, Assets};
 use super::origin::WebAppConfig;
 use crate::protocol::responses::{Body, build_response, whole};
 
-/// The web app's static files by path, gzip-compressed by `build.rs`. None of them is confidential.
-pub(crate) const FILES: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/files.rs"));
+/// The URL path of the agent workspace page. This page has relaxed security headers, because it
+/// opens CRM screen pops in an iframe or a separate window.
+const WORKSPACE_PATH: &str = "/";
+/// The name of the `Cross-Origin-Opener-Policy` (COOP) header, which isolates a page from
+/// cross-origin windows.
+const OPENER_POLICY: &str = "cross-origin-opener-policy";
+/// In debug builds, names a directory to serve instead of the embedded files.
+const WEB_DIR_VARIABLE: &str = "QUORUMCALL_WEB_DIR";
+const RELOAD_SCRIPT: &str = "setTimeout(() => location.reload(), 5000)\n";
+/// The files that pages of earlier releases load, with their replacements. An open wallboard of
+/// such a release notices an upgrade only if all of its files still exist.
+const RETIRED_FILES: [(&str, &str); 11] = [
+    ("/pages/agent.js", RELOAD_SCRIPT),
+    ("/pages/floor.js", RELOAD_SCRIPT),
+    ("/pages/wall.js", RELOAD_SCRIPT),
+    ("/pages/begun.js", "\n"),
+    ("/pages/keep.js", "\n"),
+    ("/pages/agent.css", "\n"),
+    ("/pages/floor.css", "\n"),
+    ("/pages/look.css", "\n"),
+    ("/pages/wall.css", "\n"),
+    ("/texts/ru.ftl", "\n"),
+    ("/texts/uk.ftl", "\n"),
+];
 
-/// Returns the `Content-Type` of a static file, based on the extension of `path`.
+/// Returns the `Content-Type` of a file other than an HTML document.
 fn content_type(path: &str) -> &'static str {
     match path.rsplit_once('.') {
         Some((_, "css")) => "text/css; charset=utf-8",
-        Some((_, "ftl")) => "text/plain; charset=utf-8",
         Some((_, "js")) => "text/javascript; charset=utf-8",
+        Some((_, "json")) => "application/json",
         Some((_, "svg")) => "image/svg+xml",
-        _ => "text/html; charset=utf-8",
+        _ => "text/plain; charset=utf-8",
     }
-}
-
-/// Decompresses an embedded, gzip-compressed static file of the web app.
-fn text(compressed: &[u8]) -> Vec<u8> {
-    let mut text = Vec::new();
-    // Cannot fail: the build script compressed the file.
-    let _ = GzDecoder::new(compressed).read_to_end(&mut text);
-    text
 }
 
 /// Returns whether the client accepts gzip (RFC 9110, section 12.5.3).
@@ -46,21 +61,16 @@ fn accepts_gzip(headers: &HeaderMap) -> bool {
     })
 }
 
-/// The URL path of the agent workspace page. This page has relaxed security headers, because it
-/// opens CRM screen pops in an iframe or a separate window.
-const WORKSPACE_PATH: &str = "/";
-/// The name of the `Cross-Origin-Opener-Policy` (COOP) header, which isolates a page from
-/// cross-origin windows.
-const OPENER_POLICY: &str = "cross-origin-opener-policy";
-
-/// Serves the web app's static files, which are embedded in the binary.
+/// Serves the web app's documents, assets and service worker.
 pub(crate) struct StaticFiles {
     /// The web app's content security policy.
     csp: String,
-    /// The HTTP response headers for every static file, apart from the content security policy.
+    /// The response headers of unversioned files, apart from the content security policy.
     headers: HeaderMap,
-    /// The gzip-compressed contents and the ETag of each static file, by URL path.
-    files: HashMap<&'static str, (&'static [u8], HeaderValue)>,
+    /// The directory that replaces the embedded files during development.
+    web_dir: Option<PathBuf>,
+    /// The current version, which is prepared on the first request.
+    assets: Mutex<Option<Arc<Assets>>>,
 }
 
 impl StaticFiles {
@@ -84,8 +94,8 @@ impl StaticFiles {
             let a_year = HeaderValue::from_static("max-age=31536000");
             headers.insert(STRICT_TRANSPORT_SECURITY, a_year);
         }
-        let files = FILES.iter().map(|(path, file)| (*path, (*file, etag(file, "")))).collect();
-        Self { csp, headers, files }
+        let web_dir = env::var_os(WEB_DIR_VARIABLE).filter(|_| cfg!(debug_assertions));
+        Self { csp, headers, web_dir: web_dir.map(PathBuf::from), assets: Mutex::default() }
     }
 
     /// Serves the static file at `path`, or returns `None` if there is no such file. Responds with
@@ -97,106 +107,169 @@ impl StaticFiles {
         headers: &HeaderMap,
         frame_origins: impl FnOnce() -> String,
     ) -> Option<Response<Body>> {
-        let (file, version_alone) = self.files.get(path)?;
-        let (mut content, mut version) = (self.csp.clone(), version_alone.clone());
-        let frame_origins = if path == WORKSPACE_PATH { frame_origins() } else { String::new() };
-        if !frame_origins.is_empty() {
-            content += &format!("; frame-src {frame_origins}");
-            // Include the origins in the ETag, or a cached page would keep the old policy.
-            version = self::etag(file, &frame_origins);
+        if let Some(versioned) = path.strip_prefix("/assets/") {
+            return self.respond_immutable(versioned, headers);
         }
-        let is_known = headers.get(IF_NONE_MATCH).is_some_and(|cached| {
+        let assets = self.current(true);
+        let retired = RETIRED_FILES.iter().find(|(retired, _)| *retired == path);
+        let retired = retired.map(|(_, text)| Asset::new(*text));
+        let (asset, kind) = match (&retired, path) {
+            (Some(asset), _) => (asset, content_type(path)),
+            // A service worker's scope is the directory that it is served from.
+            (None, "/sw.js") => (&assets.service_worker, content_type(path)),
+            (None, "/pages/ticks.js" | "/pages/icon.svg") => {
+                (assets.file(path.strip_prefix("/pages/")?)?, content_type(path))
+            }
+            (None, _) => (assets.document(path)?, "text/html; charset=utf-8"),
+        };
+        let frame_origins = if path == WORKSPACE_PATH { frame_origins() } else { String::new() };
+        let mut policy = self.csp.clone();
+        if !frame_origins.is_empty() {
+            policy += &format!("; frame-src {frame_origins}");
+        }
+        let etag = etag(&assets.version, &policy);
+        let is_cached = headers.get(IF_NONE_MATCH).is_some_and(|cached| {
             let mut cached = cached.as_bytes().split(|b| *b == b',').map(<[u8]>::trim_ascii);
-            cached.any(|cached| cached == version.as_bytes())
+            cached.any(|cached| cached == etag.as_bytes())
         });
-        let is_compressed = !is_known && accepts_gzip(headers);
-        let mut response = match (is_known, is_compressed) {
-            (true, _) => build_response(StatusCode::NOT_MODIFIED, content_type(path), whole("")),
-            (false, true) => build_response(StatusCode::OK, content_type(path), whole(*file)),
-            (false, false) => build_response(StatusCode::OK, content_type(path), whole(text(file))),
+        let mut response = if is_cached {
+            build_response(StatusCode::NOT_MODIFIED, kind, whole(""))
+        } else {
+            encode(asset, kind, headers)
         };
         let headers = response.headers_mut();
-        if is_compressed {
-            headers.insert(CONTENT_ENCODING, HeaderValue::from_static("gzip"));
-        }
-        headers.insert(ETAG, version);
-        // Cannot fail: origins are ASCII.
-        if let Ok(content) = HeaderValue::try_from(content) {
-            headers.insert(CONTENT_SECURITY_POLICY, content);
-        }
-        for (name, value) in &self.headers {
-            headers.insert(name.clone(), value.clone());
-        }
+        // Cannot fail: both values are ASCII.
+        headers.insert(ETAG, HeaderValue::try_from(etag).ok()?);
+        headers.insert(CONTENT_SECURITY_POLICY, HeaderValue::try_from(policy).ok()?);
+        headers.extend(self.headers.clone());
         if path == WORKSPACE_PATH {
             // The workspace keeps using the window that it opened for the CRM.
             headers.insert(OPENER_POLICY, HeaderValue::from_static("same-origin-allow-popups"));
         }
         Some(response)
     }
+
+    /// Serves `VERSION/NAME`. Other versions do not exist, so a page never mixes two releases.
+    fn respond_immutable(&self, versioned: &str, headers: &HeaderMap) -> Option<Response<Body>> {
+        let (version, name) = versioned.split_once('/')?;
+        let assets = self.current(false);
+        let asset = assets.file(name).filter(|_| version == assets.version)?;
+        let mut response = encode(asset, content_type(name), headers);
+        let headers = response.headers_mut();
+        headers.insert(CACHE_CONTROL, HeaderValue::from_static("max-age=31536000, immutable"));
+        headers.insert(VARY, HeaderValue::from_static("accept-encoding"));
+        Some(response)
+    }
+
+    /// Returns the current version. `rereads` is whether to look for edits in the development
+    /// directory, if there is one.
+    fn current(&self, rereads: bool) -> Arc<Assets> {
+        // Poisoning is harmless: the value is replaced as a whole.
+        let mut current = self.assets.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(directory) = self.web_dir.as_ref().filter(|_| rereads || current.is_none()) {
+            match assets::read_sources(directory) {
+                Ok(sources) => {
+                    let version = assets::version_of(&sources);
+                    if current.as_ref().is_none_or(|assets| assets.version != version) {
+                        *current = Some(Arc::new(Assets::new(sources)));
+                    }
+                }
+                Err(error) => tracing::warn!(%error, "failed to read {WEB_DIR_VARIABLE}"),
+            }
+        }
+        current.get_or_insert_with(|| Arc::new(Assets::new(assets::embedded_sources()))).clone()
+    }
 }
 
-/// Computes a static file's ETag from its contents and the allowed iframe origins. The ETag is
-/// weak, because the compressed and uncompressed responses share it (RFC 9110, section 8.8.3).
-fn etag(file: &[u8], frame_origins: &str) -> HeaderValue {
+/// Responds with `asset`, compressed if the request's `headers` allow it.
+fn encode(asset: &Asset, content_type: &'static str, headers: &HeaderMap) -> Response<Body> {
+    if !accepts_gzip(headers) {
+        return build_response(StatusCode::OK, content_type, whole(asset.plain()));
+    }
+    let mut response = build_response(StatusCode::OK, content_type, whole(asset.gzip()));
+    response.headers_mut().insert(CONTENT_ENCODING, HeaderValue::from_static("gzip"));
+    response
+}
+
+/// Returns the ETag of an unversioned file. It covers the content security policy, or a cached page
+/// would keep an outdated one. It is weak, because the compressed and uncompressed responses share
+/// it (RFC 9110, section 8.8.3).
+fn etag(version: &str, policy: &str) -> String {
     let mut hasher = DefaultHasher::new();
-    hasher.write(file);
-    hasher.write(frame_origins.as_bytes());
-    let version = format!("W/\"{:016x}\"", hasher.finish());
-    // Cannot fail: quotes and hex digits.
-    HeaderValue::try_from(version).unwrap_or(HeaderValue::from_static("\"\""))
+    hasher.write(policy.as_bytes());
+    format!("W/\"{version}-{:016x}\"", hasher.finish())
 }
 
 #[cfg(test)]
 mod tests {
     use http_body_util::BodyExt;
+    use hyper::body::Bytes;
 
     use super::*;
 
-    /// Returns the decompressed text of the embedded static file at `path`, and its compressed size
-    /// in bytes.
-    fn text_and_compressed_size(path: &str) -> (String, usize) {
-        let found = FILES.iter().find(|(cached, _)| *cached == path);
-        let (_, file) = found.unwrap_or_else(|| panic!("there is no {path}"));
-        (String::from_utf8(text(file)).expect("UTF-8"), file.len())
+    fn static_files() -> StaticFiles {
+        StaticFiles::new(&WebAppConfig::of("https://kyiv.desk.example", &[]).expect("valid"))
+    }
+
+    async fn get(files: &StaticFiles, path: &str, encodings: &'static str) -> (HeaderMap, Bytes) {
+        let headers =
+            HeaderMap::from_iter([(ACCEPT_ENCODING, HeaderValue::from_static(encodings))]);
+        let response = files.respond(path, &headers, String::new);
+        let (head, body) = response.unwrap_or_else(|| panic!("{path} is missing")).into_parts();
+        (head.headers, body.collect().await.expect("a body").to_bytes())
+    }
+
+    /// Returns the asset URLs in the document at `path`.
+    async fn linked_assets(files: &StaticFiles, path: &str) -> Vec<String> {
+        let html = String::from_utf8(get(files, path, "").await.1.to_vec()).expect("UTF-8");
+        html.split('"').filter(|part| part.starts_with("/assets/")).map(str::to_owned).collect()
+    }
+
+    #[tokio::test]
+    async fn documents_preload_their_screen_from_immutable_urls() {
+        let files = static_files();
+        for (path, screen) in
+            [("/", "agent"), ("/admin/people/ann.lee", "admin"), ("/wall", "wall")]
+        {
+            assert!(
+                get(&files, path, "").await.0["content-type"].as_bytes().starts_with(b"text/html")
+            );
+            let links = linked_assets(&files, path).await;
+            for module in [&format!("/screens/{screen}/index.js"), "/core/dom.js", "/link.js"] {
+                assert!(links.iter().any(|link| link.ends_with(module)), "{path}: {module}");
+            }
+            assert!(!links.iter().any(|link| link.ends_with("/screens/reports/index.js")));
+            for link in links {
+                let (headers, _) = get(&files, &link, "").await;
+                assert_eq!(headers[CACHE_CONTROL], "max-age=31536000, immutable");
+            }
+        }
+        let other_version = "/assets/000000000000/app/main.js";
+        assert!(files.respond(other_version, &HeaderMap::new(), String::new).is_none());
     }
 
     #[test]
-    fn pages_load_within_request_and_size_budget() {
-        for page in ["/", "/floor", "/wall"] {
-            let (html, mut bytes) = text_and_compressed_size(page);
-            let files: Vec<_> =
-                html.split('"').filter(|part| part.starts_with("/pages/")).collect();
-            assert!(files.len() <= 6, "{page} has {files:?}");
-            for path in files {
-                let (text, size) = text_and_compressed_size(path);
-                assert!(!text.contains("\nimport "), "{path} imports other modules");
-                bytes += size;
-            }
-            // One second at 400 kbit/s.
-            assert!(bytes <= 50_000, "{page} has {bytes} bytes");
-        }
+    fn any_edit_changes_the_version() {
+        let mut sources = assets::embedded_sources();
+        let before = assets::version_of(&sources);
+        sources.entry("styles/base.css".to_owned()).or_default().push(' ');
+        assert_ne!(assets::version_of(&sources), before);
     }
 
     #[tokio::test]
     async fn files_are_compressed_if_client_accepts_gzip() {
-        let files =
-            StaticFiles::new(&WebAppConfig::of("https://kyiv.desk.example", &[]).expect("good"));
-        let (text, size) = text_and_compressed_size("/pages/agent.js");
-        for (taken, is_compressed) in [
+        let files = static_files();
+        let size = get(&files, "/", "").await.1.len();
+        for (encodings, is_compressed) in [
             ("gzip, deflate, br, zstd", true),
             ("br;q=1.0, gzip;q=0.8", true),
             ("br, gzip;q=0", false),
             ("identity", false),
-            ("", false),
         ] {
-            let mut headers = HeaderMap::new();
-            headers.insert(ACCEPT_ENCODING, HeaderValue::from_static(taken));
-            let answer = files.respond("/pages/agent.js", &headers, String::new).expect("a file");
-            assert_eq!(answer.headers()[VARY], "accept-encoding");
-            assert_eq!(answer.headers().contains_key(CONTENT_ENCODING), is_compressed, "{taken}");
-            let body = answer.into_body().collect().await.expect("a body");
-            let expected = if is_compressed { size } else { text.len() };
-            assert_eq!(body.to_bytes().len(), expected, "{taken}");
+            let (headers, body) = get(&files, "/", encodings).await;
+            assert_eq!(headers[VARY], "accept-encoding");
+            assert_eq!(headers.contains_key(CONTENT_ENCODING), is_compressed, "{encodings}");
+            assert_eq!(body.len() < size, is_compressed, "{encodings}");
         }
     }
 
@@ -222,7 +295,7 @@ mod tests {
             assert_eq!(again.status(), StatusCode::NOT_MODIFIED);
             assert_eq!(again.headers()[ETAG], version);
         }
-        for missing in ["/pages", "/pages/", "/pages/../Cargo.toml", "/index.html"] {
+        for missing in ["/pages", "/pages/", "/pages/../Cargo.toml", "/floors", "/wall/v1/x"] {
             assert!(answer(missing, &HeaderMap::new()).is_none(), "{missing}");
         }
     }

@@ -4,14 +4,15 @@ use std::time::Duration;
 
 use acd::reply::Reply;
 use client::{Bearer, ClientError, administer_at};
-use data_encoding::HEXLOWER;
 use hyper::Response;
 use hyper::body::Bytes;
 use hyper::http::request::Parts;
+use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use proto::stored::v1::any_command::Command as Group;
 use proto::stored::v1::config_command::Command;
 use proto::stored::v1::contact_command;
+use tonic::transport::Channel;
 
 use super::request_context::RequestContext;
 use crate::protocol::parse::idempotency_key;
@@ -36,6 +37,8 @@ pub(crate) struct Idempotency {
     /// The log time, in milliseconds, after which the request must no longer be executed, or `None`
     /// if there is no deadline.
     deadline_ms: Option<u64>,
+    /// The command's number, if the request consists of several commands.
+    part: u64,
 }
 
 impl Idempotency {
@@ -45,7 +48,13 @@ impl Idempotency {
             format!("{key}\0{} {}\0{}", head.method, head.uri, String::from_utf8_lossy(body))
         });
         let deadline_ms = key.and_then(|key| key.rsplit_once(DEADLINE_PARAMETER)?.1.parse().ok());
-        Ok(Self { fingerprint, deadline_ms })
+        Ok(Self { fingerprint, deadline_ms, part: 0 })
+    }
+
+    /// Returns the key for one of several commands of the request. Their request ids share a
+    /// prefix, so the audit log shows them as one action.
+    pub fn part(&self, part: u64) -> Self {
+        Self { fingerprint: self.fingerprint.clone(), deadline_ms: self.deadline_ms, part }
     }
 
     /// Derives a cluster request id from the idempotency key and the client's credentials, `owner`.
@@ -54,7 +63,8 @@ impl Idempotency {
     pub fn id(&self, owner: &Bearer) -> Option<Bytes> {
         let derived = owner.derive(self.fingerprint.as_ref()?);
         // The derived value is always hexadecimal.
-        HEXLOWER.decode(derived.as_bytes()).ok().map(Bytes::from)
+        let id = u128::from_str_radix(&derived, 16).ok()? ^ u128::from(self.part);
+        Some(Bytes::copy_from_slice(&id.to_be_bytes()))
     }
 }
 
@@ -83,6 +93,23 @@ impl RequestContext {
         reason: Option<String>,
         command: Group,
     ) -> Result<CommittedChange, ClientError> {
+        let reason = reason.filter(|reason| !reason.is_empty());
+        let send = |channel, request| {
+            administer_at(channel, Some(&self.key), request, reason.clone(), command.clone())
+        };
+        self.commit_with(idempotency, send).await
+    }
+
+    /// Like [`commit`](Self::commit), for a command with its own RPC. `send` must call the RPC on
+    /// behalf of the request's owner.
+    pub async fn commit_with<F>(
+        &self,
+        idempotency: &Idempotency,
+        send: impl Fn(Channel, stored::Request) -> F,
+    ) -> Result<CommittedChange, ClientError>
+    where
+        F: Future<Output = Result<tonic::Response<api::Answer>, tonic::Status>>,
+    {
         if let Some(first) = self.first_outcome(idempotency).await? {
             return Ok(first);
         }
@@ -100,12 +127,7 @@ impl RequestContext {
         if let Some(id) = idempotency.id(&self.key) {
             request.id = id;
         }
-        let reason = reason.filter(|reason| !reason.is_empty());
-        let send = |channel| {
-            let (request, reason, command) = (request.clone(), reason.clone(), command.clone());
-            administer_at(channel, Some(&self.key), request, reason, command)
-        };
-        let sent = client.command(send).await;
+        let sent = client.command(|channel| send(channel, request.clone())).await;
         let error = match sent {
             Ok(done) => return Ok(CommittedChange { reply: done.reply, is_repeat: false }),
             Err(error) => error,
@@ -172,7 +194,7 @@ mod tests {
         let key = ApiKey::parse(&key("supervisor")).expect("a key");
         let context =
             RequestContext { client: nodes.client(RequestClass::Writes), key: (&key).into() };
-        let once = Idempotency { fingerprint: Some("a move".to_owned()), deadline_ms: None };
+        let once = Idempotency { fingerprint: Some("a move".to_owned()), ..Default::default() };
         let outcome = context.first_outcome(&once).await;
         assert!(matches!(outcome, Err(ClientError::Unknown { .. })), "{:?}", outcome.err());
     }

@@ -51,6 +51,8 @@ pub(crate) struct Nodes {
     /// none.
     feature_level: AtomicU32,
     outages: watch::Sender<Outages>,
+    /// The centre's time zone at the last poll, or `None` before the first.
+    time_zone: Mutex<Option<String>>,
 }
 
 /// Separate gRPC clients for reads, commands and event subscriptions. On a shared connection, a
@@ -142,6 +144,7 @@ impl Nodes {
             lanes: Mutex::default(),
             feature_level: AtomicU32::new(feature_level),
             outages: watch::Sender::default(),
+            time_zone: Mutex::default(),
         }
     }
 
@@ -262,6 +265,13 @@ impl Nodes {
         &self.site
     }
 
+    /// Returns the IANA name of the centre's time zone, which is empty if the centre has none.
+    /// Returns `None` until a node has reported it.
+    pub fn time_zone(&self) -> Option<String> {
+        // Poisoning is harmless: the value is replaced as a whole.
+        self.time_zone.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
     /// Returns the sites that have nodes.
     pub fn sites(&self) -> BTreeSet<String> {
         let connections = self.connections.read().unwrap_or_else(PoisonError::into_inner);
@@ -323,6 +333,8 @@ impl Nodes {
                     are_others
                 });
             }
+            *self.time_zone.lock().unwrap_or_else(PoisonError::into_inner) =
+                Some(cluster.time_zone.clone());
             let version = cluster.feature_level;
             match self.update_nodes(cluster) {
                 // Set this after updating the nodes, since a removed node may run any software

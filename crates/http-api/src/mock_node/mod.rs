@@ -46,6 +46,7 @@ use self::sign_in::{password_sign_in, person, query_provider};
 use self::wire::{
     Messages, committed, framed, grpc, ok_reply, refuse, refused, reply, revised_reply,
 };
+use crate::cluster::administration::wrap_config_command;
 use crate::protocol::responses::Body;
 use crate::views::now_ms;
 
@@ -399,6 +400,7 @@ impl MockNode {
             | "Announcements/Submit"
             | "Incidents/Submit"
             | "Administration/SteerAgent"
+            | "Administration/SteerDuty"
             | "Administration/SteerIdentity" => reply(&ok_reply()),
             "Administration/SteerContact" => {
                 let received: api::SteerContactRequest = messages.next().await.expect("a request");
@@ -427,6 +429,12 @@ impl MockNode {
                     ..api::Freshness::default()
                 });
                 reply(&api::GetOutcomeResponse { freshness, answer })
+            }
+            "Workforce/GetRebalancing" => {
+                let put = wrap_config_command(Change::PutQueue(Default::default()));
+                let commands = vec![stored::AnyCommand { command: Some(put) }];
+                let options = vec![api::RebalancingOption { commands, ..Default::default() }];
+                reply(&api::GetRebalancingResponse { options, ..Default::default() })
             }
             "Desktop/Session" => self.open_session(messages),
             "Watches/Watch" => {

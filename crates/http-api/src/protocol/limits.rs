@@ -42,6 +42,13 @@ pub(crate) const TCP_ACK_TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum lifetime of an HTTP connection. A request still in progress at that point gets a grace
 /// period of the same length.
 pub(crate) const CONNECTION_TIMEOUT: Duration = Duration::from_secs(2 * 3_600);
+/// Maximum number of concurrent requests on an HTTP/2 connection, which all tabs of a browser share.
+pub(crate) const HTTP2_STREAMS_MAX: u32 = 100;
+/// The HTTP/2 flow-control window, which limits the request data that is buffered per connection.
+pub(crate) const HTTP2_WINDOW_BYTES: u32 = 64 << 10;
+/// Maximum number of concurrent requests with a body on an HTTP/2 connection whose client has not
+/// authenticated. Further requests wait.
+pub(crate) const HTTP2_ANONYMOUS_UPLOADS_MAX: usize = 2;
 /// Maximum number of concurrent event streams per API key.
 pub(crate) const STREAMS_PER_KEY_MAX: usize = 8;
 /// Maximum number of concurrent API event streams on this gateway. All streams share one connection

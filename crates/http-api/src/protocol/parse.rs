@@ -59,14 +59,19 @@ pub(crate) fn parse_json<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem>
 
 /// Reads a request body within the size and time limits, and strips any byte-order mark.
 pub(crate) async fn read_body(body: Body) -> Result<Bytes, Problem> {
-    let whole = Limited::new(body, limits::BODY_BYTES_MAX).collect();
+    read_body_within(body, limits::BODY_BYTES_MAX).await
+}
+
+/// Like [`read_body`], with another size limit.
+pub(crate) async fn read_body_within(body: Body, bytes_max: usize) -> Result<Bytes, Problem> {
+    let whole = Limited::new(body, bytes_max).collect();
     match timeout(limits::BODY_TIMEOUT, whole).await {
         Ok(Ok(body)) => {
             let body = body.to_bytes();
             Ok(if body.starts_with(BOM) { body.slice(BOM.len()..) } else { body })
         }
         Ok(Err(error)) if error.is::<LengthLimitError>() => {
-            let why = format!("the request body must not exceed {} bytes", limits::BODY_BYTES_MAX);
+            let why = format!("the request body must not exceed {bytes_max} bytes");
             Err(Problem::new(StatusCode::PAYLOAD_TOO_LARGE, "body-too-large", why))
         }
         Ok(Err(_)) => Err(Problem::bad_request("the request body is incomplete")),

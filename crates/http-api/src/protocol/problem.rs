@@ -35,6 +35,21 @@ pub(crate) struct Problem {
     /// The value of the `Allow` header, which lists the methods that the path supports. Set only
     /// for 405 Method Not Allowed.
     allow: Option<String>,
+    errors: Box<[InputError]>,
+}
+
+/// The location of an error in a request.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, JsonSchema)]
+pub(crate) struct InputError {
+    /// The kind of the configuration object at fault.
+    pub kind: Option<&'static str>,
+    /// The ID of the configuration object at fault.
+    pub id: Option<String>,
+    /// The field at fault, dotted for nested tables.
+    pub field: Option<String>,
+    /// The one-based row of an imported file.
+    pub row: Option<u64>,
+    pub message: String,
 }
 
 /// Problem details (RFC 9457).
@@ -50,12 +65,32 @@ pub(crate) struct ProblemDetails {
     /// Values mentioned in a rejection's detail, keyed by the names on its code's page.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     values: BTreeMap<String, String>,
+    /// The invalid parts of the request, where they are known.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    errors: Vec<InputError>,
 }
 
 impl Problem {
     pub fn new(status: StatusCode, code: &str, detail: impl Into<String>) -> Self {
         let (code, detail) = (code.to_owned(), detail.into());
-        Self { status, code, detail, rejection: None, retry_after: None, allow: None }
+        Self {
+            status,
+            code,
+            detail,
+            rejection: None,
+            retry_after: None,
+            allow: None,
+            errors: Box::default(),
+        }
+    }
+
+    /// Names the invalid parts of the request.
+    pub fn with_errors(self, errors: Vec<InputError>) -> Self {
+        Self { errors: errors.into(), ..self }
+    }
+
+    pub fn detail(&self) -> &str {
+        &self.detail
     }
 
     /// Creates a 400 Bad Request error response (RFC 9457 problem details).
@@ -179,10 +214,17 @@ impl Problem {
 
     /// Renders the final response, which middleware does not translate or otherwise revise.
     pub fn response(self) -> Response<Body> {
-        let Self { status, code, detail, rejection, retry_after, allow } = self;
+        let Self { status, code, detail, rejection, retry_after, allow, errors } = self;
         let page = format!("/v1/errors/{code}");
         let values = rejection.map(|refused| refused.values).unwrap_or_default();
-        let details = ProblemDetails { page, status: status.as_u16(), code, detail, values };
+        let details = ProblemDetails {
+            page,
+            status: status.as_u16(),
+            code,
+            detail,
+            values,
+            errors: errors.into(),
+        };
         let mut response = json_with_status(status, &details);
         let headers = response.headers_mut();
         headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/problem+json"));
@@ -272,7 +314,7 @@ fn status_of(code: &str) -> StatusCode {
         "malformed" | "invalid-id" | "invalid-label" | "invalid-attributes" | "out-of-range"
         | "named-twice" | "reserved-name" | "invalid-config" | "unknown" | "no-site"
         | "channel-not-taken" => StatusCode::UNPROCESSABLE_ENTITY,
-        "out-of-scope" => StatusCode::FORBIDDEN,
+        "not-permitted" | "out-of-scope" => StatusCode::FORBIDDEN,
         _ => StatusCode::CONFLICT,
     }
 }

@@ -105,6 +105,11 @@ impl RemotePeer {
         connection_limit_key(self.address)
     }
 
+    pub fn is_authenticated(&self) -> bool {
+        // Poisoning is harmless: the value is replaced as a whole.
+        self.unauthenticated_permit.lock().unwrap_or_else(PoisonError::into_inner).is_none()
+    }
+
     /// Marks the connection as authenticated, so that it no longer counts towards the limits on
     /// unauthenticated connections.
     pub fn mark_authenticated(&self) {

@@ -1,12 +1,13 @@
 //! The HTTP server: accepts connections within their limits, and serves each with the router.
 
+mod activity;
 mod config;
+mod connection;
 pub(crate) mod openapi;
 mod router;
 mod tls;
 mod write_timeout;
 
-use std::convert::Infallible;
 use std::future::Future;
 use std::io;
 use std::net::SocketAddr;
@@ -17,22 +18,16 @@ use std::time::Duration;
 use axum::Router;
 use client::islands::{Placement, Side};
 use client::{ClientError, Identity};
-use hyper::Request;
-use hyper::body::Incoming;
-use hyper::header::CONTENT_LENGTH;
-use hyper::server::conn::http1::Builder;
-use hyper::service::service_fn;
-use hyper_util::rt::{TokioIo, TokioTimer};
-use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 use tokio_rustls::TlsAcceptor;
-use tower_service::Service;
 
 pub use self::config::{HttpConfig, HttpToml, TlsFiles};
+use self::connection::{serve_http1, serve_http2};
 pub use self::openapi::{api_routes, openapi};
+pub(crate) use self::router::language_of;
 pub(crate) use self::tls::Certificates;
 use self::write_timeout::WriteTimeout;
 use crate::api::run_webhooks;
@@ -194,48 +189,16 @@ impl Endpoint {
         );
         let stream = WriteTimeout::new(stream, limits::WRITE_TIMEOUT);
         let Some(certificates) = &self.certificates else {
-            return self.serve_http(stream, peer).await;
+            return serve_http1(stream, &self.router, peer).await;
         };
         let acceptor = TlsAcceptor::from(certificates.current());
         match timeout(limits::HEAD_TIMEOUT, acceptor.accept(stream)).await {
-            Ok(Ok(stream)) => self.serve_http(stream, peer).await,
+            Ok(Ok(stream)) if stream.get_ref().1.alpn_protocol() == Some(tls::ALPN_HTTP2) => {
+                serve_http2(stream, &self.router, peer).await;
+            }
+            Ok(Ok(stream)) => serve_http1(stream, &self.router, peer).await,
             Ok(Err(error)) => tracing::debug!(%error, "TLS handshake with client failed"),
             Err(_) => tracing::debug!("TLS handshake with client timed out"),
-        }
-    }
-
-    async fn serve_http(
-        &self,
-        stream: impl AsyncRead + AsyncWrite + Unpin,
-        peer: &Arc<RemotePeer>,
-    ) {
-        let service = service_fn(|mut request: Request<Incoming>| async {
-            request.extensions_mut().insert(peer.clone());
-            let Ok(mut response) = self.router.clone().call(request).await;
-            // axum announces a length of 0 even in a 304 response to `HEAD`, which RFC 9110
-            // (section 8.6) forbids. hyper restores the header wherever it is valid.
-            if response.headers().get(CONTENT_LENGTH).is_some_and(|length| length == "0") {
-                response.headers_mut().remove(CONTENT_LENGTH);
-            }
-            Ok::<_, Infallible>(response)
-        });
-        let mut connection = pin!(
-            Builder::new()
-                .timer(TokioTimer::new())
-                .header_read_timeout(limits::HEAD_TIMEOUT)
-                .max_buf_size(limits::HEAD_BYTES_MAX)
-                .max_headers(limits::HEADERS_MAX)
-                .serve_connection(TokioIo::new(stream), service)
-        );
-        let mut ended = timeout(limits::CONNECTION_TIMEOUT, connection.as_mut()).await;
-        if ended.is_err() {
-            connection.as_mut().graceful_shutdown();
-            ended = timeout(limits::CONNECTION_TIMEOUT, connection).await;
-        }
-        match ended {
-            Ok(Ok(())) => {}
-            Ok(Err(error)) => tracing::debug!(%error, "HTTP connection failed"),
-            Err(_) => tracing::debug!("HTTP request reached its time limit"),
         }
     }
 }

@@ -100,7 +100,7 @@ async fn translate_problems(request: Request, next: Next) -> Response<Body> {
 }
 
 /// Returns the first supported language in `Accept-Language`, defaulting to English.
-fn language_of(headers: &HeaderMap) -> Language {
+pub(crate) fn language_of(headers: &HeaderMap) -> Language {
     let wanted = headers.get(ACCEPT_LANGUAGE).and_then(|wanted| wanted.to_str().ok());
     let mut all = wanted.unwrap_or_default().split([',', ';']);
     all.find_map(|one| Language::of_locale(one.trim())).unwrap_or(Language::English)

@@ -13,6 +13,8 @@ use rustls::version::TLS13;
 
 use super::config::TlsFiles;
 
+pub(super) const ALPN_HTTP2: &[u8] = b"h2";
+
 /// The mtime and ctime of the TLS certificate file and the key file, each as seconds and
 /// nanoseconds. They are used to detect changes. The ctime also reveals a permission change that
 /// makes a file readable.
@@ -102,6 +104,6 @@ fn load_server_config(files: &TlsFiles) -> Result<Arc<ServerConfig>, String> {
         .with_no_client_auth()
         .with_single_cert(chain, private)
         .map_err(|error| invalid(certificate, error.to_string()))?;
-    config.alpn_protocols = vec![b"http/1.1".to_vec()];
+    config.alpn_protocols = vec![ALPN_HTTP2.to_vec(), b"http/1.1".to_vec()];
     Ok(Arc::new(config))
 }

@@ -2,6 +2,7 @@
 
 mod compatibility;
 mod escaping;
+mod http2;
 mod routing;
 mod web_app;
 
@@ -79,6 +80,7 @@ async fn errors_have_code_and_help_link() {
         ("GET /v1/queues?color=red", KEY, "", 400, "bad-request"),
         ("GET /v1/reports/queues?from=yesterday", KEY, "", 400, "bad-request"),
         ("GET /v1/reports/sites?compare_days=0", KEY, "", 400, "bad-request"),
+        ("GET /v1/reports/dispositions?group=team", KEY, "", 400, "bad-request"),
         ("GET /v1/reports/agents?repeat_days=7", KEY, "", 400, "bad-request"),
         ("PUT /v1/contacts/t-1", KEY, "{", 400, "bad-request"),
         ("POST /v1/contacts", KEY, contact, 400, "idempotency-key-missing"),

@@ -104,6 +104,13 @@ pub(super) enum AgentAction {
         token: u64,
         on: bool,
     },
+    SendDtmf {
+        contact: String,
+        token: u64,
+        digits: String,
+        /// A random number that a retry repeats, so that the tones are played once.
+        id: u64,
+    },
     Complete {
         contact: String,
         token: u64,
@@ -225,6 +232,9 @@ impl AgentAction {
             }
             Self::Record { contact, token, on } => {
                 Command::Record(work::Record { contact, token, on })
+            }
+            Self::SendDtmf { contact, token, digits, id } => {
+                Command::SendDtmf(work::SendDtmf { contact, token, digits, id })
             }
             Self::Complete { contact, token, disposition, resolved } => {
                 Command::Complete(work::Complete { contact, token, disposition, resolved })

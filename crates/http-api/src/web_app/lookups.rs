@@ -1,5 +1,5 @@
-//! Supporting data for the agent workspace: the screen pop, today's statistics, code lists, names
-//! and the phone.
+//! Supporting data for the agent workspace: the screen pop, today's statistics, queues, contact
+//! search, code lists, names and the phone.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -33,6 +33,10 @@ pub(super) fn routes() -> Vec<Route> {
         Route::get("/seat/targets", Access::User, list_targets)
             .calls("Seat/ListTargets")
             .with_parameters(&[Parameter::internal("filter")]),
+        Route::get("/seat/queues", Access::User, list_own_queues).calls("Seat/ListOwnQueues"),
+        Route::get("/seat/contacts", Access::User, find_contacts)
+            .calls("Seat/FindContacts")
+            .with_parameters(&[Parameter::internal("customer")]),
         Route::get("/seat/choices", Access::User, list_codes).calls("Reads/GetRules"),
         Route::get("/seat/names", Access::User, get_names).calls("Seat/GetNames").with_parameters(
             &[
@@ -76,21 +80,51 @@ async fn list_targets(context: RequestContext, query: Query) -> Result<Response<
     let filter = query.text("filter").unwrap_or_default().to_owned();
     let api::Targets { queues, colleagues } =
         context.query(api::ListTargetsRequest { filter }).await?;
-    let queues = queues.iter().map(|queue| {
-        json!({
-            "id": queue.id,
-            "name": queue.name,
-            "waiting": queue.waiting,
-            "longest_wait_ms": queue.longest_wait_ms,
-            "open": queue.open,
-            "needs_you": queue.needs_you,
-        })
-    });
+    let queues = queues.iter().map(queue_json);
     let colleagues = colleagues.iter().map(|agent| {
             json!({ "id": agent.id, "name": agent.name, "ready": agent.ready, "site": agent.site })
         });
     let (queues, colleagues) = (queues.collect::<Vec<_>>(), colleagues.collect::<Vec<_>>());
     Ok(ok(&json!({ "queues": queues, "colleagues": colleagues })))
+}
+
+async fn list_own_queues(context: RequestContext) -> Result<Response<Body>, Problem> {
+    let api::OwnQueues { queues } = context.query(api::ListOwnQueuesRequest {}).await?;
+    let queues = queues.into_iter().map(|queue| {
+        let mut shown = queue_json(&queue.status.unwrap_or_default());
+        shown["target_ms"] = json!(queue.target_ms);
+        shown
+    });
+    Ok(ok(&json!({ "queues": queues.collect::<Vec<_>>() })))
+}
+
+/// Responds with the closed contacts that match the `customer` query parameter. Without that
+/// parameter, responds with the agent's own.
+async fn find_contacts(context: RequestContext, query: Query) -> Result<Response<Body>, Problem> {
+    let customer = query.text("customer").map(str::to_owned);
+    let api::FoundContacts { contacts, more, incomplete } =
+        context.query(api::FindContactsRequest { customer }).await?;
+    let contacts = contacts.into_iter().map(|found| {
+        let mut shown = past_contact_json(&found.summary.unwrap_or_default());
+        shown["contact"] = json!(found.contact);
+        shown["name"] = json!(found.name);
+        shown["address"] = json!(found.address);
+        shown["duration_ms"] = json!(found.duration_ms);
+        shown
+    });
+    let contacts: Vec<_> = contacts.collect();
+    Ok(ok(&json!({ "contacts": contacts, "more": more, "incomplete": incomplete })))
+}
+
+fn queue_json(queue: &api::targets::Queue) -> Value {
+    json!({
+        "id": queue.id,
+        "name": queue.name,
+        "waiting": queue.waiting,
+        "longest_wait_ms": queue.longest_wait_ms,
+        "open": queue.open,
+        "needs_you": queue.needs_you,
+    })
 }
 
 /// Responds with the options for the agent workspace's menus: break reasons, disposition codes and
@@ -223,11 +257,13 @@ fn codes_json(codes: &[stored::ChoiceEntry]) -> Value {
     };
     let reasons = of(stored::ChoiceList::Breaks).map(|choice| {
         let (id, name, is_work) = (&choice.id, &choice.name, choice.is_work);
-        json!({ "id": id, "name": name, "names": names(choice), "is_work": is_work })
+        let (names, key) = (names(choice), &choice.key);
+        json!({ "id": id, "name": name, "names": names, "key": key, "is_work": is_work })
     });
     let dispositions = of(stored::ChoiceList::Dispositions).map(|choice| {
         let (id, name, queues) = (&choice.id, &choice.name, &choice.queues);
-        json!({ "id": id, "name": name, "names": names(choice), "queues": queues })
+        let (names, key) = (names(choice), &choice.key);
+        json!({ "id": id, "name": name, "names": names, "key": key, "queues": queues })
     });
     let (reasons, dispositions) = (reasons.collect::<Vec<_>>(), dispositions.collect::<Vec<_>>());
     json!({ "reasons": reasons, "dispositions": dispositions })

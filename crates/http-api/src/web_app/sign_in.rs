@@ -24,7 +24,7 @@ use crate::protocol::permits::acquire_permit;
 use crate::protocol::problem::Problem;
 use crate::protocol::responses::{Body, no_content, ok};
 use crate::routing::{Access, AppState, Peer, RemotePeer, Route, WebApp};
-use crate::views::{format_time, word};
+use crate::views::{format_time, now_ms, word};
 
 /// The JSON body of a request to sign in with a user name and password.
 #[derive(Deserialize)]
@@ -178,6 +178,10 @@ impl AppState {
             "renewed": user.vouched,
             "gateways": web_app.gateways(),
             "site": self.nodes.site(),
+            "notice": web_app.notice,
+            "island": self.nodes.is_island(),
+            "time_zone": self.nodes.time_zone(),
+            "now": format_time(now_ms()),
         })
     }
 }

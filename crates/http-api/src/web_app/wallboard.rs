@@ -141,17 +141,9 @@ impl RequestContext {
     /// Creates an API key for a wallboard, valid until revoked. The browser's IP `address` is used
     /// only in the key's name.
     async fn create_wallboard_key(&self, address: IpAddr) -> Result<ApiKey, Problem> {
-        self.check_wallboard_principal().await?;
+        self.ensure_wallboard_principal(None).await?;
         // Each wallboard gets its own key, so no request is a retry.
         let once = Idempotency::default();
-        let owner = PutPrincipal {
-            principal: WALLBOARD_PRINCIPAL.to_owned(),
-            roles: vec![stored::Role::Wallboard.into()],
-            site: None,
-            expected: None,
-        };
-        let owner = wrap_config_command(config_command::Command::PutPrincipal(owner));
-        self.commit(&once, None, owner).await?;
         let key = ApiKey::draw();
         let put = PutSshKey {
             principal: WALLBOARD_PRINCIPAL.to_owned(),
@@ -163,6 +155,23 @@ impl RequestContext {
         let command = Group::Identity(stored::IdentityCommand { command });
         self.commit(&once, None, command).await?;
         Ok(key)
+    }
+
+    /// Creates the principal that owns all wallboard keys, if necessary, and returns its name.
+    pub(crate) async fn ensure_wallboard_principal(
+        &self,
+        reason: Option<String>,
+    ) -> Result<&'static str, Problem> {
+        self.check_wallboard_principal().await?;
+        let owner = PutPrincipal {
+            principal: WALLBOARD_PRINCIPAL.to_owned(),
+            roles: vec![stored::Role::Wallboard.into()],
+            site: None,
+            expected: None,
+        };
+        let owner = wrap_config_command(config_command::Command::PutPrincipal(owner));
+        self.commit(&Idempotency::default(), reason, owner).await?;
+        Ok(WALLBOARD_PRINCIPAL)
     }
 
     /// Checks that the `wallboards` principal has no role other than wallboard. This principal owns

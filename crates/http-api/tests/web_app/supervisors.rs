@@ -1,4 +1,4 @@
-//! Checks that the web app and the nodes agree on what supervisors may change. `part.js` duplicates
+//! Checks that the web app and the nodes agree on what supervisors may change. `scope.js` duplicates
 //! the rules of [`acd::scope`] so that the app never offers a plan that would be rejected.
 
 use std::collections::BTreeMap;

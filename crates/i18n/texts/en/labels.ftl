@@ -122,6 +122,7 @@ column-open = OPEN
 column-origin = ORIGIN
 column-other-outcomes = OTHER
 column-outcome = OUTCOME
+column-owner = OWNER
 column-phase = PHASE
 column-position = POS
 column-presence = PRESENCE

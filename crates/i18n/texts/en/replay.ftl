@@ -145,6 +145,7 @@ timeline-phone-ringing = ringing { $agent } on phone { $phone }
 timeline-preferred-expired = no longer reserved for { $agent }
 timeline-recording = recording: { $reference }
 timeline-recording-paused = the agent paused the recording
+timeline-dtmf-sent = the agent sent DTMF tones
 timeline-recording-played = recording played by { $principal }
 timeline-recording-requested = the agent requested recording
 timeline-resumed = ingress reconnected

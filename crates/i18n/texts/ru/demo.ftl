@@ -1,5 +1,6 @@
 ### The demo and local test clusters.
 
+demo-admin-link = Администрирование: { $address }
 demo-agent-list-failed = не удалось получить список операторов
 demo-asterisk-exited = Asterisk завершился сам
 demo-asterisk-install-remedy = установите Asterisk { $version } или новее (`apt install asterisk`, если он есть в системе)
@@ -40,6 +41,8 @@ demo-duration-invalid-remedy = укажите время, например --dur
 demo-final-query-failed = в конце кластер не удалось опросить
 demo-gateway-failed = шлюз не запускается; причина в { $log }
 demo-ingress-overloaded = входной шлюз { $city } перегружен
+demo-history-failed = не удалось сгенерировать историю: { $error }
+demo-history-notice = Демо: история до { $end } сгенерирована.
 demo-interrupted = демонстрация прервана
 demo-interrupted-cause = Ctrl-C или SIGTERM
 demo-island-started = площадка { $city } перешла в автономный режим через { $time } с и сама обслуживает клиентов. Чтобы открыть её консоль в другом терминале: { $command }
@@ -73,6 +76,7 @@ demo-progress-awaiting-merge = ожидаем слияния изолирова�
 demo-progress-bootstrap = создаём кластер из трёх площадок…
 demo-progress-closing = закрываемся: операторы заканчивают разговоры и выходят…
 demo-progress-configuring = настраиваем четыре очереди и шестьдесят операторов…
+demo-progress-history = генерируем историю…
 demo-progress-logins = операторы входят в систему…
 demo-progress-stopping = останавливаем узлы…
 demo-progress-verifying = сверяем подтверждённые обращения с состоянием кластера…

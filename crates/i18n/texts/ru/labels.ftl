@@ -120,6 +120,7 @@ column-open = ПРИЁМ
 column-origin = ИСТОЧНИК
 column-other-outcomes = ПРОЧИЕ
 column-outcome = РЕЗУЛЬТАТ
+column-owner = ВЛАДЕЛЕЦ
 column-phase = ЭТАП
 column-position = МЕСТО
 column-presence = СТАТУС

@@ -139,6 +139,7 @@ timeline-phone-ringing = звонит телефон { $phone }, { $agent }
 timeline-preferred-expired = больше не ждёт только { $agent }
 timeline-recording = запись разговора: { $reference }
 timeline-recording-paused = оператор приостановил запись
+timeline-dtmf-sent = оператор отправил сигналы DTMF
 timeline-recording-played = { $principal } слушает запись
 timeline-recording-requested = оператор просит записывать разговор
 timeline-resumed = входной шлюз снова подключился

@@ -1,5 +1,6 @@
 ### The demo and local test clusters.
 
+demo-admin-link = Адміністрування: { $address }
 demo-agent-list-failed = не вдалося отримати список операторів
 demo-asterisk-exited = Asterisk завершився сам
 demo-asterisk-install-remedy = установіть Asterisk { $version } або новіший (`apt install asterisk`, якщо він є в системі)
@@ -40,6 +41,8 @@ demo-duration-invalid-remedy = вкажіть час, наприклад --durat
 demo-final-query-failed = наприкінці кластер не вдалося опитати
 demo-gateway-failed = шлюз не запускається; причина в { $log }
 demo-ingress-overloaded = вхідний шлюз { $city } перевантажений
+demo-history-failed = не вдалося згенерувати історію: { $error }
+demo-history-notice = Демо: історію до { $end } згенеровано.
 demo-interrupted = демонстрацію перервано
 demo-interrupted-cause = Ctrl-C або SIGTERM
 demo-island-started = майданчик { $city } перейшов в автономний режим через { $time } с і сам обслуговує клієнтів. Щоб відкрити його консоль в іншому терміналі: { $command }
@@ -73,6 +76,7 @@ demo-progress-awaiting-merge = очікуємо на злиття ізольов
 demo-progress-bootstrap = створюємо кластер із трьох майданчиків…
 demo-progress-closing = закриваємося: оператори закінчують розмови й виходять…
 demo-progress-configuring = налаштовуємо чотири черги і шістдесят операторів…
+demo-progress-history = генеруємо історію…
 demo-progress-logins = оператори входять у систему…
 demo-progress-stopping = зупиняємо вузли…
 demo-progress-verifying = звіряємо підтверджені звернення зі станом кластера…

@@ -120,6 +120,7 @@ column-open = ПРИЙОМ
 column-origin = ДЖЕРЕЛО
 column-other-outcomes = ІНШІ
 column-outcome = РЕЗУЛЬТАТ
+column-owner = ВЛАСНИК
 column-phase = ЕТАП
 column-position = МІСЦЕ
 column-presence = СТАН

@@ -139,6 +139,7 @@ timeline-phone-ringing = дзвонить телефон { $phone }, { $agent }
 timeline-preferred-expired = уже не чекає лише на { $agent }
 timeline-recording = запис розмови: { $reference }
 timeline-recording-paused = оператор призупинив запис
+timeline-dtmf-sent = оператор надіслав сигнали DTMF
 timeline-recording-played = { $principal } слухає запис
 timeline-recording-requested = оператор просить записувати розмову
 timeline-resumed = вхідний шлюз знову підключився

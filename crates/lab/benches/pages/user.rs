@@ -27,7 +27,7 @@ const RETRY_DELAY: Duration = Duration::from_secs(3);
 const ATTEMPTS_MAX: u32 = 50;
 /// The interval at which the workspace polls the agent's daily statistics.
 const DAY_STATS_INTERVAL: Duration = Duration::from_secs(60);
-const QUEUES_INTERVAL: Duration = Duration::from_secs(20);
+const QUEUES_INTERVAL: Duration = Duration::from_secs(10);
 
 /// A user who has not signed in.
 pub struct SimulatedUser {
@@ -151,7 +151,7 @@ async fn serve(mut browser: Browser, mut states: UnboundedReceiver<Value>) -> io
                 continue;
             }
             _ = day.tick() => "GET /seat/day",
-            _ = queues.tick() => "GET /seat/targets?filter=",
+            _ = queues.tick() => "GET /seat/queues",
         };
         browser.request(request, "").await?.check()?;
     }

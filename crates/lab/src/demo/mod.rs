@@ -9,7 +9,7 @@
 //! | module | purpose |
 //! |---|---|
 //! | `faults` | kills, destroys and partitions sites, and narrates the effect on callers |
-//! | `floor` | simulated ingresses and agents |
+//! | `floor`, `history` | simulated ingresses and agents; the generated days before the start |
 //! | `telephony`, `web_app` | Asterisk for the user's phone; a gateway for the user's browser |
 //! | `tracking` | cluster status, the ledger of offers, failover times and final checks |
 //! | `scenario` | arguments, the contact centre and seeded traffic |
@@ -18,6 +18,7 @@ mod dir;
 mod failures;
 mod faults;
 mod floor;
+mod history;
 mod progress;
 mod report;
 mod run;
@@ -31,8 +32,9 @@ mod web_app;
 
 use std::io::Write;
 use std::process::ExitCode;
-use std::time::Duration;
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
+use acd::time::LogTime;
 use cli::process::StopSignals;
 use cli::{ErrorCode, Failure, Output};
 use i18n::tr;
@@ -41,6 +43,7 @@ use tokio::task::spawn_blocking;
 
 use self::dir::DemoDir;
 use self::failures::{interrupted, local_failure, with_logs};
+use self::history::History;
 use self::progress::Progress;
 use self::run::DemoRun;
 use self::telephony::Telephony;
@@ -81,6 +84,10 @@ fn fail(failure: &Failure, err: &mut impl Write) -> ExitCode {
     ExitCode::from(failure.code.exit_code())
 }
 
+fn now() -> LogTime {
+    LogTime(SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis() as u64)
+}
+
 fn host_failure(why: String) -> Failure {
     Failure::new(
         ErrorCode::LocalCluster,
@@ -115,12 +122,21 @@ async fn run_demo(
         phones = start_telephony(args, &dir, progress) => phones?,
         () = stop.requested() => return Err(interrupted()),
     };
+    let history = History::plan(args.history, args.agents, args.seed, now());
     let stage = tokio::select! {
-        stage = setup::set_up(&dir, args.profile, phones.pbx(), progress) => stage,
+        stage = setup::set_up(&dir, args.profile, history, phones.pbx(), progress) => stage,
         () = stop.requested() => Err(interrupted()),
     };
     let (machines, badges, places) = stage.map_err(|failure| with_logs(failure, &dir))?;
-    let run = DemoRun { args, duration, is_headless, dir: &dir, telephony: &phones, stop: &stop };
+    let run = DemoRun {
+        args,
+        duration,
+        is_headless,
+        history,
+        dir: &dir,
+        telephony: &phones,
+        stop: &stop,
+    };
     let done = tokio::select! {
         done = run.run(&machines, &badges, places, deeds, out, progress) => done,
         // The first Ctrl-C stops the run gracefully; the second stops it immediately.

@@ -2,9 +2,8 @@
 
 use std::io::{self, IsTerminal, Write};
 use std::sync::Arc;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 
-use acd::time::LogTime;
 use admin_tui::{ConsoleArgs, DemoChannels};
 use cli::process::StopSignals;
 use cli::{Failure, Options, Output};
@@ -17,6 +16,7 @@ use super::dir::DemoDir;
 use super::failures::{floor_failure as not_open, interrupted, local_failure, no_response};
 use super::faults::kills::{FaultInjector, NodeProcesses};
 use super::floor::{ClientIdentities, Floor, NodeAddress};
+use super::history::History;
 use super::progress::{Progress, output_failure};
 use super::report::{DemoReport, ReportInputs};
 use super::scenario::args::{DemoArgs, SiteTarget};
@@ -66,6 +66,7 @@ pub(super) struct DemoRun<'a> {
     /// How long customers keep arriving. `None` runs until the user stops the demo.
     pub duration: Option<Duration>,
     pub is_headless: bool,
+    pub history: Option<History>,
     pub dir: &'a DemoDir,
     pub telephony: &'a Telephony,
     pub stop: &'a StopSignals,
@@ -200,13 +201,16 @@ impl DemoRun<'_> {
     ) -> Result<WebApp, Failure> {
         floor.wait_for_cluster().await.map_err(|error| not_open(&error))?;
         progress.say(tr!("demo-progress-configuring"));
-        let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-        let now = LogTime(now.as_millis() as u64);
+        let now = super::now();
+        let notice = self.history.as_ref().map(History::notice);
         let DemoArgs { agents, seed, .. } = *self.args;
-        floor.configure(agents, now).await.map_err(|error| not_open(&error))?;
+        floor
+            .configure(agents, now, self.history.is_some())
+            .await
+            .map_err(|error| not_open(&error))?;
         progress.say(tr!("demo-progress-logins"));
         let client = floor.client.clone();
-        let pages = WebApp::open(self.dir.path(), &identities.gateway_file, &client, now);
+        let pages = WebApp::open(self.dir.path(), &identities.gateway_file, &client, now, notice);
         let (connected, pages) = tokio::join!(floor.connect(identities, agents, seed), pages);
         connected.map_err(|error| not_open(&error))?;
         Ok(pages)

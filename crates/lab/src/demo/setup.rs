@@ -7,13 +7,14 @@ use acd::ids::SiteId;
 use cli::process::Daemon;
 use cli::{ErrorCode, Failure};
 use i18n::tr;
-use tokio::task::spawn_blocking;
+use tokio::task::{JoinError, spawn_blocking};
 use tokio::time::{Instant, sleep};
 
 use super::dir::DemoDir;
 use super::failures::{floor_failure as not_open, local_failure};
 use super::faults::kills::NodeProcesses;
 use super::floor::{ClientIdentities, FloorError, NodeAddress};
+use super::history::{self, History};
 use super::progress::Progress;
 use super::scenario::plan::{NODES, SITES};
 use super::telephony::Pbx;
@@ -29,12 +30,14 @@ const POLL_INTERVAL: Duration = Duration::from_millis(20);
 pub(super) async fn set_up(
     dir: &DemoDir,
     profile: Option<&'static str>,
+    history: Option<History>,
     pbx: Option<&Pbx>,
     progress: &mut Progress<'_>,
 ) -> Result<(NodeProcesses, Arc<ClientIdentities>, Vec<NodeAddress>), Failure> {
     let daemon =
         Daemon::for_current_exe().map_err(|error| local_failure(&LocalError::CurrentExe(error)))?;
     progress.say(tr!("demo-progress-bootstrap"));
+    let generating = history.map(|history| spawn_blocking(move || history.generate()));
     let path = dir.path().to_owned();
     let call = pbx.map(Pbx::uri);
     let bootstrapped = blocking(move || {
@@ -50,14 +53,22 @@ pub(super) async fn set_up(
             replay: false,
             settings: String::new(),
         };
-        let mut cluster = LocalCluster::bootstrap(daemon, &path, &plan)?;
+        let cluster = LocalCluster::bootstrap(daemon, &path, &plan)?;
         let badges = ClientIdentities::issue(&cluster, call.is_some())?;
-        for node in cluster.nodes() {
-            cluster.start(node)?;
-        }
         Ok::<_, FloorError>((cluster, badges))
     });
-    let (cluster, badges) = bootstrapped.await?.map_err(|error| not_open(&error))?;
+    let (mut cluster, badges) = bootstrapped.await?.map_err(|error| not_open(&error))?;
+    if let Some(generating) = generating {
+        progress.say(tr!("demo-progress-history"));
+        let records = generating.await.map_err(task_failure)?;
+        let scratch = dir.path().join("history");
+        let data_dirs: Vec<_> = cluster.nodes().map(|node| cluster.data_dir(node)).collect();
+        let installed = blocking(move || history::install(records?, &scratch, &data_dirs)).await?;
+        installed.map_err(|error| super::host_failure(tr!("demo-history-failed", error)))?;
+    }
+    for node in cluster.nodes() {
+        cluster.start(node).map_err(|error| local_failure(&error))?;
+    }
     let machines = NodeProcesses::new(cluster);
     let mut addresses = Vec::new();
     let nodes = machines.cluster().nodes();
@@ -82,12 +93,14 @@ pub(super) async fn set_up(
 async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, Failure> {
-    spawn_blocking(work).await.map_err(|error| {
-        Failure::new(
-            ErrorCode::LocalCluster,
-            tr!("demo-not-started"),
-            error.to_string(),
-            tr!("error-report-bug-remedy"),
-        )
-    })
+    spawn_blocking(work).await.map_err(task_failure)
+}
+
+fn task_failure(error: JoinError) -> Failure {
+    Failure::new(
+        ErrorCode::LocalCluster,
+        tr!("demo-not-started"),
+        error.to_string(),
+        tr!("error-report-bug-remedy"),
+    )
 }

@@ -62,6 +62,7 @@ impl Expiry {
             SearchKey::Principal(_) => contacts.min(audit),
             SearchKey::Audit
             | SearchKey::Continuity
+            | SearchKey::WebChanges
             | SearchKey::Incidents
             | SearchKey::Incident(_)
             | SearchKey::IncidentNotes(_) => audit,

@@ -48,6 +48,8 @@ pub enum SearchKey {
     Audit,
     /// The audit entries for which [`is_continuity_evidence`] holds.
     Continuity,
+    /// The audit entries for which [`AuditRecord::is_web_change`] holds.
+    WebChanges,
     /// The audit entries that record incidents.
     Incidents,
     /// The audit entries that record one incident.
@@ -218,6 +220,7 @@ impl SearchKey {
             Self::Principal(id) => (kind::PRINCIPAL, id.as_str()),
             Self::Audit => (kind::AUDIT, ""),
             Self::Continuity => (kind::AUDIT, CONTINUITY),
+            Self::WebChanges => (kind::AUDIT, WEB_CHANGES),
             Self::Incidents => (kind::AUDIT, INCIDENTS),
             Self::Incident(id) => {
                 text = incident_key_name(*id);
@@ -286,6 +289,8 @@ const INCIDENTS: &str = "incidents";
 /// The search term of [`SearchKey::Continuity`]. Segments that an earlier release indexed lack it,
 /// which hides only recoveries from before there were incidents.
 const CONTINUITY: &str = "continuity";
+/// The search term of [`SearchKey::WebChanges`]. Segments that an earlier release indexed lack it.
+const WEB_CHANGES: &str = "web changes";
 
 /// Returns whether an audit entry records a finished drill, a verified backup or a disaster
 /// recovery.
@@ -376,6 +381,9 @@ impl SegmentKeys {
                 self.push(kind::AUDIT, "");
                 if is_continuity_evidence(audit) {
                     self.push(kind::AUDIT, CONTINUITY);
+                }
+                if audit.is_web_change() {
+                    self.push(kind::AUDIT, WEB_CHANGES);
                 }
                 if let (Command::Incident(command), None) = (&audit.command, &audit.refused) {
                     self.add_incident_command(command);

@@ -152,6 +152,7 @@ impl RecordStore {
             SearchKey::Principal(_)
             | SearchKey::Audit
             | SearchKey::Continuity
+            | SearchKey::WebChanges
             | SearchKey::Incidents
             | SearchKey::Incident(_)
             | SearchKey::IncidentNotes(_)

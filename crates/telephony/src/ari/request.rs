@@ -329,6 +329,11 @@ impl Request {
             .with("direction", "in")
     }
 
+    /// Builds a request that plays DTMF `digits` to the party on `channel`.
+    pub fn send_dtmf(channel: &str, digits: &str) -> Self {
+        Self::new("POST", format!("channels/{}/dtmf", encode_segment(channel))).with("dtmf", digits)
+    }
+
     /// Builds a request that creates a mixing bridge with the id `bridge`.
     pub fn create_bridge(bridge: &str) -> Self {
         Self::new("POST", format!("bridges/{}", encode_segment(bridge)))

@@ -118,6 +118,7 @@ impl Call {
             Happened::Held(_) => self.hold_colleague(contact, true),
             Happened::Retrieved(_) => self.hold_colleague(contact, false),
             Happened::Muted(is_muted) => self.mute(contact, is_muted),
+            Happened::DtmfRequested(request) => self.send_dtmf(contact, &request),
             Happened::WrapUpStarted(_) | Happened::Closed(_) => {
                 if let Some(leg) = self.consults.remove(contact).and_then(|consult| consult.leg) {
                     self.hang_up_leg(leg, NORMAL);

@@ -28,6 +28,7 @@ mod causes;
 mod conference;
 mod consult;
 mod customer;
+mod dtmf;
 mod external;
 mod hold;
 mod leg;
@@ -43,7 +44,7 @@ mod verdict;
 #[cfg(test)]
 mod tests;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -178,6 +179,8 @@ pub struct Call {
     /// The offers that are waiting for their cluster event, as a map from offer token to contact
     /// id. The connector learnt of these offers by querying the cluster's state.
     expected_offers: BTreeMap<u64, String>,
+    /// The ids of the latest DTMF requests, oldest first.
+    played_dtmf: VecDeque<u64>,
     /// The agent's consultations during this call, by each consultation's own contact id.
     consults: BTreeMap<String, Consult>,
     /// A connected leg that is waiting for its offer from the cluster.
@@ -213,6 +216,7 @@ impl Call {
             leg: None,
             last_offer: None,
             expected_offers: BTreeMap::new(),
+            played_dtmf: VecDeque::new(),
             consults: BTreeMap::new(),
             standby_leg: None,
             monitors: Vec::new(),
@@ -339,6 +343,7 @@ impl Call {
             Happened::ConferenceStarted(consultation) => self.start_conference(&consultation),
             Happened::Muted(is_muted) => self.mute(contact, is_muted),
             Happened::RecordingAsked(on) => self.on_record_request(on),
+            Happened::DtmfRequested(request) => self.send_dtmf(contact, &request),
             Happened::PassedOut(passed_out) => self.transfer_external(&passed_out.number),
             Happened::Overheard(overheard) => self.on_monitor_requested(overheard),
             Happened::Closed(record) => self.on_closed(record.outcome()),

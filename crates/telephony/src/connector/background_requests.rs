@@ -370,5 +370,6 @@ async fn send_with_age(
         WorkCommand::SetNotes(command) => work.set_notes(command).await,
         WorkCommand::CallBackAt(command) => work.call_back_at(command).await,
         WorkCommand::EndConsult(command) => work.end_consult(command).await,
+        WorkCommand::SendDtmf(command) => work.send_dtmf(command).await,
     }
 }

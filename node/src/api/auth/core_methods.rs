@@ -203,10 +203,12 @@ pub(crate) const METHODS: &[Method] = &[
     Method::new("/quorumcall.api.v1.Reads/Preview", READERS, Filtered)
         .read_only()
         .api_keys(ApiKeyUse::Always),
+    Method::new("/quorumcall.api.v1.Seat/FindContacts", AnyOf(&[Agent]), Irrelevant),
     Method::new("/quorumcall.api.v1.Seat/GetCard", AnyOf(&[Agent]), Irrelevant),
     Method::new("/quorumcall.api.v1.Seat/GetDay", AnyOf(&[Agent]), Irrelevant),
     Method::new("/quorumcall.api.v1.Seat/GetNames", AnyOf(&[Agent]), Irrelevant),
     Method::new("/quorumcall.api.v1.Seat/GetReturned", AnyOf(&[Agent]), Irrelevant),
+    Method::new("/quorumcall.api.v1.Seat/ListOwnQueues", AnyOf(&[Agent]), Irrelevant),
     Method::new("/quorumcall.api.v1.Seat/ListTargets", AnyOf(&[Agent]), Irrelevant),
     Method::new("/quorumcall.api.v1.Watches/Watch", READERS, Filtered)
         .read_only()
@@ -226,6 +228,7 @@ pub(crate) const METHODS: &[Method] = &[
     Method::new("/quorumcall.api.v1.Work/SetNotes", DESKTOPS, Irrelevant),
     Method::new("/quorumcall.api.v1.Work/CallBackAt", DESKTOPS, Irrelevant),
     Method::new("/quorumcall.api.v1.Work/EndConsult", DESKTOPS, Irrelevant),
+    Method::new("/quorumcall.api.v1.Work/SendDtmf", DESKTOPS, Irrelevant),
     Method::new("/quorumcall.peer.v1.Peer/Append", Nodes, Irrelevant),
     Method::new("/quorumcall.peer.v1.Peer/Vote", Nodes, Irrelevant),
     Method::new("/quorumcall.peer.v1.Peer/PreVote", Nodes, Irrelevant),

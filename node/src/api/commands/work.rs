@@ -87,5 +87,6 @@ commands! {
         set_notes: wire::SetNotes => Command::SetNotes,
         call_back_at: wire::CallBackAt => Command::CallBackAt,
         end_consult: wire::EndConsult => Command::EndConsult,
+        send_dtmf: wire::SendDtmf => Command::SendDtmf,
     }
 }

@@ -373,6 +373,8 @@ impl EventKindSet {
 
     pub(crate) fn contains(self, event: &Event) -> bool {
         let kind = match event {
+            // The digits may be an account number or a PIN.
+            Event::Contact { what: ContactEvent::DtmfRequested { .. }, .. } => return false,
             Event::Contact { .. } => Kind::Contact,
             Event::Agent { .. } => Kind::Agent,
             Event::Site { .. }

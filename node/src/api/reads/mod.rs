@@ -11,7 +11,7 @@
 //! once; further reads wait for a permit.
 
 pub(super) mod live;
-mod records;
+pub(super) mod records;
 pub(super) mod report;
 pub(super) mod service;
 

@@ -1,11 +1,12 @@
 //! Data for the agent workspace beyond the session: screen pops, daily statistics, transfer
-//! targets, reassigned contacts and display names.
+//! targets, contact search, reassigned contacts and display names.
 
 mod csat_scores;
 mod daily_stats;
 mod names;
 mod reassigned;
 mod screen_pop;
+mod search;
 mod targets;
 
 use std::sync::Arc;
@@ -18,7 +19,7 @@ use storage::records::RecordStore;
 use tonic::{Request, Response, Status};
 
 use self::daily_stats::DailyStatsCache;
-use super::common::intake::caller;
+use super::common::intake::{authenticated_caller, caller};
 use super::reads::service::{ReadsService, malformed};
 use crate::island::HostResources;
 
@@ -67,6 +68,21 @@ impl<RT: AsyncRuntime> Seat for WorkspaceService<RT> {
         request: Request<api::ListTargetsRequest>,
     ) -> Result<Response<api::Targets>, Status> {
         self.targets(calling_agent(&request)?, request.into_inner()).await.map(Response::new)
+    }
+
+    async fn list_own_queues(
+        &self,
+        request: Request<api::ListOwnQueuesRequest>,
+    ) -> Result<Response<api::OwnQueues>, Status> {
+        self.own_queues(calling_agent(&request)?).await.map(Response::new)
+    }
+
+    async fn find_contacts(
+        &self,
+        request: Request<api::FindContactsRequest>,
+    ) -> Result<Response<api::FoundContacts>, Status> {
+        let (caller, agent) = (authenticated_caller(&request)?, calling_agent(&request)?);
+        self.search(&caller, agent, request.into_inner().customer).await.map(Response::new)
     }
 
     async fn get_returned(

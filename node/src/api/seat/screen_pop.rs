@@ -229,7 +229,12 @@ fn past_contacts(
     PastContacts { contacts, more_count, is_complete: !lacked && !records.is_index_incomplete() }
 }
 
-fn past_contact(records: &RecordStore, state: &ReplicaState, record: &ContactRecord) -> Past {
+/// Summarises a closed contact, including notes and dispositions added after it closed.
+pub(super) fn past_contact(
+    records: &RecordStore,
+    state: &ReplicaState,
+    record: &ContactRecord,
+) -> Past {
     let ContactRecord { channel, transfers, arrived, entered_queue, way, .. } = record;
     let is_requeued = *transfers > 0 || was_interrupted(way);
     let since = wait_start(*channel, is_requeued, *arrived, *entered_queue);

@@ -135,3 +135,37 @@ async fn workspace_shows_customer_day_colleagues_and_only_own_contacts() {
     })
     .await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn agent_finds_customers_only_in_visible_queues() {
+    let centre = TestCentre::open("").await;
+    arrive(&centre, "call-1", "billing").await;
+    centre.hang_up("call-1").await;
+    let search = async |agent: &str, text: Option<&str>| {
+        let mut workspace = SeatClient::with_origin(centre.channel(1, agent), origin());
+        workspace.find_contacts(api::FindContactsRequest { customer: text.map(Into::into) }).await
+    };
+    let found = async |agent, text| {
+        let found = with_retry(async || search(agent, text).await).await;
+        found.contacts.into_iter().map(|found| found.contact).collect::<Vec<_>>()
+    };
+    let by_number = async || Some(found("anna", Some("+380 44 123 45 67")).await);
+    let by_number = async || by_number().await.filter(|found| !found.is_empty());
+    assert_eq!(wait_for("the closed contact", by_number).await, ["call-1"]);
+    assert_eq!(found("anna", Some("4567")).await, ["call-1"]);
+    assert_eq!(found("anna", Some("9999")).await, [""; 0]);
+    assert_eq!(found("anna", None).await, [""; 0], "Anna did not handle the contact");
+    for text in ["+380441234567", "4567"] {
+        assert_eq!(found("iryna", Some(text)).await, [""; 0], "Iryna does not serve the queue");
+    }
+    for invalid in ["", "45", "+ - +", &"4".repeat(201)] {
+        let rejected = search("anna", Some(invalid)).await.unwrap_err();
+        assert_eq!(rejected.code(), Code::InvalidArgument, "{invalid}");
+    }
+
+    let iryna = SeatClient::with_origin(centre.channel(1, "iryna"), origin());
+    let request = api::ListOwnQueuesRequest {};
+    let own = with_retry(async || iryna.clone().list_own_queues(request).await).await;
+    let ids = own.queues.into_iter().filter_map(|queue| Some(queue.status?.id));
+    assert_eq!(ids.collect::<Vec<_>>(), ["loans"]);
+}

@@ -5,76 +5,103 @@ use serde_json::json;
 
 use super::axe;
 use super::fixture::WebFixture;
+use super::layout::assert_usable;
 use super::page::Page;
 use super::screens::VIEWPORTS;
 
-/// JavaScript expression that returns the value of the agent workspace's timer, in seconds.
-const TIMER_SECONDS: &str = "document.getElementById('clock').textContent.split(':')
-    .reduce((seconds, part) => 60 * seconds + Number(part), 0)";
-
-/// Answers the offer, adds notes, and ends the contact with the first disposition.
-pub fn handle_contact(page: &Page<'_>, notes: &str) {
+/// Waits for an offer, and answers it with the keyboard.
+pub fn answer(page: &Page<'_>) {
     page.find("button", "Answer");
-    page.press("Enter");
-    page.find("heading", "Writing");
+    page.press("Alt+Enter");
+}
+
+/// Answers an e-mail, adds notes, and completes the contact with the first disposition.
+pub fn handle_contact(page: &Page<'_>, notes: &str) {
+    answer(page);
+    page.find("heading", "In progress");
     page.fill("textbox", "Notes", notes);
     page.press("Alt+E");
     page.find("heading", "Wrap-up");
     page.press("Alt+1");
     page.press("Alt+F");
-    page.find("heading", "Ready");
+    page.find("heading", "Available");
 }
 
-/// Runs an agent's working day in the web app, from going ready to signing out. Uses the keyboard
-/// if `use_keyboard` is set, and touch otherwise.
+/// Opens the status menu and selects its item `label`.
+pub fn choose_status(page: &Page<'_>, label: &str) {
+    page.press("Alt+P");
+    page.click("menuitem", label);
+}
+
+/// Selects Sign out in the account menu.
+pub fn sign_out(page: &Page<'_>) {
+    page.evaluate("document.querySelector('.account').click()");
+    page.click("menuitem", "Sign out");
+}
+
+/// Waits until the timer that matches `selector` has moved up (`>`) or down (`<`).
+fn wait_for_timer(page: &Page<'_>, selector: &str, direction: char) {
+    let seconds = format!(
+        "document.querySelector('{selector}').textContent.split(':')
+            .reduce((seconds, part) => 60 * seconds + Number(part), 0)"
+    );
+    page.wait_for_script(&format!("{seconds} {direction} (window['{selector}'] ??= {seconds})"));
+}
+
+/// Runs an agent's working day in the web app, from a break to signing out. Uses touch on a
+/// portrait screen, and the keyboard otherwise.
 fn run_working_day(
     centre: &WebFixture,
     anna: &Page<'_>,
     ihor: &Page<'_>,
     language: Language,
-    use_keyboard: bool,
+    (width, height, scale): (u32, u32, u32),
 ) {
+    let use_keyboard = width > height;
     let code = language.code();
     let [lunch, solved] = match language {
         Language::English => ["Lunch", "Solved"],
         Language::Ukrainian => ["Обід", "Вирішено"],
         Language::Russian => ["Обед", "Решено"],
     };
-    let activate = |key: &str, button: &str| match use_keyboard {
+    let activate_role = |key: &str, role: &str, label: &str| match use_keyboard {
         true => anna.press(key),
-        false => anna.touch("button", button),
+        false => anna.touch(role, label),
     };
+    let activate = |key: &str, button: &str| activate_role(key, "button", button);
     let until = |state: &str| anna.wait_for_exact_text("state", state);
 
-    // This must work whether or not the break list has loaded.
     until("Not ready");
-    activate("Alt+P", "Break");
-    anna.find("dialog", "Break");
-    anna.find("button", lunch);
-    activate("1", lunch);
+    // The figures load after the reason codes.
+    anna.wait_for_all(&["My day"]);
+    activate("Alt+P", "Status");
+    anna.find("menuitemradio", lunch);
+    activate_role("1", "menuitemradio", lunch);
     until(lunch);
-    activate("Alt+R", "Take contacts");
-    until("Ready");
+    activate("Alt+R", "Go available");
+    until("Available");
 
     let mail = format!("max-{code}@example.com");
     let customer = json!({ "name": "Max Example", "from": mail, "contract": "4471-20" });
     centre.enqueue_email(&format!("invoice-{code}"), "billing", &customer);
-    until("A message");
+    until("Incoming e-mail");
     anna.find("heading", "Max Example");
-    anna.wait_for_all(&["4471-20", &mail, "It was your turn.", "No earlier contacts to show."]);
+    anna.wait_for_all(&["4471-20", &mail, "No earlier contacts to show."]);
     let answer = anna.find("button", "Answer");
     assert_eq!(answer.name, anna.say("Answer"), "the name excludes the keyboard shortcut");
     activate("Enter", "Answer");
-    until("Writing");
+    until("In progress");
+    assert_usable(anna);
+    anna.resize(width, height, scale);
     activate("Alt+H", "Hold");
     until("On hold");
     activate("Alt+H", "Resume");
-    until("Writing");
+    until("In progress");
 
     // Transfer the contact, with its notes, to the only matching queue.
-    anna.fill("textbox", "Notes, also for colleagues", "Pays on Friday.");
-    activate("Alt+T", "Pass on");
-    anna.fill("searchbox", "Colleague, queue or number", "compl");
+    anna.fill("textbox", "Notes", "Pays on Friday.");
+    activate("Alt+T", "Transfer");
+    anna.fill("searchbox", "Queue, colleague or number", "compl");
     anna.wait_for_condition("one queue to choose", |seen| {
         let is_present =
             |queue: &str| seen.iter().any(|one| one.role == "button" && one.name.contains(queue));
@@ -85,38 +112,37 @@ fn run_working_day(
     }
     activate("Enter", "Complaints");
     until("Wrap-up");
-    activate("Alt+F", "Finish");
-    until("Ready");
+    activate("Alt+F", "Complete");
+    until("Available");
     ihor.find("heading", "Max Example");
-    ihor.wait_for_all(&["Noted so far: Pays on Friday."]);
+    ihor.wait_for_all(&["Notes so far:", "Pays on Friday."]);
     ihor.press("Enter");
     ihor.wait_for_value("Pays on Friday.");
     ihor.press("Alt+E");
     ihor.find("heading", "Wrap-up");
     ihor.press("Alt+1");
     ihor.press("Alt+F");
-    ihor.find("heading", "Ready");
+    ihor.find("heading", "Available");
 
     // The next agent for this customer sees the earlier contact.
     let reminder = format!("reminder-{code}");
     centre.enqueue_email(&reminder, "billing", &customer);
-    anna.wait_for_all(&["Earlier contacts", solved, "Pays on Friday."]);
+    anna.wait_for_all(&["Repeat contact", solved, "Pays on Friday."]);
     activate("Enter", "Answer");
-    until("Writing");
+    until("In progress");
     activate("Alt+E", "End");
     until("Wrap-up");
-    activate("Alt+1", solved);
+    activate_role("Alt+1", "radio", solved);
     anna.wait_for_actions();
-    activate("Alt+S", "Customer helped");
+    activate_role("Alt+S", "checkbox", "Resolved");
     anna.wait_for_actions();
-    activate("Alt+F", "Finish");
-    until("Ready");
+    activate("Alt+F", "Complete");
+    until("Available");
     centre.wait_for_resource(&format!("contacts/{reminder}"), |contact| {
         contact["disposition"] == "solved" && contact["resolved"] == true
     });
 
-    anna.touch("DisclosureTriangle", "More");
-    anna.touch("button", "End work and sign out");
+    sign_out(anna);
     anna.find("heading", "Sign in");
     centre.wait_for_resource("agents/anna", |agent| agent["state"] == "offline");
 }
@@ -133,10 +159,9 @@ fn agent_workflow_on_three_screens_in_three_languages() {
             anna.set_language(language);
             centre.sign_in(&anna, "anna");
             // Her daily statistics include the earlier work.
-            anna.wait_for_script("Number(document.querySelector('#day td')?.textContent) > 0");
+            anna.wait_for_script("Number(document.querySelector('.my-day b')?.textContent) > 0");
         }
-        // Portrait screens are phones, and use touch.
-        run_working_day(&centre, &anna, &ihor, language, width > height);
+        run_working_day(&centre, &anna, &ihor, language, (width, height, scale));
     }
 }
 
@@ -147,34 +172,31 @@ fn reload_and_second_tab_preserve_state() {
     centre.enqueue_email("question", "support", &json!({ "name": "Max Example" }));
     borys.find("button", "Answer");
     borys.press("Enter");
-    borys.find("heading", "Writing");
+    borys.find("heading", "In progress");
     let before = centre.agent_state("borys");
     borys.press("Alt+W");
     borys.wait_for_script("document.activeElement?.matches('textarea.notes')");
     borys.fill("textbox", "Notes", "Sends a picture.");
     borys.reload();
-    borys.find("heading", "Writing");
+    borys.find("heading", "In progress");
     borys.find("heading", "Max Example");
     borys.wait_for_value("Sends a picture.");
     assert_eq!(centre.agent_state("borys"), before);
 
     let second = borys.open_tab(&format!("http://{}", centre.gateway.address));
-    second.find("heading", "Writing");
+    second.find("heading", "In progress");
     second.press("Alt+H");
     for tab in [&second, &borys] {
         tab.find("heading", "On hold");
     }
     drop(borys);
     second.press("Alt+H");
-    second.find("heading", "Writing");
+    second.find("heading", "In progress");
 
-    // No page allows signing out during a conversation.
-    let floor = format!("http://{}/floor#report", centre.gateway.address);
-    let floor = second.open_tab(&floor);
-    floor.wait_for_all(&["You may not do this."]);
-    floor.evaluate("document.getElementById('sign-out').click()");
-    floor.wait_for_all(&["Finish your contacts first."]);
-    second.find("heading", "Writing");
+    // Signing out is rejected during a conversation.
+    sign_out(&second);
+    second.wait_for_all(&["Complete your contacts first."]);
+    second.find("heading", "In progress");
 }
 
 #[test]
@@ -185,17 +207,19 @@ fn consulted_colleague_takes_over_customer() {
     centre.enqueue_email("claim", "claims", &json!({ "name": "Max Example" }));
     nina.find("button", "Answer");
     nina.press("Enter");
-    nina.find("heading", "Writing");
+    nina.find("heading", "In progress");
     nina.press("Alt+C");
     nina.find("button", "Ostap");
-    nina.evaluate("void (window.ostap = document.querySelector('[name=to][value*=ostap]'))");
-    nina.fill("searchbox", "Colleague, queue or number", "ostap");
-    nina.wait_for_script("document.querySelectorAll('[name=to]').length === 1");
+    nina.evaluate(
+        "void (window.ostap = [...document.querySelectorAll('.target')].find(one => one.textContent.includes('Ostap')))",
+    );
+    nina.fill("searchbox", "Queue, colleague or number", "ostap");
+    nina.wait_for_script("document.querySelectorAll('.target').length === 1");
     // Click a stale element: the list changed just before she selected his name.
     nina.evaluate("ostap.click()");
-    ostap.wait_for_all(&["A colleague asks you about a customer."]);
+    ostap.wait_for_all(&["A colleague is consulting you about this customer."]);
     ostap.press("Enter");
-    nina.wait_for_all(&["talks with you, the customer hears music"]);
+    nina.find("button", "Complete transfer");
     nina.press("Alt+G");
     nina.find("heading", "Wrap-up");
     ostap.find("heading", "Max Example");
@@ -205,33 +229,28 @@ fn consulted_colleague_takes_over_customer() {
 fn agent_declines_timed_offer_logs_out_and_resumes_elsewhere() {
     let centre = WebFixture::shared();
     let solomia = centre.start_agent("solomia", &centre.gateway);
-    solomia.wait_for_script(&format!("(window.readyFor ??= {TIMER_SECONDS}) < {TIMER_SECONDS}"));
+    wait_for_timer(&solomia, ".status [role=timer]", '>');
     centre.enqueue_email("survey", "surveys", &json!({}));
-    solomia.find("button", "Not now");
-    solomia.wait_for_all(&["If you do not answer within"]);
-    solomia.wait_for_script(&format!("(window.leftFor ??= {TIMER_SECONDS}) > {TIMER_SECONDS}"));
-    solomia.click("DisclosureTriangle", "More");
-    solomia.click("checkbox", "Keyboard shortcuts");
+    solomia.find("button", "Decline");
+    solomia.wait_for_all(&["If the timer runs out"]);
+    wait_for_timer(&solomia, ".call__timer", '<');
     solomia.press("Alt+N");
-    let was_pressed = "document.querySelector('[data-do=decline]')?.hasAttribute('aria-busy')";
-    assert_eq!(solomia.evaluate(was_pressed), false, "keyboard shortcuts are disabled");
-    solomia.click("checkbox", "Keyboard shortcuts");
-    solomia.press("Alt+N");
-    solomia.find("heading", "Ready");
+    solomia.find("heading", "Available");
     assert_eq!(centre.agent_state("solomia")["contacts"], json!([]));
 
-    solomia.click("button", "End work");
-    solomia.find("heading", "Not at work");
-    solomia.wait_for_all(&["You have ended your work"]);
-    solomia.press("Enter");
+    choose_status(&solomia, "Go offline");
+    solomia.find("heading", "Offline");
+    solomia.wait_for_all(&["You are offline"]);
+    assert_usable(&solomia);
+    solomia.press("Alt+Enter");
     solomia.find("heading", "Not ready");
-    solomia.wait_for_all(&["You have just begun."]);
+    solomia.wait_for_all(&["Your session has just started."]);
 
     // A page that has just lost its gateway reclaims the session, so either page may show the
     // notice.
     let other = centre.open_path("");
     centre.sign_in(&other, "solomia");
-    let is_left = |desk: &Page<'_>| desk.shows("You work elsewhere now");
+    let is_left = |desk: &Page<'_>| desk.shows("Your session has moved");
     solomia
         .wait_for_condition("one desk that she has left", |_| is_left(&solomia) || is_left(&other));
     axe::assert_accessible(if is_left(&solomia) { &solomia } else { &other });
@@ -243,23 +262,24 @@ fn agent_resumes_email_after_rona_and_accepts_transfers() {
     let khrystyna = centre.start_agent("khrystyna", &centre.gateway);
     let arsen = centre.start_agent("arsen", &centre.gateway);
     centre.enqueue_email("screw", "parts", &json!({}));
-    khrystyna.wait_for_all(&["You did not answer in time."]);
+    khrystyna.wait_for_all(&["You missed an offer (RONA)"]);
     centre.withdraw("screw");
-    khrystyna.click("button", "Take e-mails again");
+    assert_usable(&khrystyna);
+    khrystyna.click("button", "Resume e-mails");
     khrystyna.wait_for_condition("all kinds of contacts open", |seen| {
-        !seen.iter().any(|one| one.name.contains("Take e-mails again"))
+        !seen.iter().any(|one| one.name.contains("Resume e-mails"))
     });
 
     centre.enqueue_email("hammer", "tools", &json!({ "name": "Max Example" }));
     arsen.find("button", "Answer");
     arsen.press("Enter");
-    arsen.find("heading", "Writing");
+    arsen.find("heading", "In progress");
     arsen.press("Alt+T");
     arsen.click("button", "Khrystyna");
     arsen.find("heading", "Wrap-up");
-    khrystyna.wait_for_all(&["A colleague passes this customer on to you."]);
+    khrystyna.wait_for_all(&["Transferred to you by a colleague."]);
     khrystyna.press("Enter");
-    khrystyna.find("heading", "Writing");
+    khrystyna.find("heading", "In progress");
     assert_eq!(centre.agent_state("khrystyna")["contacts"][0]["contact"], "hammer");
 }
 
@@ -268,13 +288,13 @@ fn screen_pop_opens_on_offer_and_with_auto_answer() {
     let centre = WebFixture::shared();
     let yulia = centre.onboard("yulia", &centre.gateway);
     // Once the statistics appear, the page has also loaded the CRM settings.
-    yulia.wait_for_script("document.querySelector('#day td') !== null");
+    yulia.wait_for_script("document.querySelector('.my-day b') !== null");
     yulia.find("heading", "Not ready");
     yulia.press("Alt+R");
-    yulia.find("heading", "Ready");
+    yulia.find("heading", "Available");
     for contact in ["opinion-1", "opinion-2"] {
         centre.enqueue_email(contact, "opinions", &json!({}));
-        yulia.wait_for_exact_text("state", "Writing");
+        yulia.wait_for_exact_text("state", "In progress");
         let customer = format!("{}/open?id={contact}", centre.crm.address);
         yulia.wait_for_condition("this customer in one window", |_| {
             let mut shown = yulia.window_urls();
@@ -284,7 +304,7 @@ fn screen_pop_opens_on_offer_and_with_auto_answer() {
         yulia.press("Alt+E");
         yulia.find("heading", "Wrap-up");
         yulia.press("Alt+F");
-        yulia.find("heading", "Ready");
+        yulia.find("heading", "Available");
         let requests = centre.crm.requests_for(contact).join("\n").to_lowercase();
         assert!(!requests.contains("cookie:") && !requests.contains("referer:"), "{requests}");
     }
@@ -311,4 +331,29 @@ fn offer_rings_and_notifies_in_background() {
              window.rings = held.some(({name}) => name === 'quorumcall.ring')
          }), window.rings === true",
     );
+}
+
+#[test]
+fn shortcuts_and_typing_affect_only_the_selected_interaction() {
+    let centre = WebFixture::isolated("pages-two-contacts");
+    let bohdana = centre.start_agent("bohdana", &centre.gateway);
+    for (contact, name) in [("first", "Ann Example"), ("second", "Max Example")] {
+        centre.enqueue_email(contact, "enquiries", &json!({ "name": name }));
+        answer(&bohdana);
+        centre.wait_for_resource(&format!("contacts/{contact}"), |it| it["state"] == "connected");
+        bohdana.wait_for_script("!document.querySelector('.panel--offer')");
+        bohdana.type_text(&format!("About the {contact}."));
+    }
+    assert_usable(&bohdana);
+    bohdana.press("Alt+H");
+    centre.wait_for_resource("contacts/second", |it| it["state"] == "held");
+    bohdana.press("Alt+ArrowDown");
+    bohdana.find("heading", "Ann Example");
+    bohdana.press("Alt+E");
+    centre.wait_for_resource("contacts/first", |it| {
+        it["state"] == "wrap-up" && it["notes"] == "About the first."
+    });
+    centre.wait_for_resource("contacts/second", |it| {
+        it["state"] == "held" && it["notes"] == "About the second."
+    });
 }

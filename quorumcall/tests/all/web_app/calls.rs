@@ -6,9 +6,10 @@ use proto::stored::v1::contact_event::{Event, Ring};
 use proto::stored::v1::{Channel, Phone};
 use serde_json::json;
 
+use super::agent::choose_status;
 use super::axe;
-use super::controls::ControlInspector;
 use super::fixture::WebFixture;
+use super::layout::assert_usable;
 use super::page::Page;
 use super::pbx::MockPbx;
 
@@ -59,56 +60,56 @@ fn external_transfer(event: Event) -> Option<String> {
 /// Sets the agent's phone number. If `answer_by_phone` is set, calls are answered by picking up the
 /// phone rather than in the workspace.
 fn use_phone(page: &Page<'_>, number: &str, answer_by_phone: bool) {
-    page.click("button", "My phone");
-    page.fill("textbox", "Number", number);
-    if page.evaluate("document.querySelector('#phones [name=alone]').checked") != answer_by_phone {
-        page.click("checkbox", "Calls are answered by picking it up");
+    choose_status(page, "My phone");
+    page.fill("textbox", "Extension", number);
+    if page.evaluate("document.querySelector('[name=alone]').checked") != answer_by_phone {
+        page.click("checkbox", "Answer calls by picking up the phone");
     }
     page.click("button", "Save");
     page.wait_for_actions();
 }
 
 /// Checks that the controls of the open dialog are visible and legible, then closes the dialog.
-fn inspect_dialog(page: &Page<'_>, inspector: &ControlInspector) {
-    page.find("button", "Close");
-    inspector.inspect(page);
-    page.click("button", "Close");
+fn inspect_dialog(page: &Page<'_>) {
+    page.wait_for_script("document.querySelector('dialog[open]') !== null");
+    assert_usable(page);
+    page.press("Escape");
     page.wait_for_actions();
 }
 
 /// Takes a break, logs out and logs in again, inspecting every control that is available without a
 /// contact.
-fn cycle_session(page: &Page<'_>, inspector: &ControlInspector) {
+fn cycle_session(page: &Page<'_>) {
     page.press("Alt+P");
-    page.find("button", "Lunch");
-    inspector.inspect(page);
+    page.find("menuitemradio", "Lunch");
+    assert_usable(page);
     page.press("1");
     page.find("heading", "Lunch");
-    page.click("button", "End work");
-    page.find("heading", "Not at work");
-    inspector.inspect(page);
-    page.press("Enter");
+    choose_status(page, "Go offline");
+    page.find("heading", "Offline");
+    assert_usable(page);
+    page.press("Alt+Enter");
     page.find("heading", "Not ready");
-    inspector.inspect(page);
+    assert_usable(page);
     page.press("Alt+D");
-    inspect_dialog(page, inspector);
-    page.click("button", "My phone");
-    inspect_dialog(page, inspector);
+    inspect_dialog(page);
+    choose_status(page, "My phone");
+    inspect_dialog(page);
     page.press("Alt+R");
-    page.find("heading", "Ready");
+    page.find("heading", "Available");
 }
 
 /// Answers a call, first waiting for focus to move from any previously pressed button.
 fn answer_call(page: &Page<'_>) {
-    page.wait_for_script("document.activeElement?.dataset.do === 'accept'");
+    page.wait_for_script("document.activeElement?.dataset.key === 'Enter'");
     page.press("Enter");
 }
 
 /// Opens a dialog with the keyboard shortcut `key`, and selects an external phone number in it.
 fn choose_external_number(page: &Page<'_>, key: &str) {
     page.press(key);
-    page.fill("searchbox", "Colleague, queue or number", EXTERNAL_NUMBER[0]);
-    page.click("button", "number outside");
+    page.fill("searchbox", "Queue, colleague or number", EXTERNAL_NUMBER[0]);
+    page.click("button", "External number");
 }
 
 #[test]
@@ -116,35 +117,33 @@ fn agent_changes_phone_records_call_and_schedules_callback() {
     let centre = WebFixture::shared();
     let mut telephones = MockPbx::start(&centre.world, "telephones");
     let lev = centre.start_agent("lev", &centre.gateway);
-    let inspector = ControlInspector::starting_at(0);
-    lev.click("DisclosureTriangle", "More");
-    cycle_session(&lev, &inspector);
+    cycle_session(&lev);
     use_phone(&lev, "7001", true);
     // The form shows the current phone, and saving it unchanged is a no-op.
-    lev.click("button", "My phone");
+    choose_status(&lev, "My phone");
     lev.wait_for_value("7001");
     lev.click("button", "Save");
     lev.wait_for_actions();
     let contact = "hotline-1".to_owned();
     telephones.enqueue_call(&contact, "hotline", CUSTOMERS[0]);
     assert!(telephones.wait_for_event("rings a phone", ring_request).answers);
-    lev.find("heading", "A call");
+    lev.find("heading", "Incoming call");
     telephones.send_command(Command::HangUp(HangUp { contact }));
-    lev.find("heading", "Ready");
+    lev.find("heading", "Available");
 
     use_phone(&lev, "7001", false);
     let contact = "hotline-2".to_owned();
     telephones.enqueue_call(&contact, "hotline", CUSTOMERS[0]);
     lev.find("button", "Answer");
-    inspector.inspect(&lev);
+    assert_usable(&lev);
     answer_call(&lev);
     let Ring { token, phone, answers, .. } =
         telephones.wait_for_event("rings a phone", ring_request);
     assert_eq!(phone, Some(Phone { name: "7001".to_owned(), site: "kyiv".to_owned() }));
     assert!(!answers, "the agent answered on the page");
     telephones.send_command(Command::Bridged(Bridged { contact: contact.clone(), token }));
-    lev.find("heading", "Talking");
-    inspector.inspect(&lev);
+    lev.find("heading", "On call");
+    assert_usable(&lev);
     lev.press("Alt+V");
     assert!(telephones.wait_for_event("is asked to record", recording_request));
     let reference = "kyiv:hotline-2".to_owned();
@@ -153,7 +152,7 @@ fn agent_changes_phone_records_call_and_schedules_callback() {
     lev.press("Alt+M");
     assert!(telephones.wait_for_event("is asked to mute the agent", mute_request));
     lev.find("button", "Unmute");
-    inspector.inspect(&lev);
+    assert_usable(&lev);
     lev.press("Alt+M");
     assert!(!telephones.wait_for_event("is asked to let the agent be heard", mute_request));
     lev.find("button", "Mute");
@@ -163,33 +162,34 @@ fn agent_changes_phone_records_call_and_schedules_callback() {
 
     lev.press("Alt+H");
     lev.find("button", "Resume");
-    inspector.inspect(&lev);
+    assert_usable(&lev);
     lev.press("Alt+H");
-    lev.find("heading", "Talking");
+    lev.find("heading", "On call");
     lev.press("Alt+T");
-    inspect_dialog(&lev, &inspector);
+    inspect_dialog(&lev);
 
     lev.press("Alt+E");
     lev.find("heading", "Wrap-up");
-    inspector.inspect(&lev);
+    assert_usable(&lev);
     assert!(
         lev.shows("Solved") && !lev.shows("Broken"),
         "only this queue's dispositions are shown"
     );
     lev.press("Alt+B");
-    lev.find("button", "Promise the call");
-    inspector.inspect(&lev);
-    lev.click("button", "Promise the call");
+    lev.fill("textbox", "Number", "call me");
+    lev.press("Enter");
+    lev.wait_for_all(&["Enter a telephone number"]);
+    assert_usable(&lev);
+    lev.fill("textbox", "Number", CUSTOMERS[0]);
+    lev.press("Enter");
     let queue = telephones.wait_for_event("gets a call to make", |event| match event {
         Event::Enqueued(new) if new.channel() == Channel::Callback => Some(new.queue),
         _ => None,
     });
     assert_eq!(queue, "hotline");
-    lev.wait_for_condition("the promise in the notes", |seen| {
-        seen.iter().any(|one| one.value.contains("Call back: "))
+    lev.wait_for_condition("the callback in the notes", |seen| {
+        seen.iter().any(|one| one.value.contains("Callback: "))
     });
-    // The consultation controls are checked below.
-    inspector.assert_all_inspected(&lev, "body > :not(#consult)");
 }
 
 #[test]
@@ -202,33 +202,33 @@ fn calls_can_be_handled_by_buttons_or_keyboard_alone() {
             it["disposition"] == "solved" && it["resolved"] == true
         });
     };
-    zlata.wait_for_all(&["You have just begun."]);
-    zlata.touch("button", "Take contacts");
-    zlata.wait_for_all(&["The next contact comes to you"]);
+    zlata.wait_for_all(&["Your session has just started."]);
+    zlata.touch("button", "Go available");
+    zlata.wait_for_all(&["Waiting for the next contact"]);
     axe::assert_accessible(&zlata);
     switchboard.enqueue_call("deposit-1", "deposits", CUSTOMERS[1]);
     zlata.touch("button", "Answer");
     switchboard.connect();
-    zlata.find("heading", "Talking");
+    zlata.find("heading", "On call");
     zlata.fill("textbox", "Notes", "Asks for the rates.");
-    zlata.touch("button", "End");
+    zlata.touch("button", "End call");
     zlata.find("heading", "Wrap-up");
-    for button in ["Solved", "Customer helped"] {
-        zlata.touch("button", button);
+    for (role, label) in [("radio", "Solved"), ("checkbox", "Resolved")] {
+        zlata.touch(role, label);
         zlata.wait_for_actions();
     }
-    zlata.touch("button", "Finish");
-    zlata.find("heading", "Ready");
+    zlata.touch("button", "Complete");
+    zlata.find("heading", "Available");
     is_solved("deposit-1");
 
     switchboard.enqueue_call("deposit-2", "deposits", CUSTOMERS[1]);
     answer_call(&zlata);
     switchboard.connect();
-    zlata.find("heading", "Talking");
+    zlata.find("heading", "On call");
     zlata.press("Alt+H");
     zlata.find("heading", "On hold");
     zlata.press("Alt+H");
-    zlata.find("heading", "Talking");
+    zlata.find("heading", "On call");
     zlata.type_text("Opens a deposit.");
     zlata.wait_for_value("Opens a deposit.");
     zlata.press("Alt+E");
@@ -238,7 +238,7 @@ fn calls_can_be_handled_by_buttons_or_keyboard_alone() {
         zlata.wait_for_actions();
     }
     zlata.press("Alt+F");
-    zlata.find("heading", "Ready");
+    zlata.find("heading", "Available");
     is_solved("deposit-2");
 }
 
@@ -249,25 +249,25 @@ fn agent_dials_out_consults_and_transfers() {
     let severyn = centre.start_agent("severyn", &centre.gateway);
     let tamara = centre.start_agent("tamara", &centre.gateway);
     severyn.press("Alt+D");
-    severyn.select_option("For the queue", "Loans");
+    severyn.select_option("Queue", "Loans");
     severyn.fill("textbox", "Number", "+380 67 000 12 34");
     severyn.press("Enter");
     severyn.find("heading", "Connecting");
     let customer = exchange.connect();
     severyn.find("heading", "+380 67 000 12 34");
-    severyn.find("heading", "Talking");
+    severyn.find("heading", "On call");
     assert_eq!(centre.agent_state("severyn")["contacts"][0]["contact"], customer);
 
     // Start a consultation and cancel it.
     severyn.press("Alt+C");
     severyn.click("button", "Tamara");
-    severyn.wait_for_all(&["Tamara is being called"]);
-    tamara.wait_for_all(&["A colleague asks you about a customer."]);
+    severyn.wait_for_all(&["Tamara", "Waiting for an answer"]);
+    tamara.wait_for_all(&["A colleague is consulting you about this customer."]);
     severyn.press("Alt+Q");
-    tamara.find("heading", "Ready");
+    tamara.find("heading", "Available");
     assert_eq!(centre.agent_state("tamara")["contacts"], json!([]));
-    severyn.wait_for_condition("nobody who is asked", |seen| {
-        !seen.iter().any(|one| one.name.contains("is being called"))
+    severyn.wait_for_condition("no consultation", |seen| {
+        !seen.iter().any(|one| one.name.contains("Waiting for an answer"))
     });
 
     // Start a conference, then complete the transfer.
@@ -275,19 +275,17 @@ fn agent_dials_out_consults_and_transfers() {
     severyn.click("button", "Tamara");
     answer_call(&tamara);
     exchange.connect();
-    severyn.wait_for_all(&["talks with you, the customer hears music"]);
-    let inspector = ControlInspector::starting_at(1);
-    inspector.inspect(&severyn);
-    inspector.assert_all_inspected(&severyn, "#consult");
+    severyn.wait_for_all(&["Consulting; the customer hears music"]);
+    assert_usable(&severyn);
     severyn.press("Alt+J");
     exchange.wait_for_event("brings three together", conference_started);
-    severyn.wait_for_all(&["talks with both of you"]);
+    severyn.wait_for_all(&["In conference with you and the customer"]);
     severyn.press("Alt+E");
     severyn.find("heading", "Wrap-up");
     severyn.press("Alt+F");
     assert_eq!(exchange.connect(), customer);
     tamara.find("heading", "+380 67 000 12 34");
-    tamara.find("heading", "Talking");
+    tamara.find("heading", "On call");
     choose_external_number(&tamara, "Alt+T");
     assert_eq!(
         exchange.wait_for_event("lets the customer go", external_transfer),
@@ -295,43 +293,43 @@ fn agent_dials_out_consults_and_transfers() {
     );
     tamara.find("heading", "Wrap-up");
 
-    severyn.find("heading", "Ready");
+    severyn.find("heading", "Available");
     severyn.press("Alt+D");
-    severyn.wait_for_script("document.querySelector('#calling [name=queue]').value === 'loans'");
-    severyn.click("button", "Close");
+    severyn
+        .wait_for_script("document.querySelector('dialog[open] [name=queue]').value === 'loans'");
+    severyn.press("Escape");
     severyn.wait_for_actions();
 
-    // Call a customer back from the list of abandoned contacts.
-    exchange.enqueue_call("hasty", "loans", "+380670009900");
-    severyn.find("button", "Answer");
-    exchange.send_command(Command::HangUp(HangUp { contact: "hasty".to_owned() }));
-    severyn.find("heading", "Ready");
-    let floor = format!("http://{}/floor", centre.gateway.address);
-    let list = severyn.open_tab(&format!("{floor}#contacts?call_back=true"));
-    list.click("button", "+380 67 000 99 00");
+    // A click-to-dial link, opened in a second tab.
+    let link = format!("http://{}/#call=%2B380670009900&queue=loans", centre.gateway.address);
+    let list = severyn.open_tab(&link);
     list.wait_for_value("+380 67 000 99 00");
-    list.wait_for_script("document.querySelector('#calling [name=queue]').value === 'loans'");
+    list.wait_for_script("document.querySelector('dialog[open] [name=queue]').value === 'loans'");
     list.press("Enter");
     severyn.find("heading", "Connecting");
     exchange.connect();
     severyn.find("heading", "+380 67 000 99 00");
-    severyn.find("heading", "Talking");
+    severyn.find("heading", "On call");
     severyn.press("Alt+E");
     severyn.find("heading", "Wrap-up");
     severyn.press("Alt+F");
-    severyn.find("heading", "Ready");
+    severyn.find("heading", "Available");
 
     // Consult an external party first, on a separate call.
     exchange.enqueue_call("loan", "loans", "+380670005678");
     answer_call(&severyn);
     assert_eq!(exchange.connect(), "loan");
-    severyn.find("heading", "Talking");
-    severyn.wait_for_condition("no call to promise in a queue without callbacks", |seen| {
-        !seen.iter().any(|one| one.name.contains("Call back later"))
+    severyn.find("heading", "On call");
+    severyn.wait_for_condition("no callback button in a queue without callbacks", |seen| {
+        !seen.iter().any(|one| one.name.contains("Schedule callback"))
     });
     choose_external_number(&severyn, "Alt+C");
     exchange.connect();
-    severyn.wait_for_all(&["+380 44 123 45 67 talks with you, the customer hears music"]);
+    severyn.wait_for_all(&[EXTERNAL_NUMBER[0], "Consulting; the customer hears music"]);
+    severyn.press("Alt+K");
+    severyn.wait_for_all(&["Sends tones to +380 44 123 45 67"]);
+    severyn.press("7");
+    assert_eq!(exchange.wait_for_dtmf(1), "7");
     severyn.press("Alt+X");
     severyn.find("heading", EXTERNAL_NUMBER[0]);
     severyn.press("Alt+X");

@@ -15,7 +15,7 @@ pub fn take_a_call(dir: &Path, address: &str) {
     // A centre without a time zone uses UTC days.
     let browser = Browser::start(&dir.join("browser"), "UTC");
     let agent = Page::open(&browser, &format!("http://{address}"));
-    agent.click("button", "Take contacts");
+    agent.click("button", "Go available");
     // A customer may abandon just now, and some calls fail to connect. In either case, take the
     // next call.
     agent.wait_for_condition("in a conversation", |seen| {
@@ -23,11 +23,11 @@ pub fn take_a_call(dir: &Path, address: &str) {
             |role: &str, name: &str| seen.iter().any(|one| one.role == role && one.name == name);
         if shows("button", "Answer") {
             agent.press("Enter");
-        } else if shows("button", "Take contacts") {
+        } else if shows("button", "Go available") {
             // A busy machine may have caused a RONA.
             agent.press("Alt+R");
         }
-        shows("heading", "Talking")
+        shows("heading", "On call")
     });
     agent.open_tab(&format!("http://{address}/wall")).wait_for_all(&["Support", "in conversation"]);
     if screenshots_enabled() {

@@ -12,6 +12,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
 use test_support::ClusterPermit;
 
+use super::agent::answer;
 use super::axe;
 use super::browser::{Browser, SuspendGuard};
 use super::fixture::{WebFixture, start_gateway};
@@ -36,14 +37,16 @@ const ADVANCE_AFTER_SLEEP: &str = "(() => {
 fn is_connected_to(site: &str, states: &[&str], tree: &[AxNode]) -> bool {
     let is = |one: &AxNode, name: &str| one.name.eq_ignore_ascii_case(name);
     let has_heading = |name: &str| tree.iter().any(|one| one.role == "heading" && is(one, name));
-    tree.iter().any(|one| is(one, site)) && states.iter().any(|state| has_heading(state))
+    let connection = format!("connected to {site}").to_lowercase();
+    tree.iter().any(|one| one.name.to_lowercase().starts_with(&connection))
+        && states.iter().any(|state| has_heading(state))
 }
 
 /// Returns whether the accessibility `tree` shows the page connected to `site` and a conversation
 /// in which the customer appears exactly once.
 fn is_conversation_intact(site: &str, tree: &[AxNode]) -> bool {
     let is_customer = |one: &&AxNode| one.role == "heading" && one.name == "Max Example";
-    is_connected_to(site, &["Writing", "On hold"], tree)
+    is_connected_to(site, &["In progress", "On hold"], tree)
         && tree.iter().filter(is_customer).count() == 1
 }
 
@@ -81,9 +84,8 @@ fn fail_over<'a>(
     page.wait_for_script("navigator.serviceWorker.controller !== null");
     page.reload();
     centre.enqueue_email("offer", "sales", &json!({ "name": "Max Example" }));
-    page.find("button", "Answer");
-    page.press("Enter");
-    page.find("heading", "Writing");
+    answer(&page);
+    page.find("heading", "In progress");
     page.fill("textbox", "Notes", "Wants two.");
     reload_in_kyiv(&page, kyiv, is_conversation_intact);
 
@@ -96,7 +98,7 @@ fn fail_over<'a>(
     });
     println!("the page recovered {:.1?} after losing its gateway", lost.elapsed());
     // On a busy machine, failover may outlast the action timeout.
-    if page.shows("so it was not done") || page.shows("It may have been done") {
+    if page.shows("The action was not performed") || page.shows("The action may have succeeded") {
         page.press("Alt+H");
     }
     page.find("heading", "On hold");
@@ -155,13 +157,13 @@ fn page_fails_over_from_frozen_site_and_reports_outage() {
     // On a busy machine, the session may move to Dnipro.
     let is_receiving = || {
         petro.wait_for_script(
-            "['Lviv', 'Dnipro', 'dnipro'].some(city => document.getElementById('outage').textContent
-                === `Kyiv is down. You are connected through ${city}.`)",
+            "['Lviv', 'Dnipro', 'dnipro'].some(site => document.querySelector('.notices').textContent
+                .includes(`Kyiv is down. You are connected through ${site}.`))",
         );
     };
     is_receiving();
     signal(node, Signal::CONT);
-    petro.wait_for_exact_text("outage", "");
+    petro.wait_for_script("document.querySelector('.notices').textContent === ''");
 
     // An outage of his home site is reported even when the page does not fail over.
     signal(node, Signal::STOP);
@@ -177,7 +179,7 @@ fn page_refreshes_after_sleep_and_ignores_stale_offer() {
     let kyiv = start_gateway(&centre.world, "kyiv", &kyiv_address, &lviv_address);
     let _lviv = start_gateway(&centre.world, "lviv", &lviv_address, &kyiv_address);
     let oksana = centre.start_agent_in(&laptop, "oksana", &kyiv);
-    reload_in_kyiv(&oksana, &kyiv, |site, seen| is_connected_to(site, &["Ready"], seen));
+    reload_in_kyiv(&oksana, &kyiv, |site, seen| is_connected_to(site, &["Available"], seen));
     // Record the page's requests.
     oksana.evaluate(
         "window.done = []; window.send = fetch;
@@ -195,7 +197,8 @@ fn page_refreshes_after_sleep_and_ignores_stale_offer() {
 
     let opened = Instant::now();
     drop(lid);
-    oksana.wait_for_condition("ready in Lviv", |seen| is_connected_to("Lviv", &["Ready"], seen));
+    oksana
+        .wait_for_condition("ready in Lviv", |seen| is_connected_to("Lviv", &["Available"], seen));
     println!("the page recovered {:.1?} after the system woke up", opened.elapsed());
     let done = oksana.evaluate("done.join()");
     assert!(!done.as_str().expect("a text").contains("accept"), "{done}");
@@ -217,9 +220,8 @@ fn long_sleep_restores_conversation_or_reports_its_outcome() {
     let lviv = start_gateway(&centre.world, "lviv", &lviv_address, &kyiv_address);
     let petro = centre.start_agent_in(&laptop, "petro", &kyiv);
     centre.enqueue_email("offer", "sales", &json!({ "name": "Max Example" }));
-    petro.find("button", "Answer");
-    petro.press("Enter");
-    petro.find("heading", "Writing");
+    answer(&petro);
+    petro.find("heading", "In progress");
     petro.fill("textbox", "Notes", "Wants two.");
     reload_in_kyiv(&petro, &kyiv, is_conversation_intact);
     let (lid, closed) = (simulate_sleep(&laptop, &petro), Instant::now());
@@ -237,7 +239,7 @@ fn long_sleep_restores_conversation_or_reports_its_outcome() {
     // This time the contact is orphaned before he returns.
     set("unreachable_for = \"5s\"\norphan_after = \"1s\"\n");
     let has_nothing = |agent: &Value| agent["contacts"] == json!([]);
-    let expected = ["Max Example · e-mail", "It went back to the queue Sales"];
+    let expected = ["Max Example · E-mail", "The contact returned to the queue Sales"];
     let lid = laptop.suspend();
     drop(lviv);
     centre.wait_for_resource("agents/petro", has_nothing);
@@ -245,14 +247,13 @@ fn long_sleep_restores_conversation_or_reports_its_outcome() {
     drop(lid);
     petro.wait_for_all(&expected);
     axe::assert_accessible(&petro);
-    petro.click("button", "Close");
+    petro.click("button", "Dismiss");
 
     // He closes his browser while handling the next contact.
     centre.enqueue_email("another", "sales", &json!({ "name": "Max Example" }));
     petro.press("Alt+R");
-    petro.find("button", "Answer");
-    petro.press("Enter");
-    petro.find("heading", "Writing");
+    answer(&petro);
+    petro.find("heading", "In progress");
     let desk = petro.open_tab("about:blank");
     drop(petro);
     centre.wait_for_resource("agents/petro", has_nothing);

@@ -8,10 +8,12 @@
 //! QUORUMCALL_SCREENSHOTS=$PWD/docs/pictures cargo test -p quorumcall --test all interactive_demo
 //! ```
 
+mod admin_api;
 mod agent;
 mod axe;
 pub mod browser;
 mod calls;
+mod config_api;
 mod controls;
 mod crm;
 mod dashboards;
@@ -20,11 +22,14 @@ mod escaping;
 mod failover;
 mod fixture;
 mod hostnames;
+mod layout;
 mod page;
 mod pbx;
 mod races;
 mod screens;
+mod shift;
 mod slow_link;
 pub mod sso;
 mod team_leads;
 mod translations;
+mod workforce;

@@ -68,6 +68,18 @@ impl MockPbx {
         contact
     }
 
+    /// Waits until agents have sent at least `count` DTMF digits, and returns them.
+    pub fn wait_for_dtmf(&mut self, count: usize) -> String {
+        let mut digits = String::new();
+        while digits.len() < count {
+            digits += &self.wait_for_event("is asked to send tones", |event| match event {
+                Event::DtmfRequested(request) => Some(request.digits),
+                _ => None,
+            });
+        }
+        digits
+    }
+
     /// Sends a command and waits for it to complete.
     pub fn send_command(&mut self, command: Command) {
         let request = self.ingress.ask(command).expect("the ingress has capacity for the request");

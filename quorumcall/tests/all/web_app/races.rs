@@ -4,6 +4,7 @@
 use rustix::process::{Signal, kill_process};
 use serde_json::json;
 
+use super::agent::answer;
 use super::axe;
 use super::fixture::{WebFixture, start_gateway};
 use super::page::Page;
@@ -26,42 +27,48 @@ const DELAY_TARGETS: &str = "window.gate = new Promise(open => (window.open = op
 /// Script that clicks the first row of a list just as that list changes, and records the message
 /// that the page shows.
 const CLICK_EARLY: &str = "(() => {
-    const list = document.querySelector('#targets .choices')
+    const list = document.querySelector('.targets__list')
     new MutationObserver((_, observer) => {
         if (list.inert) return
         observer.disconnect()
         list.querySelector('button').dispatchEvent(new MouseEvent('click', {bubbles: true, cancelable: true, detail: 1}))
-        window.early = document.querySelector('#targets [role=status]').textContent
+        window.early = document.querySelector('.targets__status').textContent
     }).observe(list, {attributes: true})
     return true
 })()";
-/// Script that clicks `Not now` just as an offer appears, as if aiming at the previous content.
+/// Script that clicks `Decline` just as an offer appears, as if aiming at the previous content.
 const DECLINE_EARLY: &str = "new MutationObserver((_, observer) => {
-        const button = document.querySelector('[data-do=decline]')
+        const button = document.querySelector('[data-key=N]')
         if (!button?.checkVisibility()) return
         observer.disconnect()
         button.dispatchEvent(new MouseEvent('click', {bubbles: true, cancelable: true, detail: 1}))
-    }).observe(document.getElementById('contacts'), {attributes: true, childList: true, subtree: true}), true";
-/// Script that clicks `End` just as the connection-lost banner appears above the contact.
-const END_EARLY: &str = "new MutationObserver((_, observer) => {
-        if (document.getElementById('cut-off').hidden) return
-        observer.disconnect()
-        const [end, trouble] = [document.querySelector('[data-do=end]'), document.getElementById('trouble')]
-        // What became of `Hold` may stand there already.
-        const before = trouble.textContent
-        end.dispatchEvent(new MouseEvent('click', {bubbles: true, cancelable: true, detail: 1}))
-        window.early = trouble.textContent
-        trouble.textContent = before
-    }).observe(document.getElementById('cut-off'), {attributes: true}), true";
+    }).observe(document.querySelector('.panels'), {attributes: true, childList: true, subtree: true}), true";
+/// Script that clicks `End` as soon as the connection banner has moved it.
+const END_EARLY: &str = "(() => {
+        const end = document.querySelector('[data-key=E]')
+        const {top} = end.getBoundingClientRect()
+        new MutationObserver((_, observer) => {
+            if (end.getBoundingClientRect().top === top) return
+            observer.disconnect()
+            end.dispatchEvent(new MouseEvent('click', {bubbles: true, cancelable: true, detail: 1}))
+            window.early = document.body.textContent.includes('The page has just changed')
+        }).observe(document.body, {attributes: true, childList: true, subtree: true})
+        return true
+    })()";
+/// Script that clicks the `Resolved` checkbox as a pointer does, which also focuses it.
+const CLICK_RESOLVED: &str = "(box => {
+    box.dispatchEvent(new PointerEvent('pointerdown', {bubbles: true}))
+    box.focus()
+    box.click()
+})(document.querySelector('[data-key=S]'))";
 /// Script that lists the distinct kinds of action that the page has sent to the gateway.
 const SENT_ACTIONS: &str = "[...new Set(acts.map(act => act.do))].join()";
 
 /// Enqueues an e-mail and has the agent answer it.
 fn answer_email(centre: &WebFixture, page: &Page<'_>, contact: &str, queue: &str) {
     centre.enqueue_email(contact, queue, &json!({ "name": "Max Example" }));
-    page.find("button", "Answer");
-    page.press("Enter");
-    page.find("heading", "Writing");
+    answer(page);
+    page.find("heading", "In progress");
 }
 
 #[test]
@@ -78,19 +85,19 @@ fn typing_goes_to_notes_regardless_of_focus() {
     centre.wait_for_resource("contacts/enquiry-1", |it| it["notes"] != "");
     bohdana.reload();
     bohdana.evaluate(RECORD_ACTIONS);
-    bohdana.find("heading", "Writing");
+    bohdana.find("heading", "In progress");
     bohdana.type_text("Уточнити суму. ");
     bohdana.wait_for_value("He wants a refund. Уточнити суму. ");
     // With a button focused, and after closing a dialog.
-    bohdana.evaluate("document.querySelector('[data-do=end]').focus()");
+    bohdana.evaluate("document.querySelector('[data-key=E]').focus()");
     bohdana.type_text("He is ");
-    bohdana.click("button", "Pass on");
-    bohdana.find("searchbox", "Colleague, queue or number");
+    bohdana.click("button", "Transfer");
+    bohdana.find("searchbox", "Queue, colleague or number");
     bohdana.press("Escape");
     bohdana.wait_for_actions();
     bohdana.type_text("the only one here");
     bohdana.wait_for_value("He wants a refund. Уточнити суму. He is the only one here");
-    bohdana.find("heading", "Writing");
+    bohdana.find("heading", "In progress");
     assert_eq!(
         bohdana.evaluate(SENT_ACTIONS).as_str().unwrap_or_default().replace("notes", ""),
         ""
@@ -99,31 +106,34 @@ fn typing_goes_to_notes_regardless_of_focus() {
     // An offer appears where the agent was about to click.
     bohdana.evaluate(DECLINE_EARLY);
     centre.enqueue_email("enquiry-early", "enquiries", &json!({}));
-    bohdana.wait_for_all(&["This page has just changed"]);
+    bohdana.wait_for_all(&["The page has just changed"]);
     centre.wait_for_resource("contacts/enquiry-early", |it| it["state"] == "offered");
     centre.withdraw("enquiry-early");
     bohdana
-        .wait_for_condition("one customer", |seen| !seen.iter().any(|one| one.name == "Not now"));
+        .wait_for_condition("one customer", |seen| !seen.iter().any(|one| one.name == "Decline"));
 
     // The next offer arrives mid-sentence, after the notes field has gone.
     bohdana.click("button", "End");
     bohdana.find("heading", "Wrap-up");
     // Nothing is preselected. The choice is recorded even without a disposition.
-    assert_eq!(bohdana.evaluate("document.querySelector('[data-do=solved]').ariaPressed"), "false");
-    bohdana.press("Alt+S");
+    assert_eq!(bohdana.evaluate("document.querySelector('[data-key=S]').checked"), false);
+    // A space after a click on the checkbox is text, and does not clear it.
+    bohdana.evaluate(CLICK_RESOLVED);
+    bohdana.type_text(" ok");
+    bohdana.wait_for_value("He wants a refund. Уточнити суму. He is the only one here ok");
     bohdana.wait_for_actions();
     bohdana.press("Alt+F");
-    bohdana.find("heading", "Ready");
+    bohdana.find("heading", "Available");
     centre.wait_for_resource("contacts/enquiry-1", |it| it["resolved"] == true);
     centre.enqueue_email("enquiry-2", "enquiries", &json!({ "name": "Max Example" }));
-    bohdana.find("button", "Not now");
+    bohdana.find("button", "Decline");
     bohdana.evaluate("acts.length = 0");
-    for button in ["decline", "accept"] {
-        bohdana.evaluate(&format!("document.querySelector('[data-do={button}]').focus()"));
+    for button in ["N", "Enter"] {
+        bohdana.evaluate(&format!("document.querySelector('[data-key={button}]').focus()"));
         bohdana.type_text("no new one");
         bohdana.press("Enter");
     }
-    bohdana.find("button", "Not now");
+    bohdana.find("button", "Decline");
     assert_eq!(bohdana.evaluate(SENT_ACTIONS), "");
 }
 
@@ -133,27 +143,27 @@ fn transfer_goes_to_typed_target_despite_slow_list() {
     let denys = centre.start_agent("denys", &centre.gateway);
     denys.evaluate(RECORD_ACTIONS);
     answer_email(&centre, &denys, "subscription", "subscriptions");
-    denys.click("button", "Pass on");
+    denys.click("button", "Transfer");
     denys.find("button", "Deliveries");
     denys.evaluate(CLICK_EARLY);
     denys.type_text("deliver");
-    denys.wait_for_script("window.early === 'The list has just changed: look again.'");
+    denys.wait_for_script("window.early?.startsWith('The list has just changed')");
     // Two queue names match.
     denys.press("Enter");
-    denys.wait_for_all(&["Several fit"]);
+    denys.wait_for_all(&["Several matches"]);
 
     // A partial word selects a target only after the agent has seen the list.
     denys.evaluate(DELAY_TARGETS);
-    denys.fill("searchbox", "Colleague, queue or number", "sland");
+    denys.fill("searchbox", "Queue, colleague or number", "sland");
     denys.press("Enter");
     denys.evaluate("open()");
-    denys.wait_for_all(&["The list has just changed: look again."]);
+    denys.wait_for_all(&["The list has just changed"]);
 
     denys.evaluate(DELAY_TARGETS);
-    denys.fill("searchbox", "Colleague, queue or number", "deliveries");
+    denys.fill("searchbox", "Queue, colleague or number", "deliveries");
     denys.press("Enter");
-    denys.evaluate("document.querySelector('#targets [name=to]').click()");
-    denys.wait_for_script("document.querySelector('#targets').open");
+    denys.evaluate("document.querySelector('.target').click()");
+    denys.wait_for_script("document.querySelector('dialog[open] .targets') !== null");
     assert_eq!(
         denys.evaluate(SENT_ACTIONS),
         "accept",
@@ -175,14 +185,14 @@ fn outage_discards_actions_but_keeps_notes() {
     kill_process(kyiv.pid(), Signal::STOP).expect("the process is running");
     fedir.click("button", "Hold");
     fedir.fill("textbox", "Notes", "Wants a copy.");
-    fedir.wait_for_all(&["It may have been done"]);
-    fedir.wait_for_script("window.early === 'This page has just changed: look again.'");
-    fedir.wait_for_all(&["No city answers this page."]);
+    fedir.wait_for_all(&["The action may have succeeded"]);
+    fedir.wait_for_script("window.early === true");
+    fedir.wait_for_all(&["Connection lost", "Not saved yet"]);
     axe::assert_accessible(&fedir);
     kill_process(kyiv.pid(), Signal::CONT).expect("the process is running");
     // Once the notes arrive, the gateway has read all buffered requests.
     centre.wait_for_resource("contacts/invoice-copy", |it| it["notes"] == "Wants a copy.");
-    fedir.find("heading", "Writing");
+    fedir.find("heading", "In progress");
     let events = centre.get("contacts/invoice-copy/records").to_string();
     assert!(!events.contains("held"), "{events}");
 }

@@ -170,3 +170,44 @@ fn feature_code_call_gets_disposition_and_playable_recording() {
         playback_leg.until_ended().await;
     });
 }
+
+#[test]
+fn keypad_tones_reach_the_customer_and_a_consulted_number_once() {
+    with_asterisk(async || {
+        let centre = PhoneFixture::bootstrap_centre("calls-dtmf");
+        let kyiv = Asterisk::start(kyiv_config().append("extensions.conf", EXTERNAL_ROUTE));
+        let _connector = centre.start_connector("kyiv", &kyiv);
+        let (ann, anna) = (kyiv.caller("ann"), kyiv.phone("anna"));
+        let mut at_anna = TestDesktop::log_in(&centre, "anna").await;
+        let (contact, queue) = ("to-ann".to_owned(), "support".to_owned());
+        let number = "0441234567".to_owned();
+        let call = Call { contact: contact.clone(), queue, number, ..Call::default() };
+        at_anna.request_ok(Request::Call(call)).await;
+        anna.next_incoming_call().await.answer();
+        let customer = ann.next_incoming_call().await;
+        customer.answer();
+        customer.until_hears("anna").await;
+        let token = at_anna.wait_until_connected(&contact).await;
+        let tones = |contact: &str, token, digits: &str, id| {
+            let (contact, digits) = (contact.to_owned(), digits.to_owned());
+            Command::SendDtmf(work::SendDtmf { contact, token, digits, id })
+        };
+        // The second request is a retry.
+        for (digits, id) in [("11*", 1), ("11*", 1), ("0#", 2)] {
+            at_anna.send_work(tones(&contact, token, digits, id)).await;
+        }
+        customer.until_dtmf_received("11*0#").await;
+        customer.until_hears("anna").await;
+
+        let target = Some(Target::Number("0449876543".to_owned()));
+        let (consult, to) = ("bank".to_owned(), Some(stored::TransferTarget { target }));
+        at_anna.send_work(Command::Consult(work::Consult { contact, token, consult, to })).await;
+        let bank = ann.next_incoming_call().await;
+        bank.answer();
+        bank.until_hears("anna").await;
+        let token = at_anna.wait_until_connected("bank").await;
+        at_anna.send_work(tones("bank", token, "42", 3)).await;
+        bank.until_dtmf_received("42").await;
+        assert_eq!(customer.dtmf_digits(), "11*0#");
+    });
+}

@@ -41,7 +41,7 @@ impl Demo {
         let output_file = File::create(path.join("said")).expect("writable");
         let mut demo = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
         demo.args(["demo", "--asterisk", "--profile", "wan", "--headless", "--duration", "1h"]);
-        demo.args(["--agents", "20", "--data"]);
+        demo.args(["--agents", "20", "--history", "0", "--data"]);
         demo.arg(path.join("data")).env("PATH", format!("{}:{search_path}", path.display()));
         demo.stdin(Stdio::null()).stdout(Stdio::null()).stderr(output_file);
         let process = demo.spawn().expect("the binary starts");

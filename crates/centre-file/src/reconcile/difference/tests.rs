@@ -42,7 +42,9 @@ fn extended_hours_are_renewed_not_changed() {
         changes(HOURS, NOW, HOURS, LogTime(NOW.0 + 3_600_000)).is_empty(),
         "no changes on the same day"
     );
-    let later = LogTime(NOW.0 + 30 * DAY);
+    let soon = LogTime(NOW.0 + 200 * DAY);
+    assert!(changes(HOURS, NOW, HOURS, soon).is_empty(), "the leader extends them in time");
+    let later = LogTime(NOW.0 + 330 * DAY);
     let found = changes(HOURS, NOW, HOURS, later);
     let whats: Vec<_> = found.iter().map(|change| (change.object.kind, change.kind)).collect();
     assert_eq!(
@@ -71,17 +73,29 @@ fn different_hours_are_changed_regardless_of_horizon() {
 }
 
 #[test]
-fn removed_and_added_instants_are_reported() {
-    let holiday =
-        HOURS.replace("[calendar.weekly]", "holidays = [\"2027-02-08\"]\n\n[calendar.weekly]");
-    let found = changes(HOURS, NOW, &holiday, NOW);
-    let [change] = &found[..] else { panic!("{found:?}") };
-    let expected = FieldChange {
-        field: "open".into(),
-        before: Some("2027-02-08T07:00:00Z/2027-02-08T16:00:00Z".into()),
-        after: None,
-    };
-    assert_eq!(change.fields, [expected]);
+fn changed_hours_are_named_as_entered() {
+    let before =
+        HOURS.replace("[calendar.weekly]", "holidays = [\"2027-03-08\"]\n[calendar.weekly]");
+    let after = before
+        .replace("2027-03-08", "2028-01-01")
+        .replace("09:00-18:00\"]", "10:00-18:00\"]\nfri = [\"09:00-12:00\"]")
+        .replacen("Europe/Kyiv", "Asia/Tokyo", 1);
+    let found = changes(&before, NOW, &after, LogTime(NOW.0 + 30 * DAY));
+    let lines: Vec<_> = found.iter().flat_map(|it| &it.fields).map(ToString::to_string).collect();
+    let expected = [
+        "holiday removed: 8 March 2027",
+        "holiday added: 1 January 2028",
+        r#"weekly.mon: ["09:00-18:00"] → ["10:00-18:00"]"#,
+        r#"weekly.fri: ["09:00-12:00"]"#,
+        r#"time_zone: "Europe/Kyiv" → "Asia/Tokyo""#,
+    ];
+    assert_eq!(lines, expected);
+    let ukrainian = i18n::Language::Ukrainian.scope(|| found[0].fields[1].to_string());
+    assert_eq!(ukrainian, "додано свято: 1 січня 2028");
+}
+
+#[test]
+fn long_lists_of_instants_are_abbreviated() {
     let few_of = |count: usize| {
         let texts: Vec<_> = (0..count).map(|n| n.to_string()).collect();
         abbreviate_list(&texts.iter().collect::<Vec<_>>())
@@ -113,6 +127,6 @@ fn new_object_reports_only_non_default_fields() {
     assert_eq!(change.fields, [field("name", "\"English\"")]);
     let calendar = compile(HOURS, NOW).remove(0);
     let change = added(&Object::of(&calendar), &calendar);
-    let open = change.fields.last().expect("fields");
-    assert_eq!((&*open.field, open.after.as_deref()), ("open", Some("115 opening periods")));
+    let names: Vec<_> = change.fields.iter().map(|field| field.field.as_str()).collect();
+    assert_eq!(names, ["name", "time_zone", "weekly.mon", "weekly.thu"]);
 }

@@ -9,7 +9,7 @@
 
 pub(super) mod args;
 mod report;
-mod send;
+mod size;
 
 use std::io::{self, Write};
 use std::path::Path;
@@ -19,7 +19,8 @@ use acd::config::Object as Whole;
 use acd::level;
 use acd::roles::{Role, Roles};
 use centre_file::reconcile::{
-    ObjectChange, OverflowCycle, Plan, PlanError, ReadError, Removal, RunningConfig, Wave, commands,
+    Cluster, ObjectChange, Outcome, OverflowCycle, Plan, PlanError, Removal, Wave, WebChanges,
+    commands, send,
 };
 use centre_file::{CentreFile, CentreFileError};
 use client::ClientError;
@@ -27,7 +28,6 @@ use i18n::tr;
 
 use self::args::{ApplyArgs, DiffArgs, STANDARD_INPUT};
 use self::report::ApplyReport;
-use self::send::{Outcome, send};
 use crate::change::consent::{Confirmation, Consent};
 use crate::change::flow::{ChangeFlow, Proposal};
 use crate::change::preview::{Preview, preview_caveat};
@@ -35,7 +35,7 @@ use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::noun::{Effect, Noun};
 use crate::options::Options;
-use crate::output::{Freshness, Printable, missing_field_failure, print};
+use crate::output::{Freshness, Printable, print};
 use crate::terminal::Terminal;
 use crate::text::sanitise;
 
@@ -124,7 +124,7 @@ fn apply(
     let consent = Consent { reason: args.reason.clone(), yes: args.yes, dry_run: args.dry_run };
     if !consent.dry_run {
         check_removal(&removal, args.removes, consent.yes)?;
-        send::check_size(feature_level, changes.len())?;
+        size::check_size(feature_level, changes.len())?;
         // Fail early: the flow would print the whole plan, which may list every agent.
         if !consent.yes && !terminal.is_attended() {
             return Err(Failure::new(
@@ -148,8 +148,9 @@ fn apply(
     let answer = flow.execute(proposal, |report, reason, terminal| {
         let outcomes = conversation.request(|client| async {
             let progress = |done, all| terminal.progress(done, all);
+            let cluster = Cluster::new(client);
             let sent =
-                send(client, &changes, feature_level, waves, reason.as_ref(), progress).await;
+                send(&cluster, &changes, feature_level, waves, reason.as_ref(), progress).await;
             Ok::<_, Failure>(sent)
         })?;
         report.record_outcomes(&outcomes);
@@ -182,12 +183,7 @@ impl ApplyPlan {
         prune: bool,
         preview: bool,
     ) -> Result<Self, Failure> {
-        let running = conversation.request(|client| async {
-            RunningConfig::read(client).await.map_err(|error| match error {
-                ReadError::Request(error) => Failure::from(error),
-                ReadError::Malformed(what) => missing_field_failure(what),
-            })
-        })?;
+        let running = conversation.read_configuration()?;
         let freshness = Freshness::of(Some(running.freshness.clone()))?;
         let feature_level = running.feature_level;
         let Plan { changes, waves, removal, kept } =
@@ -209,7 +205,15 @@ impl ApplyPlan {
         if feature_level >= level::STRICT_CREDENTIALS {
             consequences.extend(changes.iter().filter_map(revocation_warning));
         }
-        let report = ApplyReport::planned(freshness, file, &changes, &removal, consequences, kept);
+        let web_changes = conversation.request(|client| async {
+            WebChanges::read(&Cluster::new(client), &changes, feature_level).await
+        });
+        let web_changes = web_changes.unwrap_or_else(|_| {
+            consequences.push(tr!("apply-web-changes-unknown").into());
+            WebChanges::default()
+        });
+        let report = ApplyReport::planned(freshness, file, &changes, &removal, consequences, kept)
+            .with_web(running.web_owned(), &changes, &web_changes);
         Ok(Self { report, removal, feature_level, changes, waves })
     }
 }
@@ -336,7 +340,7 @@ fn read_file(path: &Path, prune: bool, terminal: &mut dyn Terminal) -> Result<Ce
         ),
         _ => Failure::read_failed(path, &error),
     })?;
-    let file = CentreFile::parse(&text).map_err(|error| refused(path, &error))?;
+    let file = CentreFile::parse_partial(&text).map_err(|error| refused(path, &error))?;
     if file.has_no_objects() && (prune || file.settings.is_none()) {
         return Err(Failure::new(
             ErrorCode::CentreRefused,

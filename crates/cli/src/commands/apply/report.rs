@@ -1,12 +1,16 @@
 //! The output of `diff` and `apply`.
 
-use centre_file::reconcile::{ChangeKind, FieldChange, Object, ObjectChange, ObjectKind, Removal};
+use std::collections::BTreeSet;
+
+use centre_file::reconcile::{
+    self, ChangeKind, FieldChange, Object, ObjectChange, ObjectKind, Removal, UndoneChange,
+    WebChanges,
+};
 use i18n::{localise_static, tr};
 use serde::Serialize;
 
-use super::send;
 use crate::change::outcome::{Outcome, OutcomeError};
-use crate::output::{Freshness, Printable};
+use crate::output::{Freshness, Printable, time};
 use crate::text::sanitise;
 
 /// Width of the outcome column.
@@ -24,6 +28,9 @@ pub(super) struct ApplyReport {
     consequences: Vec<String>,
     /// Objects that `--prune` does not remove.
     kept: Vec<Object>,
+    /// The kinds that the web app owns, which the plan leaves alone.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    web_owned: BTreeSet<ObjectKind>,
     /// A description of the object kinds of which the plan removes the majority. Empty if there are
     /// none.
     #[serde(skip)]
@@ -52,6 +59,9 @@ struct ChangeRow {
     /// The revision that the plan is based on, or 0 if the object does not exist.
     revision: u64,
     fields: Vec<FieldChange>,
+    /// The changes made in the web app that this change undoes.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    undoes: Vec<UndoneChange>,
     #[serde(flatten)]
     outcome: Outcome,
 }
@@ -81,19 +91,38 @@ impl ApplyReport {
             change: change.kind,
             revision: change.revision.0,
             fields: change.fields.clone(),
+            undoes: Vec::new(),
             outcome: Outcome::planned(),
         };
         let (changes, most_go) = (changes.iter().map(row).collect(), removal.to_string());
-        Self { freshness, file, summary, changes, consequences, kept, most_go }
+        let web_owned = BTreeSet::new();
+        Self { freshness, file, summary, changes, consequences, kept, web_owned, most_go }
     }
 
-    pub(super) fn record_outcomes(&mut self, outcomes: &[send::Outcome]) {
+    /// Adds the kinds that the web app owns, and the web changes that the plan would undo.
+    pub(super) fn with_web(
+        mut self,
+        web_owned: BTreeSet<ObjectKind>,
+        changes: &[ObjectChange],
+        web_changes: &WebChanges,
+    ) -> Self {
+        for (row, change) in self.changes.iter_mut().zip(changes) {
+            row.undoes = web_changes.undone_by(change);
+        }
+        Self { web_owned, ..self }
+    }
+
+    pub(super) fn record_outcomes(&mut self, outcomes: &[reconcile::Outcome]) {
         for (row, outcome) in self.changes.iter_mut().zip(outcomes) {
             row.outcome = match outcome {
-                send::Outcome::Applied { request, revision } => Outcome::done(*request, *revision),
-                send::Outcome::Partial { request } => Outcome::created(*request),
-                send::Outcome::Failed { request, error, .. } => Outcome::failed(*request, error),
-                send::Outcome::Skipped => Outcome::skipped(),
+                reconcile::Outcome::Applied { request, revision } => {
+                    Outcome::done(*request, *revision)
+                }
+                reconcile::Outcome::Partial { request } => Outcome::created(*request),
+                reconcile::Outcome::Failed { request, error, .. } => {
+                    Outcome::failed(*request, error)
+                }
+                reconcile::Outcome::Skipped => Outcome::skipped(),
             };
             match row.outcome.is_done() {
                 true => self.summary.done += 1,
@@ -157,6 +186,14 @@ impl ChangeRow {
             let code = if code.is_empty() { String::new() } else { format!("{code}: ") };
             *text += &format!("    {}{told}\n", sanitise(&code));
         }
+        for UndoneChange { principal, at_ms, reason, fields } in &self.undoes {
+            let mut line = tr!("apply-undoes-web-change", principal, at = time(*at_ms));
+            line.extend(reason.iter().map(|reason| format!(" ({reason})")));
+            if !fields.is_empty() {
+                line += &format!(": {}", fields.join(", "));
+            }
+            *text += &format!("    ! {}\n", sanitise(&line));
+        }
         // Fields are shown only in a plan.
         if self.outcome.as_str() != "planned" {
             return;
@@ -200,6 +237,14 @@ impl Printable for ApplyReport {
             text.extend(
                 self.consequences.iter().map(|consequence| format!("{}\n", sanitise(consequence))),
             );
+        }
+        let undone: usize = self.changes.iter().map(|row| row.undoes.len()).sum();
+        if planned && undone > 0 {
+            text += &format!("{}\n", tr!("apply-undoes-summary", count = undone));
+        }
+        if !self.web_owned.is_empty() {
+            let kinds: Vec<_> = self.web_owned.iter().map(|kind| kind.plural()).collect();
+            text += &format!("{}\n", tr!("apply-web-owned", kinds = kinds.join(", ")));
         }
         for object in &self.kept {
             text += &tr!("apply-own-principal-kept", object);

@@ -80,6 +80,7 @@ pub(super) fn run(
         channel: args.channel.map(Into::into),
         earlier_days: args.compare,
         repeat_days,
+        dispositions: false,
     };
     let answer = conversation.read(request)?;
     let report = StatsReport {

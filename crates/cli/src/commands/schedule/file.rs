@@ -6,13 +6,14 @@ use std::path::Path;
 use std::sync::LazyLock;
 
 use acd::time::{LogTime, Millis};
+use centre_file::text_table::ROWS_MAX;
 use hours::Zone;
 use i18n::{fold, tr};
 use jiff::ToSpan;
 use jiff::civil::{Date, Time};
 use workforce::shift::{Period, Periods};
 
-use super::cells::{ROWS_MAX, tables};
+use super::cells::tables;
 use super::layout::{Entry, Layout};
 use super::times::{DateOrder, Moment, parse_moment};
 use crate::failure::{ErrorCode, Failure};

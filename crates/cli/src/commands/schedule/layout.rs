@@ -1,8 +1,8 @@
 //! Recognises a table's layout by its header, and converts its rows into entries.
 
+use centre_file::text_table::{COLUMNS_MAX, NumberedRow, Table, normalise_heading};
 use i18n::{fold, tr};
 
-use super::cells::{COLUMNS_MAX, NumberedRow, Table};
 use super::times::{DateOrder, parse_moment};
 
 /// The number of rows in which the header is looked for.
@@ -159,11 +159,4 @@ impl Layout {
             }
         }
     }
-}
-
-/// Folds a heading, and drops its punctuation and any remark in brackets.
-fn normalise_heading(heading: &str) -> String {
-    let heading = fold(heading.split(['(', '[']).next().unwrap_or_default());
-    let words = heading.split(|c: char| !c.is_alphanumeric() && c != '\'');
-    words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ")
 }

@@ -2,6 +2,7 @@
 //! and units match `quorumcall report -o json`.
 
 mod body;
+mod dispositions;
 mod parameters;
 mod states;
 
@@ -25,6 +26,7 @@ use serde_json::json;
 use tonic::Code;
 
 use self::body::ReportBody;
+use self::dispositions::{Dispositions, GROUP, report_dispositions};
 use self::parameters::{
     COMPARE_DAYS_MAX, Period, REPEAT_DAYS, REPEAT_DAYS_MAX, records_request, report_request,
 };
@@ -194,6 +196,15 @@ pub(super) fn routes() -> Vec<Route> {
             "Report statistics by site",
             REPORT_DESCRIPTION,
         ),
+        Route::get("/v1/reports/dispositions", Access::KeyOrSession, report_dispositions)
+            .calls("Reads/GetReport")
+            .historical()
+            .with_docs("reportDispositions", "Count handled contacts by disposition", READER_ROLES)
+            .with_parameters(&[FROM, TO, GROUP])
+            .with_response::<AsOf<Dispositions>>(&[(
+                200,
+                "The contacts that closed in the period, of which there may be up to 500,000.",
+            )]),
         Route::get("/v1/reports/contacts", Access::KeyOrSession, list_closed_contacts)
             .calls("Reads/ListRecords")
             .historical()

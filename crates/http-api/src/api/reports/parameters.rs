@@ -88,7 +88,7 @@ impl Period {
     }
 }
 
-fn invalid_parameter(name: &str, text: &str, form: &str) -> Problem {
+pub(super) fn invalid_parameter(name: &str, text: &str, form: &str) -> Problem {
     Problem::bad_request(format!("invalid value {text:?} for parameter {name:?}: expected {form}"))
 }
 

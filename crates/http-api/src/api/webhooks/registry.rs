@@ -10,6 +10,7 @@ use proto::stored::v1::config_command::{Command, DeleteWebhook, PutWebhook};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::api::admin::{ADMIN_ROLES, Reason};
 use crate::api::events::{self, Missed};
 use crate::cluster::administration::{CommittedChange, Idempotency, wrap_config_command};
 use crate::cluster::request_context::RequestContext;
@@ -41,8 +42,19 @@ struct NewWebhook {
     /// Rotate the secret of an existing webhook.
     #[serde(default)]
     new_secret: bool,
+    /// The webhook's current revision, or 0 if it must not exist yet. Not checked by default.
+    revision: Option<u64>,
     /// Reason for the audit log.
     reason: Option<String>,
+}
+
+/// A request to remove a webhook.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct WebhookRemoval {
+    /// The webhook's current revision.
+    revision: u64,
+    reason: Reason,
 }
 
 /// A created or updated webhook.
@@ -148,6 +160,19 @@ pub(crate) fn routes() -> Vec<Route> {
             )
             .with_parameters(&[Parameter::text("reason", "Reason for the audit log.")])
             .with_statuses(&[(204, "Success.")]),
+        // Browsers may send only `GET` and `POST` to another site's gateway.
+        Route::action("/v1/admin/webhooks/{webhook}", put_webhook)
+            .calls("Administration/Configure")
+            .with_docs("saveWebhook", "Create or update a webhook from a browser", ADMIN_ROLES)
+            .with_body::<NewWebhook>()
+            .with_response::<Registered>(&[
+                (200, "The webhook was updated."),
+                (201, "The webhook was created."),
+            ]),
+        Route::action("/v1/admin/webhooks/{webhook}/remove", remove_webhook)
+            .calls("Administration/Configure")
+            .with_docs("removeWebhook", "Remove a webhook from a browser", ADMIN_ROLES)
+            .with_body::<WebhookRemoval>(),
     ]
 }
 
@@ -188,11 +213,11 @@ async fn put_webhook(
     }
     let existing = context.webhooks(true).await?;
     let old = find(&existing, &id);
-    let NewWebhook { url, events, queues, addresses, new_secret: renews, reason } = new;
+    let NewWebhook { url, events, queues, addresses, new_secret: renews, revision, reason } = new;
     let secret = (old.is_none() || renews).then(|| new_secret().reveal().to_owned());
     let config = Some(stored::WebhookConfig { id: id.clone(), url, events, queues, addresses });
     // Guard against concurrent registrations, one of which would get an unused secret.
-    let expected = Some(old.map_or(0, |old| old.revision));
+    let expected = revision.or(Some(old.map_or(0, |old| old.revision)));
     let put = PutWebhook { config, secret: secret.clone(), expected };
     let change =
         context.commit(&idempotency, reason, wrap_config_command(Command::PutWebhook(put))).await?;
@@ -213,6 +238,15 @@ async fn delete_webhook(
         context.commit(&idempotency, reason.map(str::to_owned), wrap_config_command(delete)).await;
     change.map_err(Problem::for_removal_error)?;
     Ok(no_content())
+}
+
+async fn remove_webhook(
+    context: RequestContext,
+    ResourceId(id): ResourceId,
+    Change(idempotency, WebhookRemoval { revision, reason }): Change<WebhookRemoval>,
+) -> Result<Response<Body>, Problem> {
+    let delete = Command::DeleteWebhook(DeleteWebhook { webhook: id, expected: Some(revision) });
+    context.submit_change(&idempotency, reason.into(), wrap_config_command(delete)).await
 }
 
 impl RequestContext {

@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::{Value, json};
 
 use super::{Gateway, all_routes};
-use crate::browser::static_files::FILES;
 use crate::mock_node::{PASSWORD, key};
 use crate::server::{api_routes, openapi};
 
@@ -17,8 +16,6 @@ const EXPECTED_ACCESS: &str = "
     GET    /wall                          everybody
     GET    /floor                         everybody
     GET    /sw.js                         everybody
-    GET    /pages/{name}                  everybody
-    GET    /texts/{name}                  everybody
     POST   /seat/sign-in                  everybody
     POST   /seat/welcome                  everybody
     POST   /seat/key                      everybody
@@ -35,6 +32,8 @@ const EXPECTED_ACCESS: &str = "
     GET    /seat/returned                 agent
     GET    /seat/day                      agent
     GET    /seat/targets                  agent
+    GET    /seat/queues                   agent
+    GET    /seat/contacts                 agent
     GET    /seat/choices                  viewer supervisor operator admin agent
     GET    /seat/names                    agent
     GET    /seat/phone                    agent
@@ -73,13 +72,21 @@ const EXPECTED_ACCESS: &str = "
     GET    /v1/reports/queues             viewer supervisor operator admin
     GET    /v1/reports/agents             viewer supervisor operator admin
     GET    /v1/reports/sites              viewer supervisor operator admin
+    GET    /v1/reports/dispositions       viewer supervisor operator admin
     GET    /v1/reports/contacts           viewer supervisor operator admin
     GET    /v1/curves                     viewer supervisor operator admin
     GET    /v1/events                     viewer supervisor operator admin
     GET    /v1/announcements              viewer supervisor operator admin
     POST   /v1/announcements              supervisor
     DELETE /v1/announcements/{announcement} supervisor
+    POST   /seat/announcements/{announcement}/withdraw supervisor
     GET    /v1/rebalancing                viewer supervisor operator admin
+    POST   /v1/rebalancing/preview        viewer supervisor operator admin
+    POST   /v1/queues/{queue}/reroute     supervisor
+    GET    /v1/staffing-plan              viewer supervisor operator admin
+    POST   /v1/what-if                    viewer supervisor operator admin
+    GET    /v1/dashboard                  viewer supervisor operator admin
+    POST   /v1/alarms/{alarm}/acknowledge supervisor operator admin
     GET    /v1/incidents                  viewer supervisor operator admin
     GET    /v1/incidents/{incident}       viewer supervisor operator admin
     POST   /v1/incidents/{incident}/notes supervisor operator admin
@@ -104,12 +111,7 @@ async fn every_route_allows_exactly_its_intended_roles() {
         })
         .collect();
     let routes = all_routes().into_iter().map(|route| (route.method, route.path));
-    let files = FILES.iter().map(|&(path, _)| match path {
-        path if path.starts_with("/pages/") => (path, "/pages/{name}"),
-        path if path.starts_with("/texts/") => (path, "/texts/{name}"),
-        path => (path, path),
-    });
-    let files = files.map(|(path, rule)| ("GET", path, rule));
+    let files = ["/", "/wall", "/floor", "/sw.js"].map(|path| ("GET", path, path));
     let all: Vec<_> = routes.map(|(method, path)| (method, path, path)).chain(files).collect();
     // `/seat/events` opens the session that the agent's later actions need.
     for &(method, path, rule) in &all {
@@ -134,6 +136,10 @@ async fn every_route_allows_exactly_its_intended_roles() {
             "/v1/queues/{queue}/close" => {
                 json!({ "until": "2026-12-21T18:30:00Z", "revision": 1, "reason": "test" })
             }
+            "/v1/alarms/{alarm}/acknowledge" => json!({}),
+            "/v1/rebalancing/preview" => json!({ "action": "widen", "queue": "support" }),
+            "/v1/queues/{queue}/reroute" => json!({ "revision": 1, "reason": "test" }),
+            "/v1/what-if" => json!({ "date": "2026-12-21" }),
             "/v1/queues/{queue}/reopen" => json!({ "revision": 1 }),
             "/v1/webhooks/{webhook}" => json!({ "url": "http://127.0.0.1:9/hook" }),
             _ => json!({ "state": "ready" }),

@@ -24,17 +24,22 @@ async fn password_sign_in_creates_session() {
     assert_eq!(signed_in.status, 200);
     let cookie = signed_in.header("set-cookie").expect("a session").to_owned();
     assert!(cookie.contains("; HttpOnly; SameSite=Strict"), "{cookie}");
-    let person = signed_in.json().await;
+    let without_clock = |mut user: serde_json::Value| {
+        let fields = user.as_object_mut().expect("an object");
+        assert!(fields.remove("now").is_some() && fields.remove("time_zone").is_some());
+        user
+    };
+    let person = without_clock(signed_in.json().await);
     let expected = json!({
         "person": "agent", "name": "Anna \"<b>\" Шевченко", "roles": ["agent"], "supervises": null,
         "closes": null, "agent": true, "until": "2100-01-01T00:00:00Z", "renewed": false,
-        "gateways": [OWN_ORIGIN, OTHER_ORIGIN], "site": "kyiv",
+        "gateways": [OWN_ORIGIN, OTHER_ORIGIN], "site": "kyiv", "island": false,
     });
     assert_eq!(person, expected);
     assert!(!person.to_string().contains("qs_"), "the secret is not exposed to scripts");
     let (session, _) = cookie.split_once(';').expect("the cookie has attributes");
     let me = gateway.send("GET /seat/me", &format!("Cookie: {session}\r\n"), "").await;
-    assert_eq!((me.status, me.json().await), (200, person));
+    assert_eq!((me.status, without_clock(me.json().await)), (200, person));
 
     let out = gateway.request_as("agent", "POST /seat/sign-out", "").await;
     assert_eq!(out.status, 204);

@@ -8,7 +8,7 @@ use proto::stored::v1 as stored;
 use crate::demo::scenario::traffic::Customer;
 
 /// Number of distinct customers per site, who call repeatedly.
-const CUSTOMERS: u64 = 200;
+pub(super) const CUSTOMERS: u64 = 200;
 
 /// Contact attribute read by the desktop: the talk time in milliseconds.
 pub(super) const TALK_MS: &str = "demo.talk-ms";
@@ -18,16 +18,6 @@ pub(super) const WRAP_UP_MS: &str = "demo.wrap-up-ms";
 pub(super) const CUSTOMER_ENDS: &str = "demo.customer-ends";
 /// Contact attribute: "yes" if the agent puts the customer on hold midway.
 pub(super) const HOLD: &str = "demo.hold";
-
-/// Returns a fictitious phone number. Real subscriber numbers in these cities never start with 0.
-pub(super) fn fake_phone_number(site: &str, customer: u64) -> String {
-    let code = match site {
-        "kyiv" => 44,
-        "lviv" => 32,
-        _ => 56,
-    };
-    format!("+380{code}{:07}", customer % CUSTOMERS)
-}
 
 pub(super) fn enqueue(contact: &str, from: String, customer: &Customer) -> stored::Enqueue {
     let ms = |duration: Duration| duration.as_millis().to_string();

@@ -21,12 +21,13 @@ use tokio::sync::{mpsc, watch};
 use tokio::time::Instant;
 
 pub use self::site_loss::IngressControl;
-use super::enqueue::{enqueue, fake_phone_number};
+use super::enqueue::{CUSTOMERS, enqueue};
 use super::reachability::Reachability;
 use crate::demo::scenario::plan::USER_AGENT_ID;
 use crate::demo::scenario::rng::Rng;
 use crate::demo::scenario::surge::SURGE_WAITING_MAX;
 use crate::demo::scenario::traffic::Customer;
+use crate::demo::scenario::traffic::fake_phone_number;
 use crate::demo::tracking::shared_state::{Phase, SharedState};
 
 /// The timeout of a simulated ingress's commands, long enough to span elections and node failures.
@@ -284,7 +285,7 @@ impl<A: Iterator<Item = Customer> + Send> SimulatedIngress<A> {
     fn arrive(&mut self, customer: Customer) {
         let contact = format!("{}-{}", self.site, customer.number);
         self.shared.ledger.record_arrival(&contact, &self.site);
-        let from = fake_phone_number(&self.site, customer.number);
+        let from = fake_phone_number(&self.site, customer.number % CUSTOMERS);
         self.submit(Command::Enqueue(enqueue(&contact, from.clone(), &customer)));
         self.schedule_in(customer.patience, IngressTimer::PatienceExpired(contact.clone()));
         let tracked = TrackedCustomer {

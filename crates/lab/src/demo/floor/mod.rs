@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use acd::command::{Command, ConfigCommand, LeaderChoice, Put};
-use acd::config::Object;
+use acd::config::{EditableKind, Object};
 use acd::ids::{PrincipalId, SiteId};
 use acd::time::LogTime;
 use centre_file::CentreFileError;
@@ -198,13 +198,27 @@ impl Floor {
     }
 
     /// Configures the contact centre with `agent_count` agents.
-    pub async fn configure(&self, agent_count: u8, now: LogTime) -> Result<(), FloorError> {
+    pub async fn configure(
+        &self,
+        agent_count: u8,
+        now: LogTime,
+        has_history: bool,
+    ) -> Result<(), FloorError> {
         let refused = |error: CentreFileError| FloorError::Centre(error.to_string());
-        let commands = plan::centre(agent_count, now).and_then(|file| file.to_commands(now));
+        let commands =
+            plan::centre(agent_count, now, has_history).and_then(|file| file.to_commands(now));
         let commands = commands.map_err(refused)?;
         let what = tr!("demo-configure-failed");
         let mut agents = Vec::new();
-        for command in commands {
+        for mut command in commands {
+            // The demo has no `centre.toml`, so its administrator edits everything in the web app.
+            if let Command::Config(ConfigCommand::Put(Put {
+                object: Object::Settings(settings),
+                ..
+            })) = &mut command
+            {
+                settings.options.web_owned = EditableKind::ALL.into();
+            }
             if let Command::Config(ConfigCommand::Put(Put { object: Object::Agent(_), .. })) =
                 &command
             {

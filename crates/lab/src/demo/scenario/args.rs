@@ -25,6 +25,9 @@ pub struct DemoArgs {
     /// Random seed for the traffic: the same seed generates the same customers.
     #[arg(long, default_value_t = 1)]
     pub seed: u64,
+    /// Days of generated history to start with, up to 60; 0 starts with empty reports.
+    #[arg(long, value_name = "DAYS", default_value_t = 14, value_parser = clap::value_parser!(u8).range(..=60))]
+    pub history: u8,
     /// Kill all processes of a site (or of the `leader`'s site) at the given time, such as
     /// `lviv@10s`; repeatable.
     #[arg(long, value_name = "SITE@TIME")]

@@ -3,14 +3,14 @@
 use std::collections::BTreeMap;
 
 use acd::command::Command;
-use acd::ids::{AgentId, QueueId, SiteId, SkillId};
+use acd::ids::{AgentId, QueueId, SiteId, SkillId, TeamId};
 use acd::metrics::interval_start;
 use acd::rejection::Rejection;
 use acd::roles::Role;
 use acd::text::Label;
 use acd::time::{LogTime, Millis};
 use centre_file::{
-    AgentEntry, CentreFile, CentreFileError, Instant, IslandAfter, Named, SettingsEntry, Text,
+    AgentEntry, CentreFile, CentreFileError, Instant, IslandAfter, Named, SettingsEntry, Text, Zone,
 };
 
 /// The sites, in the order used by the traffic generator.
@@ -112,6 +112,8 @@ const ENGLISH_LEVEL: u32 = 7;
 pub(crate) struct Agent {
     pub id: String,
     pub site: usize,
+    /// The agent's set of queues, as an index into [`QUEUES`].
+    pub kind: usize,
 }
 
 /// Returns up to `count` simulated agents.
@@ -119,17 +121,29 @@ pub(crate) fn agents(count: u8) -> Vec<Agent> {
     let agent = |(at, name): (usize, &&str)| Agent {
         id: name.to_ascii_lowercase(),
         site: HOME_SITES[at % HOME_SITES.len()],
+        kind: turn(at) % QUEUES.len(),
     };
     AGENTS.iter().take(count.into()).enumerate().map(agent).collect()
 }
 
-/// Returns the centre with `count` agents. The reporting day starts at `now`, so daily statistics
-/// cover the whole demo even across midnight.
-pub(crate) fn centre(count: u8, now: LogTime) -> Result<CentreFile, CentreFileError> {
+/// Returns the time zone of a demo with a history.
+pub(crate) fn time_zone() -> Zone {
+    "Europe/Kyiv".parse().unwrap_or_else(|_| Zone::utc())
+}
+
+/// Returns the centre with `count` agents. With a history, reporting days are local days. Otherwise
+/// the day starts at `now`, so that daily statistics cover the whole demo even across midnight.
+pub(crate) fn centre(
+    count: u8,
+    now: LogTime,
+    has_history: bool,
+) -> Result<CentreFile, CentreFileError> {
     let mut file = CentreFile::parse(CENTRE)?;
     let settings = file.settings.unwrap_or_default();
-    let day_starts = vec![Instant(interval_start(now))];
-    file.settings = Some(SettingsEntry { day_starts, ..settings });
+    file.settings = Some(match has_history {
+        true => SettingsEntry { time_zone: Some(time_zone()), ..settings },
+        false => SettingsEntry { day_starts: vec![Instant(interval_start(now))], ..settings },
+    });
     let entries = agents(count).into_iter().enumerate().map(|(at, agent)| entry(at, &agent));
     let refused = |why| CentreFileError::Invalid { entry: "an agent".into(), why };
     file.agents.extend(entries.collect::<Result<Vec<_>, _>>().map_err(refused)?);
@@ -178,11 +192,16 @@ pub(crate) fn connector_role_commands(enabled: bool) -> Result<Vec<Command>, Cen
     CentreFile { sites, principals, ..CentreFile::default() }.to_commands(LogTime(0))
 }
 
+/// Returns an agent's position in the rotations of queues and skills. It is offset, so that every
+/// site gets agents of all kinds.
+fn turn(at: usize) -> usize {
+    at + at / HOME_SITES.len()
+}
+
 fn entry(at: usize, agent: &Agent) -> Result<AgentEntry, Rejection> {
-    // Offset the rotation, so that every site gets agents of all kinds.
-    let turn = at + at / HOME_SITES.len();
+    let turn = turn(at);
     let mut queues = BTreeMap::new();
-    for (queue, grade) in QUEUES[turn % QUEUES.len()] {
+    for (queue, grade) in QUEUES[agent.kind] {
         queues.insert(Text(QueueId::new(queue)?), *grade);
     }
     let mut skills = BTreeMap::new();
@@ -195,7 +214,13 @@ fn entry(at: usize, agent: &Agent) -> Result<AgentEntry, Rejection> {
     }
     let (id, name) = (AgentId::new(&agent.id)?, Label::new(AGENTS[at])?);
     let home_site = SiteId::new(SITES[agent.site])?;
-    Ok(AgentEntry { queues, skills, ..AgentEntry::new(Text(id), Text(name), Text(home_site)) })
+    let teams = vec![Text(TeamId::new(QUEUES[agent.kind][0].0)?)];
+    Ok(AgentEntry {
+        queues,
+        skills,
+        teams,
+        ..AgentEntry::new(Text(id), Text(name), Text(home_site))
+    })
 }
 
 #[cfg(test)]
@@ -207,9 +232,9 @@ mod tests {
     #[test]
     fn centre_is_valid_and_every_site_has_all_agent_kinds() {
         let now = LogTime(1_800_000_000_000);
-        let file = centre(AGENTS_MAX, now).expect("a centre");
+        let file = centre(AGENTS_MAX, now, false).expect("a centre");
         let commands = file.to_commands(now).expect("commands");
-        assert_eq!(commands.len(), 3 + 2 + 4 + 61 + 5 + 6 + 1);
+        assert_eq!(commands.len(), 3 + 2 + 4 + 61 + 8 + 6 + 1);
         let mut kinds: BTreeMap<&str, BTreeSet<Vec<&str>>> = BTreeMap::new();
         let mut skilled: BTreeSet<(&str, &str)> = BTreeSet::new();
         for agent in &file.agents {
@@ -229,7 +254,9 @@ mod tests {
     #[test]
     fn disabling_island_mode_restores_original_configuration() {
         let now = LogTime(1_800_000_000_000);
-        let all = centre(AGENTS_MAX, now).and_then(|file| file.to_commands(now)).expect("a centre");
+        let all = centre(AGENTS_MAX, now, false)
+            .and_then(|file| file.to_commands(now))
+            .expect("a centre");
         for site in SITES {
             let island_commands = island_mode_commands(site, true).expect("commands");
             assert_eq!(island_commands.len(), 2, "the site and its ingress");

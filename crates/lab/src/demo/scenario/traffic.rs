@@ -156,6 +156,17 @@ impl Iterator for Arrivals {
     }
 }
 
+/// Returns a fictitious phone number. Real subscriber numbers in these cities never start with 0.
+pub fn fake_phone_number(site: &str, customer: u64) -> String {
+    let code = match site {
+        "kyiv" => 44,
+        "lviv" => 32,
+        _ => 56,
+    };
+    // Multiplying by a prime keeps the numbers distinct, and spreads their digits.
+    format!("+380{code}{:07}", customer * 7_919 % 1_000_000)
+}
+
 fn pick(mut at: f64) -> ContactKind {
     for kind in KINDS {
         if at < kind.share {

@@ -47,12 +47,20 @@ struct WebAppHandles {
 
 impl WebApp {
     /// Starts the web app on a gateway with `identity`. `client` must have the admin role.
-    pub async fn open(dir: &Path, identity: &Path, client: &Client, now: LogTime) -> Self {
-        match serve(dir, identity, client, now).await {
+    /// `notice` is shown on every screen, and is the last status line.
+    pub async fn open(
+        dir: &Path,
+        identity: &Path,
+        client: &Client,
+        now: LogTime,
+        notice: Option<String>,
+    ) -> Self {
+        let mut app = match serve(dir, identity, client, now, notice.as_deref()).await {
             Ok((address, serving)) => {
                 let wall = format!("{address}/wall");
                 let status_lines = vec![
                     tr!("demo-web-app-link", address),
+                    tr!("demo-admin-link", address = format!("{address}/admin")),
                     tr!("demo-wallboard-link", address = wall),
                 ];
                 Self { status_lines, _serving: Some(serving) }
@@ -61,7 +69,9 @@ impl WebApp {
                 let status_lines = vec![tr!("demo-web-app-unavailable", why)];
                 Self { status_lines, _serving: None }
             }
-        }
+        };
+        app.status_lines.extend(notice);
+        app
     }
 }
 
@@ -72,13 +82,14 @@ async fn serve(
     identity: &Path,
     client: &Client,
     now: LogTime,
+    notice: Option<&str>,
 ) -> io::Result<(String, WebAppHandles)> {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?;
     let port = Port::reserve()?;
     let gateway = port.address;
     let proxy = SignInProxy::new(listener.local_addr()?, gateway, &invite(client, now).await?);
     let log = dir.join("pages.log");
-    let text = config(&std::path::absolute(identity)?, gateway, proxy.address());
+    let text = config(&std::path::absolute(identity)?, gateway, proxy.address(), notice);
     let mut process =
         GuardedChild::start_gateway(&identity.with_file_name("pages.toml"), &text, &log)?;
     let started = async {
@@ -114,11 +125,12 @@ async fn invite(client: &Client, now: LogTime) -> io::Result<Invitation> {
 }
 
 /// Returns the gateway's configuration, whose public address is the proxy's.
-fn config(identity: &Path, gateway: SocketAddr, address: &str) -> String {
+fn config(identity: &Path, gateway: SocketAddr, address: &str, notice: Option<&str>) -> String {
     let site = SITES[0];
+    let notice = notice.map_or(String::new(), |notice| format!("notice = {notice:?}\n"));
     format!(
         "identity = {identity:?}\nsite = \"{site}\"\n[http]\nlisten = \"{gateway}\"\n\
-         [pages]\naddress = \"{address}\"\n"
+         [pages]\naddress = \"{address}\"\n{notice}"
     )
 }
 
@@ -132,7 +144,7 @@ mod tests {
         let path = dir.path().join("pages.toml");
         let listen = "127.0.0.1:40123".parse().expect("a valid address");
         let identity = Path::new("/tmp/a \"b\"/desktops.identity");
-        let text = config(identity, listen, "http://127.0.0.1:40124");
+        let text = config(identity, listen, "http://127.0.0.1:40124", Some("Демо: \"a\""));
         std::fs::write(&path, text).expect("writable");
         let served = gateway::ServicesConfig::load(&path).expect("a configuration");
         assert_eq!(served.identity, identity);

@@ -50,7 +50,7 @@ impl SignInProxy {
         &self.address
     }
 
-    /// Returns the sign-in address. Append `/wall` for the wallboard.
+    /// Returns the sign-in address. Append a path such as `/wall` for another screen.
     pub fn sign_in_url(&self) -> String {
         format!("{}{}", self.address, self.ticket)
     }
@@ -108,6 +108,7 @@ impl SignInProxy {
         let path = head.strip_prefix("GET ")?.split(' ').next()?;
         match path.strip_prefix(&self.ticket)? {
             "" => Some("/"),
+            "/admin" => Some("/admin"),
             "/wall" => Some("/wall"),
             _ => None,
         }

@@ -181,6 +181,7 @@ fn describe(what: &ContactEvent) -> String {
         ContactEvent::Muted { muted: false } => tr!("timeline-unmuted").into(),
         ContactEvent::RecordingAsked { on: true } => tr!("timeline-recording-requested").into(),
         ContactEvent::RecordingAsked { on: false } => tr!("timeline-recording-paused").into(),
+        ContactEvent::DtmfRequested { .. } => tr!("timeline-dtmf-sent").into(),
         ContactEvent::PassedOut { agent, number } => {
             tr!("timeline-transferred-external", agent, number)
         }

@@ -159,3 +159,15 @@ fn external_transfer_is_dialled_by_dial_plan() {
             ))
     );
 }
+
+#[test]
+fn retried_dtmf_is_played_once_and_never_to_a_colleague() {
+    let mut scenario = conference();
+    scenario.take_actions();
+    let tones = |id| Happened::DtmfRequested(event::DtmfRequested { digits: "1".into(), id });
+    for id in [5, 6, 5] {
+        scenario.apply_event(tones(id));
+    }
+    scenario.call.happened("question", tones(7));
+    assert_eq!(scenario.take_actions(), ["POST dtmf", "POST dtmf"]);
+}

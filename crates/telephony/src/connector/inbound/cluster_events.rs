@@ -101,6 +101,8 @@ impl Connector {
     pub(in crate::connector) fn happened(&mut self, contact: &str, what: Happened) {
         match &what {
             Happened::Closed(record) => tracing::debug!(contact, closed = ?record.outcome()),
+            // The digits may be a PIN.
+            Happened::DtmfRequested(_) => tracing::debug!(contact, "DTMF requested"),
             what => tracing::debug!(contact, happened = ?what),
         }
         if let Happened::RecordingPlayed(played) = what {

@@ -207,6 +207,30 @@ pub(crate) async fn audit_search<RT: AsyncRuntime>(
     }
 }
 
+/// Records an agent's search for `text` in the audit log. If `text` identified a customer, `contact`
+/// is that customer's latest contact.
+pub(crate) async fn audit_agent_search<RT: AsyncRuntime>(
+    node: &Node<RT>,
+    caller: &Caller,
+    text: &str,
+    contact: Option<String>,
+    count: usize,
+) -> Result<(), Status> {
+    let (kind, term) = match contact {
+        Some(_) => (AccessKind::Customer, ("customer", primary_name(node, text))),
+        None => (AccessKind::Search, ("text", i18n::fold(text))),
+    };
+    let access = CustomerDataRead {
+        contact: contact.clone(),
+        terms: vec![term],
+        ..CustomerDataRead::new(kind, count)
+    };
+    match access.record(node, caller).await? || count == 0 {
+        true => Ok(()),
+        false => audit_customer_read(node, caller, contact.as_deref(), Some(text.to_owned())).await,
+    }
+}
+
 /// Normalises a customer id before it is hashed, so that all searches for that customer produce the
 /// same hash.
 fn primary_name<RT: AsyncRuntime>(node: &Node<RT>, customer: &str) -> String {

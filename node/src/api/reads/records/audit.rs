@@ -15,10 +15,15 @@ use crate::api::reads::service::{ReadsService, Viewer, page_rows, parse_optional
 fn entry(
     logged: &LoggedRecord,
     principal: Option<&PrincipalId>,
-    continuity_only: bool,
+    by: &SearchKey,
 ) -> Option<api::AuditEntry> {
     let Record::Audit(audit_record) = &logged.record else { return None };
-    if continuity_only && !is_continuity_evidence(audit_record) {
+    let is_match = match by {
+        SearchKey::Continuity => is_continuity_evidence(audit_record),
+        SearchKey::WebChanges => audit_record.is_web_change(),
+        _ => true,
+    };
+    if !is_match {
         return None;
     }
     let is_theirs = principal.is_none_or(|who| *who == audit_record.principal);
@@ -33,8 +38,13 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         request: api::ListAuditRequest,
     ) -> Result<api::ListAuditResponse, Status> {
         let principal = parse_optional_id(request.principal, PrincipalId::new)?;
+        let by = match (request.continuity_only, request.web_changes_only) {
+            (true, _) => SearchKey::Continuity,
+            (_, true) => SearchKey::WebChanges,
+            _ => SearchKey::Audit,
+        };
         let wanted = PageRequest {
-            by: if request.continuity_only { SearchKey::Continuity } else { SearchKey::Audit },
+            by: by.clone(),
             from: LogTime(request.from_ms),
             to: LogTime(request.to_ms.unwrap_or(u64::MAX)),
             limit: page_rows(request.page_size)?,
@@ -56,9 +66,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 // Fetch these before reading the disk, so that no record is missed in between.
                 let recent = state.recent_records();
                 let incomplete = is_partial || records.may_be_incomplete(&(wanted.from..wanted.to));
-                let pick = |logged: &LoggedRecord| {
-                    entry(logged, principal.as_ref(), request.continuity_only)
-                };
+                let pick = |logged: &LoggedRecord| entry(logged, principal.as_ref(), &by);
                 let page = read_page(&records, &recent, wanted, pick);
                 page.map(|(entries, next)| api::ListAuditResponse {
                     freshness: None,
@@ -114,7 +122,7 @@ mod tests {
             let principal = principal.map(|who| PrincipalId::new(who).unwrap());
             let (by, from, to) = (SearchKey::Audit, LogTime(0), LogTime(u64::MAX));
             let wanted = PageRequest { by, from, to, limit, after, newest_first: false };
-            let pick = |logged: &LoggedRecord| entry(logged, principal.as_ref(), false);
+            let pick = |logged: &LoggedRecord| entry(logged, principal.as_ref(), &SearchKey::Audit);
             let (entries, next) = read_page(&records, &recent, wanted, pick).unwrap();
             assert!(entries.len() <= limit);
             listed.extend(entries.iter().map(|entry| entry.index));

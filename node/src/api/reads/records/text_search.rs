@@ -43,6 +43,12 @@ impl TextQuery {
         let is_asked = !terms.is_empty() || disposition.is_some();
         Ok(is_asked.then_some(Self { terms, disposition }))
     }
+
+    /// Returns whether each term occurs in one of `texts`.
+    pub fn occurs_in<'a>(&self, texts: impl Iterator<Item = &'a str>) -> bool {
+        let texts: Vec<_> = texts.map(|text| normalise_for_search(&fold(text))).collect();
+        self.terms.iter().all(|term| texts.iter().any(|text| term.occurs_in(text)))
+    }
 }
 
 /// Normalises a text for comparison by removing digit grouping from phone numbers.

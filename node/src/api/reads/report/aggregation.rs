@@ -23,6 +23,7 @@ use storage::StorageError;
 use storage::records::{ErasedCustomers, LoggedRecord, RecordQuery, RecordStore, SearchKey};
 
 use super::DAY;
+use super::dispositions::CONTACTS_MAX;
 
 /// Number of records read into memory at once. With 2,500 agents, one interval statistics record
 /// takes about 0.5 MB.
@@ -56,6 +57,8 @@ pub(super) enum AggregationError {
     Unreadable(#[from] StorageError),
     #[error("the period covers more than {REPEAT_CUSTOMERS_MAX} customers: request fewer days")]
     TooManyCustomers,
+    #[error("the period covers more than {CONTACTS_MAX} handled contacts: request fewer days")]
+    TooManyContacts,
 }
 
 /// The earlier period that a report is compared with.
@@ -208,7 +211,7 @@ fn visit_matching(
 
 /// Calls `visitor` on all on-disk and in-memory records of a period, in log order, until it breaks.
 /// Returns whether the records are complete.
-fn visit_all(
+pub(super) fn visit_all(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
     time: Range<LogTime>,

@@ -1,6 +1,7 @@
 //! Historical reports.
 
 mod aggregation;
+mod dispositions;
 mod state_history;
 
 use std::collections::BTreeMap;
@@ -20,13 +21,14 @@ use acd::time::{LogTime, Millis};
 use hours::{TimeOutOfRange, Zone, day_starts, daypart_starts, week_starts};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
-use storage::records::{ErasedCustomers, LoggedRecord, RecordStore};
+use storage::records::{ErasedCustomers, Expiry, LoggedRecord, RecordStore};
 use tonic::Status;
 
 use self::aggregation::{
     AggregationError, ComparisonPeriod, RepeatsQuery, ReportInputs, aggregate_with_comparison,
     days_later,
 };
+use self::dispositions::count_dispositions;
 use super::service::{PERMIT_TIMEOUT, ReadsService, Viewer, malformed};
 use crate::api::auth::visibility::{VisibleScope, has_queue};
 use crate::api::common::missing_records::unreadable_error;
@@ -105,9 +107,11 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                     let first = earlier.as_ref().map_or(inputs.time.start, |e| e.asked.time.start);
                     repeats_query(centre, within, first)
                 });
-                Ok((inputs, earlier, repeats.transpose()?, scope.clone()))
+                let has_expired = inputs.time.start < Expiry::at(now, centre.retention()).contacts;
+                Ok((inputs, earlier, repeats.transpose()?, has_expired, scope.clone()))
             });
-        let (freshness, (inputs, earlier, repeats, scope)) = taken.await?;
+        let (freshness, (inputs, earlier, repeats, has_expired, scope)) = taken.await?;
+        let dispositions = request.dispositions.then(|| (subject, inputs.time.clone()));
         let (records, state) = (self.records.clone(), self.node.state().clone());
         let visible_scope = VisibleScope::new(&scope, &state);
         // Dropped with this future, so that the work stops if the client disconnects.
@@ -118,13 +122,20 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             let recent = state.recent_records();
             let is_wanted = || is_wanted.strong_count() > 0;
             let added =
-                aggregate_with_comparison(&records, &recent, inputs, earlier, repeats, is_wanted);
+                aggregate_with_comparison(&records, &recent, inputs, earlier, repeats, is_wanted)?;
+            let counted =
+                dispositions.map(|query| count_dispositions(&records, &recent, query, is_wanted));
             drop(turn);
-            added
+            Ok((added, counted.transpose()?))
         });
         let added = added.await.map_err(|error| Status::internal(error.to_string()))?;
         drop(call);
-        let (report, incomplete) = added.map_err(aggregation_status)?;
+        let ((report, mut incomplete), counted) = added.map_err(aggregation_status)?;
+        let dispositions = counted.map(|(mut counts, lacks_some)| {
+            incomplete |= lacks_some || has_expired;
+            counts.retain(|count| is_in_scope(&visible_scope, subject, &count.id));
+            api::DispositionReport { counts }
+        });
         if report.has_too_many_rows() {
             let why = format!(
                 "the report would have more than {REPORT_ROWS_MAX} rows: use a longer interval"
@@ -135,7 +146,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let rows = rows.filter(|((_, id), _)| is_in_scope(&visible_scope, subject, id));
         let rows = rows.map(|((from, id), row)| to_wire(from, id, row));
         let (rows, incomplete) = (rows.collect(), incomplete || is_partial);
-        Ok(api::GetReportResponse { freshness: Some(freshness), rows, incomplete })
+        Ok(api::GetReportResponse { freshness: Some(freshness), rows, incomplete, dispositions })
     }
 }
 
@@ -175,7 +186,9 @@ impl AgentsToday {
 fn aggregation_status(why: AggregationError) -> Status {
     match why {
         AggregationError::Unreadable(error) => unreadable_error(&error),
-        AggregationError::TooManyCustomers => Status::invalid_argument(why.to_string()),
+        AggregationError::TooManyCustomers | AggregationError::TooManyContacts => {
+            Status::invalid_argument(why.to_string())
+        }
     }
 }
 

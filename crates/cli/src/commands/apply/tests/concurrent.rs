@@ -7,7 +7,7 @@ use acd::scope::Scope;
 use acd::time::Millis;
 
 use super::*;
-use crate::commands::apply::send::RETRIES_MAX;
+use centre_file::reconcile::RETRIES_MAX;
 
 /// An operator who confirms a plan while another operator issues a command.
 struct RacingTerminal<'a> {

@@ -2,6 +2,7 @@
 
 mod number_suffix;
 
+use acd::text::Notes;
 use std::mem;
 
 use acd::ids::{AgentId, QueueId, SiteId};
@@ -230,6 +231,15 @@ impl RecordRow {
         }
     }
 
+    /// Returns the notes of all agents, including those written after the contact closed.
+    fn notes(&self) -> Option<String> {
+        let later = self.amendments.iter().map(|amendment| &amendment.notes);
+        let all = [&self.record.contact.notes].into_iter().chain(later).flatten();
+        let merged =
+            all.filter_map(|notes| Notes::new(notes).ok()).reduce(|all, new| all.and(&new));
+        merged.map(|notes| notes.as_str().to_owned())
+    }
+
     /// Returns the customer satisfaction score.
     fn csat(&self) -> Option<u32> {
         self.amendments.iter().rev().find_map(|amendment| amendment.csat)
@@ -354,6 +364,7 @@ impl ContactRecords {
             ("recording", ColumnType::Text),
             ("attributes", ColumnType::Text),
             ("number", ColumnType::Text),
+            ("notes", ColumnType::Text),
         ];
         let interval = self.has_intervals.then_some(("from", ColumnType::Time));
         let cells = |recorded: &RecordRow| {
@@ -383,6 +394,7 @@ impl ContactRecords {
                 Cell::text(record.recording.as_deref()),
                 Cell::text(Some(attributes.join("; ")).filter(|text| !text.is_empty())),
                 Cell::text(recorded.number.as_deref()),
+                Cell::text(recorded.notes()),
             ];
             cells.extend(recorded.from_ms.map(Cell::Time));
             cells

@@ -6,7 +6,6 @@ use std::ops::Range;
 use acd::config::Object;
 use acd::features::incidents::is_outage;
 use acd::ids::SiteId;
-use centre_file::reconcile::{ReadError, RunningConfig};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use proto::stored::v1::any_command::Command as Group;
@@ -16,7 +15,7 @@ use serde::Serialize;
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::ReadArgs;
-use crate::output::{Freshness, missing_field_failure};
+use crate::output::Freshness;
 use crate::status::StatusReport;
 
 const PAGE_SIZE: u32 = 1_000;
@@ -273,12 +272,7 @@ struct Settings {
 }
 
 fn read_settings(connection: &ClusterConnection) -> Result<Settings, Failure> {
-    let config = connection.request(|client| async move {
-        RunningConfig::read(client).await.map_err(|error| match error {
-            ReadError::Request(error) => error.into(),
-            ReadError::Malformed(part) => missing_field_failure(part),
-        })
-    })?;
+    let config = connection.read_configuration()?;
     let objects = || config.objects.values().map(|object| &object.whole);
     let has_ingress = |site: &SiteId| {
         objects().any(

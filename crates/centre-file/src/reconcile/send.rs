@@ -3,27 +3,26 @@
 use acd::command::Command;
 use acd::config::Object;
 use acd::ids::{RequestId, Revision};
-use acd::level;
-use acd::limits::REQUESTS_MAX;
 use acd::reply::Reply;
 use acd::text::Label;
-use centre_file::reconcile::{ObjectChange, RunningConfig, Step, Wave};
-use client::{Client, ClientError, Committed};
+use client::{ClientError, Committed};
 use futures::future::join_all;
-use i18n::tr;
 
-use crate::change::flow::SentCommand;
-use crate::failure::{ErrorCode, Failure};
+use super::cluster::{Cluster, SentCommand};
+use super::difference::ObjectChange;
+use super::order::{Step, Wave};
+use super::running::RunningConfig;
 
 /// Maximum number of independent commands in flight. Sent serially over a WAN, 10,000 agents would
 /// take 15 minutes.
 const IN_FLIGHT_MAX: usize = 32;
 
 /// Maximum retries of a command whose object's revision advanced between the read and the command.
-pub(super) const RETRIES_MAX: usize = 3;
+pub const RETRIES_MAX: usize = 3;
 
+/// The outcome of one change of a plan.
 #[derive(Debug)]
-pub(super) enum Outcome {
+pub enum Outcome {
     /// The change was applied.
     Applied {
         /// The last request sent for the change.
@@ -49,26 +48,11 @@ pub(super) enum Outcome {
     Skipped,
 }
 
-/// Rejects a plan that a cluster below feature level 5 would stop half way. Such a cluster accepts
-/// a limited number of requests from all clients together, so the attempt would also block all
-/// administration for ten minutes.
-pub(super) fn check_size(feature_level: u32, changes: usize) -> Result<(), Failure> {
-    if feature_level >= level::PRINCIPAL_QUOTAS || changes < REQUESTS_MAX {
-        return Ok(());
-    }
-    Err(Failure::new(
-        ErrorCode::Precondition,
-        tr!("error-nothing-changed"),
-        tr!("apply-rate-limit-cause", changes, max = REQUESTS_MAX),
-        tr!("apply-rate-limit-remedy"),
-    ))
-}
-
 /// Sends a plan's batches of independent steps in sequence, stopping at the first failure.
 ///
 /// Calls `progress` with the completed and total counts after each batch.
-pub(super) async fn send(
-    client: Client,
+pub async fn send(
+    cluster: &Cluster,
     changes: &[ObjectChange],
     feature_level: u32,
     waves: Vec<Wave>,
@@ -78,10 +62,11 @@ pub(super) async fn send(
     let all: usize = waves.iter().map(Vec::len).sum();
     let revisions = changes.iter().map(|change| change.revision).collect();
     let objects = changes.iter().map(|change| change.before.clone()).collect();
-    let mut sender = PlanSender { client, changes, reason, feature_level, revisions, objects };
+    let mut sender = PlanSender { cluster, changes, reason, feature_level, revisions, objects };
     let mut outcomes: Vec<Outcome> = changes.iter().map(|_| Outcome::Skipped).collect();
     let mut done = 0;
-    for steps in waves.iter().flat_map(|wave| wave.chunks(IN_FLIGHT_MAX)) {
+    let batches: Vec<_> = waves.iter().flat_map(|wave| wave.chunks(IN_FLIGHT_MAX)).collect();
+    for steps in batches {
         // Older clusters need several commands per object. Send them one at a time, so that a later
         // reply cannot mask a rejection.
         loop {
@@ -117,7 +102,7 @@ pub(super) async fn send(
 
 /// Sends commands with the current revisions of their objects.
 struct PlanSender<'a> {
-    client: Client,
+    cluster: &'a Cluster,
     changes: &'a [ObjectChange],
     reason: Option<&'a Label>,
     feature_level: u32,
@@ -156,15 +141,15 @@ impl PlanSender<'_> {
     /// Sends the next command of each of the independent `steps`. A command rejected as stale is
     /// retried if its object's configuration is unchanged.
     async fn send(&mut self, steps: &[&Step]) -> Vec<SentCommand> {
-        let mut sent = self.send_once(steps.iter().copied()).await;
+        let mut sent = self.send_once(steps).await;
         let mut stale: Vec<usize> = (0..steps.len()).collect();
         for _ in 0..RETRIES_MAX {
-            stale.retain(|at| is_stale(&sent[*at]));
+            stale.retain(|at| sent[*at].reply.as_ref().is_err_and(is_stale));
             if stale.is_empty() {
                 break;
             }
             // If the read fails, the rejections are reported unchanged.
-            let Ok(running) = RunningConfig::read(self.client.clone()).await else { break };
+            let Ok(running) = RunningConfig::read(self.cluster).await else { break };
             stale.retain(|at| {
                 let change = steps[*at].change;
                 let existing = running.objects.get(&self.changes[change].object);
@@ -175,7 +160,8 @@ impl PlanSender<'_> {
                 }
                 same.is_some()
             });
-            let again = self.send_once(stale.iter().map(|at| steps[*at])).await;
+            let retried: Vec<_> = stale.iter().map(|at| steps[*at]).collect();
+            let again = self.send_once(&retried).await;
             for (at, again) in stale.iter().zip(again) {
                 sent[*at] = again;
             }
@@ -185,28 +171,15 @@ impl PlanSender<'_> {
 
     /// Sends each command with a new request id, since a different revision makes it a different
     /// command.
-    async fn send_once<'s>(&self, steps: impl Iterator<Item = &'s Step>) -> Vec<SentCommand> {
-        let commands: Vec<_> = steps.filter_map(|step| Some(self.next_command(step)?.0)).collect();
-        let sent = commands
-            .iter()
-            .map(|command| SentCommand::send_concurrent(&self.client, command, self.reason));
+    async fn send_once(&self, steps: &[&Step]) -> Vec<SentCommand> {
+        let commands = steps.iter().filter_map(|step| Some(self.next_command(step)?.0));
+        let sent: Vec<_> =
+            commands.map(|command| self.cluster.send(command, self.reason)).collect();
         join_all(sent).await
     }
 }
 
-fn is_stale(sent: &SentCommand) -> bool {
-    let error = sent.reply.as_ref().err();
-    error.is_some_and(|error| Failure::from_error(error).code == ErrorCode::StalePlan)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn oversized_plan_is_rejected_only_below_level_5() {
-        assert!(check_size(4, REQUESTS_MAX - 1).is_ok());
-        assert_eq!(check_size(4, REQUESTS_MAX).unwrap_err().code, ErrorCode::Precondition);
-        assert!(check_size(level::PRINCIPAL_QUOTAS, acd::limits::AGENTS_MAX).is_ok());
-    }
+/// Returns whether a command was rejected because its object's revision has advanced.
+pub fn is_stale(error: &ClientError) -> bool {
+    matches!(error, ClientError::Refused { code, .. } if code == "stale-revision")
 }

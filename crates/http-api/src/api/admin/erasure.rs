@@ -1,0 +1,233 @@
+//! Erasure of a customer's data. The customer's number travels in request bodies, so that it does
+//! not appear in the logs of proxies.
+
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+
+use acd::customer_id::{plain, without_fillers};
+use acd::limits::CUSTOMER_BYTES_MAX;
+use acd::time::Millis;
+use hyper::Response;
+use proto::api::v1 as api;
+use proto::api::v1::administration_client::AdministrationClient;
+use proto::erased::ErasedList;
+use proto::stored::v1::amendment::What;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::{ADMIN_ROLES, Reason};
+use crate::cluster::request_context::RequestContext;
+use crate::protocol::problem::Problem;
+use crate::protocol::responses::{Body, DONE, ok};
+use crate::routing::docs::PAGE_SIZE_MAX;
+use crate::routing::{Access, Change, Json, Route};
+use crate::views::{self, Time, decode_attributes, format_time};
+
+/// Maximum number of pages of records that one search reads.
+const PAGES_MAX: usize = 20;
+/// The length of a phone number without its country code. A shorter suffix matches too many numbers.
+const NATIONAL_DIGITS: RangeInclusive<usize> = 7..=15;
+/// How far back to search for similar numbers. The node scans every contact in this period.
+const SIMILAR_WINDOW: Millis = Millis::days(30);
+
+/// A customer whose erasure is planned.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ErasureQuery {
+    /// Phone number with its country code, or the customer ID that the ingress assigned.
+    #[schemars(length(min = 1, max = CUSTOMER_BYTES_MAX))]
+    customer: String,
+}
+
+/// A customer to erase.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct NewErasure {
+    /// Phone number with its country code, or the customer ID that the ingress assigned.
+    #[schemars(length(min = 1, max = CUSTOMER_BYTES_MAX))]
+    customer: String,
+    reason: Reason,
+}
+
+/// The data that an erasure would remove.
+#[derive(Debug, Serialize, JsonSchema)]
+struct ErasurePlan {
+    /// Number of closed contacts.
+    contacts: usize,
+    /// Number of closed contacts with a recording.
+    recordings: usize,
+    /// Number of live contacts. Pending callbacks are cancelled; the others are stored anonymously.
+    live: usize,
+    last_contact_at: Option<Time>,
+    /// Whether there may be further records. The erasure removes those too.
+    incomplete: bool,
+    /// If the customer has no contacts: recent numbers that end with the same digits.
+    similar: BTreeSet<String>,
+}
+
+/// The customers erased so far.
+#[derive(Debug, Serialize, JsonSchema)]
+struct ErasureList {
+    count: usize,
+    /// The contents of the file for `quorumcall node restore --erased`.
+    file: String,
+}
+
+/// The result of a search for records.
+#[derive(Default)]
+struct Found {
+    closed: Vec<api::RecordedContact>,
+    live: usize,
+    incomplete: bool,
+}
+
+pub(super) fn routes() -> Vec<Route> {
+    vec![
+        Route::get("/v1/admin/erasures", Access::Session, list)
+            .calls("Reads/ListErasures")
+            .historical()
+            .with_docs(
+                "listErasures",
+                "Get the erasure list, which a restore needs",
+                "Requires the admin role and a user session, not an API key.",
+            )
+            .with_response::<ErasureList>(&[(200, "The list.")]),
+        Route::post("/v1/admin/erasures/preview", Access::Session, preview)
+            .calls("Reads/ListRecords")
+            .historical()
+            .with_docs(
+                "previewErasure",
+                "Count the data that an erasure would remove",
+                "Requires a user session and one of these roles: viewer, supervisor, operator, \
+                 admin. Recorded in the audit log as a search.",
+            )
+            .with_body::<ErasureQuery>()
+            .with_response::<ErasurePlan>(&[(200, "The plan. Nothing was changed.")]),
+        Route::action("/v1/admin/erasures", erase)
+            .calls("Administration/EraseCustomer")
+            .historical()
+            .with_docs("eraseCustomer", "Erase a customer's data irreversibly", ADMIN_ROLES)
+            .with_body::<NewErasure>(),
+    ]
+}
+
+async fn list(context: RequestContext) -> Result<Response<Body>, Problem> {
+    let number = |bytes: &[u8]| bytes.try_into().ok().map(u128::from_be_bytes);
+    let (mut list, mut after) = (ErasedList::default(), None);
+    loop {
+        let page = context.query(api::ListErasuresRequest { linearizable: true, after }).await?;
+        list.key = page.key.as_deref().and_then(number);
+        list.epoch = Some(page.epoch).filter(|epoch| *epoch > 0);
+        for erasure in page.customers {
+            let index = Some(erasure.index);
+            list.customers.extend(number(&erasure.customer).map(|hash| (hash, index)));
+            list.recordings.extend(erasure.recordings);
+        }
+        after = page.next;
+        if after.is_none() {
+            return Ok(ok(&ErasureList { count: list.customers.len(), file: list.to_string() }));
+        }
+    }
+}
+
+async fn preview(
+    context: RequestContext,
+    Json(ErasureQuery { customer }): Json<ErasureQuery>,
+) -> Result<Response<Body>, Problem> {
+    let customer = parse_customer(&customer)?;
+    let request = api::ListRecordsRequest {
+        customer: Some(customer.to_owned()),
+        live: true,
+        ..api::ListRecordsRequest::default()
+    };
+    let Found { closed, live, incomplete } = search(&context, request).await?;
+    let similar = match closed.is_empty() && live == 0 {
+        true => similar_numbers(&context, customer).await?,
+        false => BTreeSet::new(),
+    };
+    let times = closed.iter().filter_map(|contact| Some(contact.record.as_ref()?.arrived_ms));
+    Ok(ok(&ErasurePlan {
+        contacts: closed.len(),
+        recordings: closed.iter().filter(|contact| has_recording(contact)).count(),
+        live,
+        last_contact_at: times.max().and_then(format_time),
+        incomplete,
+        similar,
+    }))
+}
+
+async fn erase(
+    context: RequestContext,
+    Change(idempotency, NewErasure { customer, reason }): Change<NewErasure>,
+) -> Result<Response<Body>, Problem> {
+    let customer = parse_customer(&customer)?;
+    let send = |channel, request| {
+        let request = context.key.request(api::EraseCustomerRequest {
+            request: Some(request),
+            reason: reason.clone().into(),
+            customer: customer.to_owned(),
+        });
+        async move { AdministrationClient::new(channel).erase_customer(request).await }
+    };
+    context.commit_with(&idempotency, send).await?;
+    Ok(ok(&DONE))
+}
+
+fn parse_customer(text: &str) -> Result<&str, Problem> {
+    let text = text.trim();
+    if !(1..=CUSTOMER_BYTES_MAX).contains(&text.len()) || text.chars().any(char::is_control) {
+        let why = format!("`customer` must be one line of 1 to {CUSTOMER_BYTES_MAX} bytes");
+        return Err(Problem::bad_request(why));
+    }
+    Ok(text)
+}
+
+async fn search(
+    context: &RequestContext,
+    request: api::ListRecordsRequest,
+) -> Result<Found, Problem> {
+    let mut request =
+        api::ListRecordsRequest { linearizable: true, page_size: PAGE_SIZE_MAX, ..request };
+    let mut found = Found::default();
+    for _ in 0..PAGES_MAX {
+        let page = context.query(request.clone()).await?;
+        found.closed.extend(page.contacts);
+        found.live = found.live.max(page.live.len());
+        found.incomplete |= page.incomplete;
+        request.after = page.next;
+        if request.after.is_none() {
+            return Ok(found);
+        }
+    }
+    Ok(Found { incomplete: true, ..found })
+}
+
+/// Returns recent customers' numbers that end with the digits of `customer`, which may have been
+/// typed without its country code.
+async fn similar_numbers(
+    context: &RequestContext,
+    customer: &str,
+) -> Result<BTreeSet<String>, Problem> {
+    let written = without_fillers(&plain(customer));
+    let digits = written.trim_start_matches('0');
+    if !NATIONAL_DIGITS.contains(&digits.len()) || !digits.bytes().all(|b| b.is_ascii_digit()) {
+        return Ok(BTreeSet::new());
+    }
+    let request = api::ListRecordsRequest {
+        from_ms: views::now_ms().saturating_sub(SIMILAR_WINDOW.0),
+        text: Some(digits.to_owned()),
+        ..api::ListRecordsRequest::default()
+    };
+    let records = search(context, request).await?.closed.into_iter().filter_map(|it| it.record);
+    let numbers = records.flat_map(|record| {
+        let mut attributes = decode_attributes(&record.attributes);
+        ["customer", "from", "to", "callback"].map(|name| attributes.remove(name))
+    });
+    let numbers = numbers.flatten().map(|number| plain(&number).into_owned());
+    Ok(numbers.filter(|number| number.ends_with(digits)).collect())
+}
+
+fn has_recording(contact: &api::RecordedContact) -> bool {
+    contact.record.as_ref().is_some_and(|record| record.recording.is_some())
+        || contact.amendments.iter().any(|later| matches!(later.what, Some(What::Recording(_))))
+}

@@ -1,0 +1,46 @@
+//! Administration of accounts and keys, the audit log, and erasure of customers.
+//!
+//! Every request reaches a node with the caller's own credentials, never the gateway's, so the
+//! node checks the caller's roles and records the caller in the audit log. Changes require a user
+//! session: a leaked API key cannot create further credentials over HTTP.
+
+mod accounts;
+mod audit;
+mod erasure;
+mod keys;
+
+use schemars::JsonSchema;
+use serde::Deserialize;
+
+use crate::routing::Route;
+
+pub(super) const ADMIN_ROLES: &str =
+    "Requires the admin role and a user session, not an API key. Recorded in the audit log.";
+
+/// The reason for a change, which the audit log records: 1 to 200 bytes.
+#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[serde(try_from = "String")]
+#[schemars(inline)]
+pub(super) struct Reason(String);
+
+impl TryFrom<String> for Reason {
+    type Error = &'static str;
+
+    fn try_from(text: String) -> Result<Self, Self::Error> {
+        match text.trim() {
+            "" => Err("`reason` must not be empty"),
+            text => Ok(Self(text.to_owned())),
+        }
+    }
+}
+
+impl From<Reason> for Option<String> {
+    fn from(reason: Reason) -> Self {
+        Some(reason.0)
+    }
+}
+
+pub(super) fn routes() -> Vec<Route> {
+    let all = [accounts::routes(), audit::routes(), erasure::routes(), keys::routes()];
+    all.into_iter().flatten().collect()
+}

@@ -1,0 +1,138 @@
+//! The configuration as entered values: reading, export, edits and ownership.
+//!
+//! Plans, validation and sending are those of `quorumcall apply`, from [`centre_file::reconcile`].
+//! Nodes authorise and audit each command.
+
+mod change;
+mod errors;
+mod import;
+
+use std::collections::BTreeMap;
+
+use centre_file::reconcile::{Cluster, Entry, ObjectKind, Owner, ReadError, RunningConfig};
+use hyper::{Response, StatusCode};
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use crate::cluster::request_context::RequestContext;
+use crate::protocol::problem::Problem;
+use crate::protocol::responses::{Body, ok};
+use crate::routing::docs::{LIVE_STATUSES, READER_ROLES};
+use crate::routing::{Access, Route};
+use crate::views::{self, AsOf};
+
+/// The running configuration. Each list is sorted by ID.
+#[derive(Serialize, JsonSchema)]
+struct Configuration {
+    /// For each kind that the web app can edit, its owner: `file` or `web`.
+    #[schemars(with = "BTreeMap<String, String>")]
+    owners: BTreeMap<ObjectKind, Owner>,
+    /// The time zone of reporting days, if one is set.
+    time_zone: Option<String>,
+    feature_level: u32,
+    sites: Vec<ConfigObject>,
+    skills: Vec<ConfigObject>,
+    calendars: Vec<ConfigObject>,
+    /// Unlike other entries, these include default values.
+    queues: Vec<ConfigObject>,
+    agents: Vec<ConfigObject>,
+    breaks: Vec<ConfigObject>,
+    dispositions: Vec<ConfigObject>,
+    principals: Vec<ConfigObject>,
+}
+
+/// A configuration object.
+#[derive(Serialize, JsonSchema)]
+struct ConfigObject {
+    /// The revision to send with an edit.
+    revision: u64,
+    /// The object's table in `centre.toml`. An absent field has its default value.
+    entry: Entry,
+}
+
+/// The running configuration as a file.
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline, description = "")]
+struct Export {
+    /// A canonical `centre.toml`, as written by `quorumcall config export`.
+    toml: String,
+}
+
+pub(super) fn routes() -> Vec<Route> {
+    let mut routes = vec![
+        Route::get("/v1/config", Access::KeyOrSession, get_configuration)
+            .calls("Reads/GetConfiguration")
+            .with_docs("getConfiguration", "Read the configuration", READER_ROLES)
+            .with_response::<AsOf<Configuration>>(LIVE_STATUSES),
+        Route::get("/v1/config/export", Access::KeyOrSession, export)
+            .calls("Reads/GetConfiguration")
+            .with_docs("exportConfiguration", "Export the configuration as TOML", READER_ROLES)
+            .with_response::<AsOf<Export>>(LIVE_STATUSES),
+    ];
+    routes.extend(change::routes());
+    routes.extend(import::routes());
+    routes
+}
+
+impl RequestContext {
+    fn config_cluster(&self) -> Cluster {
+        Cluster::on_behalf_of(self.client.clone(), self.key.clone())
+    }
+
+    async fn read_configuration(&self) -> Result<RunningConfig, Problem> {
+        RunningConfig::read(&self.config_cluster()).await.map_err(|error| match error {
+            ReadError::Request(error) => error.into(),
+            ReadError::Malformed(what) => node_failed(what),
+        })
+    }
+}
+
+fn node_failed(why: &str) -> Problem {
+    Problem::new(StatusCode::BAD_GATEWAY, "node-failed", why)
+}
+
+/// Runs work that grows with the size of the centre off the threads that serve agents.
+async fn compute<T: Send + 'static>(
+    work: impl FnOnce() -> Result<T, Problem> + Send + 'static,
+) -> Result<T, Problem> {
+    let result = tokio::task::spawn_blocking(work).await;
+    result.map_err(|error| node_failed(&error.to_string()))?
+}
+
+async fn get_configuration(context: RequestContext) -> Result<Response<Body>, Problem> {
+    let running = context.read_configuration().await?;
+    compute(move || {
+        let list = |kind| {
+            let objects = running.of_kind(kind).map(|(_, object)| {
+                let is_full = kind == ObjectKind::Queue;
+                let entry = if is_full { object.full_entry() } else { object.minimal_entry() };
+                ConfigObject { revision: object.revision.0, entry }
+            });
+            objects.collect()
+        };
+        let days = running.settings().and_then(|settings| settings.days.as_ref());
+        let configuration = Configuration {
+            owners: running.owners().into(),
+            time_zone: days.map(|zone| zone.as_str().to_owned()),
+            feature_level: running.feature_level,
+            sites: list(ObjectKind::Site),
+            skills: list(ObjectKind::Skill),
+            calendars: list(ObjectKind::Calendar),
+            queues: list(ObjectKind::Queue),
+            agents: list(ObjectKind::Agent),
+            breaks: list(ObjectKind::Break),
+            dispositions: list(ObjectKind::Disposition),
+            principals: list(ObjectKind::Principal),
+        };
+        Ok(ok(&views::as_of(configuration, Some(&running.freshness))))
+    })
+    .await
+}
+
+async fn export(context: RequestContext) -> Result<Response<Body>, Problem> {
+    let running = context.read_configuration().await?;
+    compute(move || {
+        Ok(ok(&views::as_of(Export { toml: running.export() }, Some(&running.freshness))))
+    })
+    .await
+}

@@ -1,0 +1,252 @@
+//! Generates the days before the demo's start, so that reports, forecasts and searches have data.
+//!
+//! Each day runs through its own copy of the state machine, in simulated time and without Raft. The
+//! resulting records are installed on every node before its first start, as the segment of log
+//! entry 0. That entry is Raft's initial membership, which has no records of its own.
+//!
+//! The volume is far below the live demo's, because an unoptimised build must generate it in about
+//! a second.
+
+mod customers;
+mod day;
+mod shifts;
+
+use std::num::NonZero;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::{fs, io, panic, thread};
+
+use acd::Centre;
+use acd::command::{ClusterCommand, Command, SiteCommand, Submission};
+use acd::ids::{PrincipalId, SiteId};
+use acd::metrics::interval_start;
+use acd::rejection::Rejection;
+use acd::text::Label;
+use acd::time::{LogTime, Millis};
+use centre_file::CentreFileError;
+use hours::{TimeOutOfRange, Zone};
+use i18n::tr;
+use jiff::civil::Time;
+use jiff::{Timestamp, ToSpan};
+use storage::disk::RealDisk;
+use storage::records::{LoggedRecord, RECORD_DIR, SORTED_INDEX_DIR};
+use storage::{RecordStore, SortedIndex, StorageError, without_yielding};
+
+use self::day::Day;
+use super::scenario::plan::{self, SITES};
+use crate::local::OPERATOR;
+
+/// How long before the history the centre is configured. A report on a period before the first
+/// interval statistics would scan all records.
+const CONFIGURED_BEFORE: Millis = Millis::days(800);
+
+/// An error generating or installing the demo's history.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum HistoryError {
+    #[error(transparent)]
+    Centre(#[from] CentreFileError),
+    #[error(transparent)]
+    Rejected(#[from] Rejection),
+    #[error(transparent)]
+    Time(#[from] TimeOutOfRange),
+    #[error(transparent)]
+    Storage(#[from] StorageError),
+    #[error(transparent)]
+    Io(#[from] io::Error),
+}
+
+/// The extent and the inputs of the generated history.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct History {
+    /// The number of whole days before today.
+    days: u8,
+    agents: u8,
+    seed: u64,
+    /// The end of the history: the start of the quarter hour in which the demo starts.
+    end: LogTime,
+}
+
+impl History {
+    /// Plans `days` days of history, and today up to `now`. Returns `None` if `days` is 0.
+    pub fn plan(days: u8, agents: u8, seed: u64, now: LogTime) -> Option<Self> {
+        (days > 0).then_some(Self { days, agents, seed, end: interval_start(now) })
+    }
+
+    /// Returns the text that labels the history as generated.
+    pub fn notice(&self) -> String {
+        let end = Timestamp::from_millisecond(self.end.0.cast_signed()).unwrap_or_default();
+        let end = end.to_zoned(plan::time_zone().time_zone().clone());
+        tr!("demo-history-notice", end = end.strftime("%Y-%m-%d %H:%M %Z").to_string())
+    }
+
+    /// Simulates all days, in parallel, and returns their records in order.
+    pub fn generate(&self) -> Result<Vec<LoggedRecord>, HistoryError> {
+        let days = self.days(&plan::time_zone())?;
+        let centre = &self.configured_centre()?;
+        let agents = &plan::agents(self.agents);
+        let threads = thread::available_parallelism().map_or(1, NonZero::get);
+        let simulated: Result<Vec<_>, Rejection> = thread::scope(|scope| {
+            let spawn = |days: &[Day]| {
+                let days = days.to_vec();
+                scope.spawn(move || {
+                    let simulate = |day| day::simulate(centre.clone(), day, agents, self.seed);
+                    days.into_iter().map(simulate).collect::<Vec<_>>()
+                })
+            };
+            let workers: Vec<_> = days.chunks(days.len().div_ceil(threads)).map(spawn).collect();
+            let results = workers.into_iter().map(thread::ScopedJoinHandle::join);
+            results.flat_map(|days| days.unwrap_or_else(|why| panic::resume_unwind(why))).collect()
+        });
+        let logged =
+            |(ordinal, (timestamp, record))| LoggedRecord { index: 0, ordinal, timestamp, record };
+        Ok((0..).zip(simulated?.into_iter().flatten()).map(logged).collect())
+    }
+
+    /// Returns the days to simulate, oldest first. The last is today, which may be empty.
+    fn days(&self, zone: &Zone) -> Result<Vec<Day>, TimeOutOfRange> {
+        let today = zone.date_at(self.end)?;
+        let day = |days_ago: u8| {
+            let date = today.saturating_sub(i64::from(days_ago).days());
+            let midnight = date.to_datetime(Time::midnight());
+            let start = zone.opening_instant(midnight)?;
+            let end = zone.opening_instant(midnight.saturating_add(1.day()))?.min(self.end);
+            Ok(Day { days_ago, weekday: date.weekday(), start, end })
+        };
+        (0..=self.days).rev().map(day).collect()
+    }
+
+    /// Returns the demo's centre with one node per site, numbered in the order of [`SITES`].
+    fn configured_centre(&self) -> Result<Centre, HistoryError> {
+        let at = LogTime(self.end.0.saturating_sub(CONFIGURED_BEFORE.0));
+        let admin = PrincipalId::new(OPERATOR)?;
+        let init = ClusterCommand::Init {
+            cluster: Label::new("history")?,
+            site: SiteId::new(SITES[0])?,
+            admin: admin.clone(),
+            replay: false,
+            rules: Some(acd::limits::CLUSTER_VERSION_MAX),
+        };
+        let mut commands = vec![Command::from(init)];
+        commands.extend(plan::centre(self.agents, at, false)?.to_commands(at)?);
+        for site in &SITES[1..] {
+            commands.push(SiteCommand::AddNode { site: SiteId::new(site)? }.into());
+        }
+        let mut centre = Centre::new();
+        for (index, command) in (1..).zip(commands) {
+            centre.apply(index, at, Submission::new(admin.clone(), command), &mut Vec::new())?;
+        }
+        Ok(centre)
+    }
+}
+
+/// Writes and indexes `records` in the directory `scratch`, copies the files into the nodes' data
+/// directories, and removes `scratch`.
+pub(super) fn install(
+    records: Vec<LoggedRecord>,
+    scratch: &Path,
+    data_dirs: &[PathBuf],
+) -> Result<(), HistoryError> {
+    fs::create_dir(scratch)?;
+    let disk = RealDisk::new(scratch);
+    let store = RecordStore::open(Arc::new(disk.clone()), Box::new(SortedIndex::open(disk)?))?;
+    without_yielding(|| store.write_segment(0..=0, records))?;
+    drop(store);
+    for name in [RECORD_DIR, SORTED_INDEX_DIR] {
+        for data_dir in data_dirs {
+            copy_files(&scratch.join(name), &data_dir.join(name))?;
+        }
+    }
+    Ok(fs::remove_dir_all(scratch)?)
+}
+
+/// Copies the files of a directory. Its subdirectories hold only the index catalogue, which a node
+/// rebuilds.
+fn copy_files(from: &Path, to: &Path) -> io::Result<()> {
+    fs::create_dir_all(to)?;
+    for entry in fs::read_dir(from)? {
+        let entry = entry?;
+        if entry.file_type()?.is_file() {
+            fs::copy(entry.path(), to.join(entry.file_name()))?;
+        }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use acd::record::{ContactRecord, Outcome, Record};
+    use storage::records::{RecordQuery, SearchKey};
+
+    use super::*;
+    use crate::demo::scenario::plan::AGENTS_MAX;
+
+    /// Tuesday 2026-12-22, 14:10 in Kyiv.
+    const NOW: LogTime = LogTime(1_797_941_400_000);
+    /// Monday 2026-12-21, 00:00 in Kyiv.
+    const MONDAY: LogTime = LogTime(1_797_804_000_000);
+
+    fn generate(days: u8, agents: u8, seed: u64) -> Vec<LoggedRecord> {
+        let history = History::plan(days, agents, seed, NOW).expect("some days");
+        history.generate().expect("a history")
+    }
+
+    fn contacts(records: &[LoggedRecord]) -> impl Iterator<Item = &ContactRecord> + Clone {
+        records.iter().filter_map(|logged| match &logged.record {
+            Record::Contact(contact) => Some(&**contact),
+            _ => None,
+        })
+    }
+
+    #[test]
+    fn history_has_daily_and_weekly_shape() {
+        let records = generate(2, AGENTS_MAX, 1);
+        assert!(records.is_sorted_by_key(|logged| logged.timestamp));
+        assert!(records.iter().all(|logged| logged.timestamp <= NOW));
+        let arrivals = |from: LogTime, hours| {
+            let period = from..from.plus(Millis::hours(hours));
+            contacts(&records).filter(|contact| period.contains(&contact.arrived)).count()
+        };
+        let sunday = LogTime(MONDAY.0 - Millis::days(1).0);
+        assert!(arrivals(MONDAY, 24) > 2 * arrivals(sunday, 24));
+        assert!(arrivals(MONDAY.plus(Millis::hours(9)), 4) > 5 * arrivals(MONDAY, 4));
+        assert!(arrivals(MONDAY.plus(Millis::days(1)), 24) > 0, "today has contacts too");
+    }
+
+    #[test]
+    fn contacts_are_labelled_and_have_dispositions_and_notes() {
+        let records = generate(1, AGENTS_MAX, 1);
+        let all = contacts(&records);
+        assert!(all.clone().all(|contact| contact.attributes.value("generated").is_some()));
+        let handled = all.clone().filter(|contact| contact.outcome == Outcome::Handled);
+        assert!(handled.clone().count() * 10 > all.count() * 8);
+        assert!(handled.clone().any(|contact| contact.transfers > 0));
+        assert!(handled.clone().any(|contact| contact.notes.is_some()));
+        let dispositions: BTreeSet<_> = handled.filter_map(|it| it.disposition.clone()).collect();
+        assert_eq!(dispositions.len(), 6, "{dispositions:?}");
+    }
+
+    #[test]
+    fn history_depends_only_on_its_inputs() {
+        assert!(generate(1, 1, 7) == generate(1, 1, 7));
+        assert!(generate(1, 1, 7) != generate(1, 1, 8));
+        assert!(History::plan(0, AGENTS_MAX, 1, NOW).is_none());
+    }
+
+    #[test]
+    fn installed_history_is_searchable() {
+        let dir = tempfile::tempdir().expect("a directory");
+        let (records, node) = (generate(1, 8, 1), dir.path().join("node"));
+        let first = records[..10].to_vec();
+        install(records, &dir.path().join("scratch"), std::slice::from_ref(&node))
+            .expect("writable");
+        let disk = RealDisk::new(node);
+        let index = Box::new(SortedIndex::open(disk.clone()).expect("an index"));
+        let store = RecordStore::open(Arc::new(disk), index).expect("a store");
+        let (by, from, to) = (SearchKey::Time, LogTime(0), NOW);
+        let page = store.find(&RecordQuery { by, from, to, limit: 1, after: None });
+        assert!(first.contains(&page.expect("a page").records[0]));
+        assert_eq!(store.covered_to(), Some(0));
+    }
+}

@@ -1,0 +1,104 @@
+/** The sign-in session: finding out who the user is, renewal, expiry and sign-out. */
+import {ask, learn, placeOf, Refusal} from '../../link.js'
+import {renew, stay} from '../../renewal.js'
+import {end, leave} from '../../signed-in.js'
+import {stopwatch} from '../../stopwatch.js'
+import {setTimeZone} from './format.js'
+import {store} from './store.js'
+
+/** @typedef {import('./store.js').User} User */
+
+const REFRESH_INTERVAL_MS = 10_000
+const RETRY_DELAY_MS = 1000
+
+let clock = {at: Date.now(), elapsed: stopwatch()}
+let isIsland = false
+let signOutHandler = () => endSession()
+
+/** Returns the gateway's time in ms since 1970. */
+export const gatewayTime = () => clock.at + clock.elapsed()
+
+/** Removes a parameter from the URL's fragment, so that it stays out of the history. @param {string} name */
+function takeFromFragment(name) {
+  const parameters = new URLSearchParams(location.hash.slice(1))
+  const value = parameters.get(name) ?? ''
+  if (value) {
+    parameters.delete(name)
+    const rest = String(parameters)
+    history.replaceState(null, '', location.pathname + location.search + (rest && `#${rest}`))
+  }
+  return value
+}
+
+/** @param {User} user */
+function adopt(user) {
+  learn(user.gateways)
+  if (user.renewed) stay()
+  if (user.now) clock = {at: Date.parse(user.now), elapsed: stopwatch()}
+  if (user.time_zone != null) setTimeZone(user.time_zone)
+  // The agent workspace reports island mode sooner, so only a change overrides its value.
+  if (Boolean(user.island) !== isIsland) store.set({island: user.island ? user.site : null})
+  isIsland = Boolean(user.island)
+  store.set({user})
+  return user
+}
+
+/** @param {unknown} error */
+const isSignedOut = error => error instanceof Refusal && error.status === 401
+
+/** Returns the signed-in user, or undefined. Retries until a gateway responds. @param {string} wallboardKey */
+async function identify(wallboardKey) {
+  for (;;) {
+    try {
+      return await (wallboardKey ? ask('POST', '/seat/key', {key: wallboardKey}) : ask('GET', placeOf('/seat/me')))
+    } catch (error) {
+      if (isSignedOut(error)) return undefined
+      store.set({connection: 'offline'})
+      await new Promise(resolve => setTimeout(resolve, RETRY_DELAY_MS))
+    }
+  }
+}
+
+/**
+ * Establishes the session from the cookie or the URL: `#welcome=…` is an invitation, `#key=…` a
+ * wallboard's key, and `#refused=…` a failed single sign-on.
+ * @returns {Promise<{user?: User, invitation: string, ssoError: string}>} No user: sign-in is needed.
+ */
+export async function startSession() {
+  const [invitation, ssoError, key, returnPath] = ['welcome', 'refused', 'key', 'return'].map(takeFromFragment)
+  if (/^\/\w/.test(returnPath)) history.replaceState(null, '', returnPath)
+  if (invitation) return {invitation, ssoError}
+  // A single sign-on session lapses while the computer sleeps, but can still be renewed.
+  const user = (await identify(key)) ?? (ssoError ? undefined : await renew().catch(() => undefined))
+  store.set({connection: 'online'})
+  if (!user) return {invitation, ssoError}
+  const refreshIfVisible = () => document.hidden || refreshUser()
+  setInterval(refreshIfVisible, REFRESH_INTERVAL_MS)
+  document.addEventListener('visibilitychange', refreshIfVisible)
+  // A gateway that has just started has not read the time zone yet.
+  if (user.time_zone === null) setTimeout(refreshUser, 2 * RETRY_DELAY_MS)
+  return {user: adopt(user), invitation, ssoError}
+}
+
+/** Reads the user again. Reloads if the session has ended, so that the next person sees none of its data. */
+export async function refreshUser() {
+  try {
+    const user = await ask('GET', placeOf('/seat/me'))
+    if (user.person === store.state.user?.person) adopt(user)
+    else end()
+  } catch (error) {
+    // Screens report connection failures.
+    if (isSignedOut(error)) end()
+  }
+}
+
+/** Ends the session, also at the identity provider. @param {string} [next] The page to load afterwards. */
+export const endSession = next => leave(async () => (await ask('POST', '/seat/sign-out', {}))?.then ?? next)
+
+/** Replaces what `signOut` does, for a screen that must finish work first. @param {() => any} handler */
+export function setSignOutHandler(handler) {
+  signOutHandler = handler
+}
+
+/** Signs out. Fails with `agent-busy` while the user is handling a contact. */
+export const signOut = async () => signOutHandler()

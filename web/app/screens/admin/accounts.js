@@ -1,0 +1,23 @@
+// The accounts API: the credentials of people and integrations.
+
+import {get} from '../../core/api.js'
+
+/** @typedef {import('../../api-types.js').Account} Account */
+
+/** @param {string} principal */
+export const accountPath = principal => `/v1/admin/accounts/${encodeURIComponent(principal)}`
+
+/**
+ * Reads all accounts.
+ * @returns {Promise<Account[]>}
+ */
+export async function loadAccounts() {
+  const accounts = []
+  let after = ''
+  do {
+    const page = await get('/v1/admin/accounts', {limit: 1000, after})
+    accounts.push(...page.accounts)
+    after = page.next
+  } while (after)
+  return accounts
+}

@@ -1,0 +1,148 @@
+// Describes the changed fields of plans and audit entries in the terms of the forms.
+
+import {language, t} from '../../../core/i18n.js'
+import {nameIn} from './model.js'
+import {formatDay, formatDurationText, formatHours, weekdayName} from './values.js'
+
+/** @typedef {import('./model.js').Config} Config */
+/** @typedef {{field: string, before?: string | null, after?: string | null}} FieldChange */
+
+/**
+ * @typedef {object} ChangeRow
+ * @property {string} label
+ * @property {string | null} before
+ * @property {string | null} after
+ * @property {'added' | 'changed' | 'removed'} change
+ */
+
+/** The fields with a translated label. Others keep their name in centre.toml. */
+const LABELLED = new Set(
+  `auto_answer calendar channels closed holidays home_site key length_max name offer_timeout only
+  overflow phone queues roles site strategy target.percent target.within teams time_zone wait_max
+  web_owned work wrap_up`.split(/\s+/),
+)
+const DURATIONS = new Set(['offer_timeout', 'target.within', 'wait_max', 'wrap_up'])
+
+/**
+ * Parses a TOML string, number, boolean or list of these. Returns other values as text.
+ * @param {string} toml
+ */
+function parseValue(toml) {
+  if (/^'.*'$/.test(toml)) return toml.replace(/^'''(.*)'''$|^'(.*)'$/, '$1$2')
+  try {
+    return JSON.parse(toml.replace(/^"""(.*)"""$/, (_, text) => JSON.stringify(text)))
+  } catch {
+    return toml
+  }
+}
+
+/**
+ * Describes what happens to contacts that a queue does not admit.
+ * @param {string | {queue: string}} treatment
+ * @param {Config} [config]
+ */
+export function describeTreatment(treatment, config) {
+  if (typeof treatment === 'string') return t(`config-treatment-${treatment}`)
+  return t('config-treatment-queue', {name: nameIn(config, 'queue', treatment.queue)})
+}
+
+/** Returns a language's name in the user's language. @param {string} code */
+export function languageName(code) {
+  try {
+    return new Intl.DisplayNames(language(), {type: 'language'}).of(code) ?? code
+  } catch {
+    return code
+  }
+}
+
+/** @param {string} field @param {Config} [config] */
+function labelOf(field, config) {
+  if (LABELLED.has(field)) return t(`config-field-${field.replace(/[._]/g, '-')}`)
+  const [, table, key] = /^(?:step 1\.)?([a-z]+)\.(.+)$/.exec(field) ?? []
+  switch (table) {
+    case 'queues':
+      return t('config-row-queue', {name: nameIn(config, 'queue', key)})
+    case 'skills':
+      return t('config-row-skill', {name: nameIn(config, 'skill', key)})
+    case 'capacity':
+      return t('config-row-capacity', {name: t(`config-channel-${key}`)})
+    case 'names':
+      return t('config-row-name', {language: languageName(key)})
+    case 'weekly':
+      return weekdayName(key)
+    case 'special':
+      return t('config-row-special', {date: formatDay(key)})
+    default:
+      return field
+  }
+}
+
+/**
+ * @param {string} field
+ * @param {string} toml
+ * @param {Config} [config]
+ * @returns {string}
+ */
+function describeValue(field, toml, config) {
+  const value = parseValue(toml)
+  const list = (/** @type {(item: string) => string} */ describe) =>
+    (Array.isArray(value) ? value.map(describe).join(', ') : toml) || '–'
+  if (typeof value === 'boolean') return t(value ? 'config-yes' : 'config-no')
+  if (field === 'wait_max' && value === '0s') return t('config-no-limit')
+  if (DURATIONS.has(field)) return formatDurationText(value)
+  if (/^(weekly|special)\./.test(field)) return formatHours(value)
+  if (/^queues\./.test(field)) return t('config-priority', {number: value})
+  if (/^(step 1\.)?skills\./.test(field)) return t('config-level', {number: value})
+  switch (field) {
+    case 'holidays':
+      return formatDay(toml)
+    case 'home_site':
+    case 'site':
+      return nameIn(config, 'site', value)
+    case 'calendar':
+      return nameIn(config, 'calendar', value)
+    case 'queues':
+      return list(id => nameIn(config, 'queue', id))
+    case 'channels':
+      return list(channel => t(`config-channel-${channel}`))
+    case 'roles':
+      return list(role => t(`config-role-${role}`))
+    case 'web_owned':
+      return list(kind => t(`config-kinds-${kind}`))
+    case 'strategy':
+      return t(`config-strategy-${value}`)
+    case 'target.percent':
+      return `${value}%`
+    case 'closed':
+    case 'overflow': {
+      const queue = /queue = "(.*)"/.exec(toml)?.[1]
+      return describeTreatment(queue ? {queue} : value, config)
+    }
+    case 'phone':
+      return toml.replace(
+        /^\{ name = "(.*)", site = "(.*)" \}$/,
+        (_, name, site) => `${name} (${nameIn(config, 'site', site)})`,
+      )
+    case 'only':
+      return toml.replace(/[{}[\]"]/g, '').replaceAll(' = ', ': ')
+    default:
+      return Array.isArray(value) ? list(String) : String(value)
+  }
+}
+
+/**
+ * Describes changed fields, whose values are as in centre.toml.
+ * @param {string} kind The kind of the changed object.
+ * @param {FieldChange[]} fields
+ * @param {Config} [config] Gives the names of the objects to which values refer.
+ * @returns {ChangeRow[]}
+ */
+export function changeRows(kind, fields, config) {
+  return fields.map(({field, before, after}) => {
+    const isDay = kind === 'calendar' && field.startsWith('weekly.')
+    const describe = (/** @type {string | null | undefined} */ toml) =>
+      toml ? describeValue(field, toml, config) : isDay ? formatHours() : null
+    const change = !before ? 'added' : !after ? 'removed' : 'changed'
+    return {label: labelOf(field, config), before: describe(before), after: describe(after), change}
+  })
+}

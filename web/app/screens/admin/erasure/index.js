@@ -1,0 +1,155 @@
+// Erasure of a customer's data, on request under data protection law.
+
+import {FieldError} from '../../../components/dialog.js'
+import {clearFieldErrors, field, setFieldError, validate} from '../../../components/field.js'
+import {confirmPlan} from '../../../components/plan-dialog.js'
+import {toastError} from '../../../components/toast.js'
+import {button, card} from '../../../components/widgets.js'
+import {change, describeError, get, post} from '../../../core/api.js'
+import {h, patch} from '../../../core/dom.js'
+import {formatDateTime, formatNumber} from '../../../core/format.js'
+import {t} from '../../../core/i18n.js'
+import {callout, facts, planOf, saveFile, valueOf} from '../section.js'
+
+/** @typedef {import('../../../api-types.js').ErasurePlan} ErasurePlan */
+
+/**
+ * @param {string} customer
+ * @returns {Promise<ErasurePlan>}
+ */
+const readPlan = customer => post('/v1/admin/erasures/preview', {customer})
+
+/**
+ * @param {string} customer
+ * @param {ErasurePlan} plan
+ */
+function planView(customer, {contacts, recordings, live, last_contact_at: last, incomplete}) {
+  return h(
+    'div',
+    {class: 'stack'},
+    facts([
+      [t('admin-customer'), h('bdi', null, customer)],
+      [t('admin-closed-contacts'), formatNumber(contacts)],
+      [t('admin-recordings'), formatNumber(recordings)],
+      [t('admin-live-contacts'), formatNumber(live)],
+      [t('admin-last-contact'), last && formatDateTime(last)],
+    ]),
+    contacts + live === 0 && callout(t('admin-erasure-no-records'), 'warn'),
+    incomplete && callout(t('admin-erasure-incomplete'), 'warn'),
+    live > 0 && callout(t('admin-erasure-live')),
+  )
+}
+
+/** Resolves to whether the customer was erased. @param {string} customer */
+function erase(customer) {
+  // Each read of the plan is audited, so typing the confirmation must not repeat it.
+  const plan = readPlan(customer)
+  const label = t('admin-erasure-confirm', {customer})
+  return confirmPlan({
+    title: t('admin-erase'),
+    submitLabel: t('admin-erase-permanently'),
+    danger: true,
+    reasonRequired: true,
+    done: t('admin-erased'),
+    fields: field({label, name: 'confirmation', required: true, autocomplete: 'off'}),
+    plan: async () =>
+      planOf(planView(customer, await plan), callout(t('admin-erasure-effect'), 'bad')),
+    apply({form, reason}) {
+      if (valueOf(form, 'confirmation') !== customer) {
+        throw new FieldError('confirmation', t('admin-erasure-mismatch'))
+      }
+      // The audit log cannot be erased.
+      if (reason.includes(customer)) throw new FieldError('reason', t('admin-erasure-reason-private'))
+      return change('POST', '/v1/admin/erasures', {customer, reason})
+    },
+  })
+}
+
+/** @param {import('../section.js').SectionContext} context */
+export async function mount({page}) {
+  const result = h('div', {class: 'stack', 'aria-live': 'polite'})
+  const listBody = h('div', {class: 'card__body'})
+  const customerField = field({
+    label: t('admin-customer-number'),
+    name: 'customer',
+    required: true,
+    maxlength: 128,
+    autocomplete: 'off',
+    hint: t('admin-customer-hint'),
+    oninput: () => result.replaceChildren(),
+  })
+  const find = button(t('admin-find-data'), {icon: 'search', type: 'submit'})
+  const form = /** @type {HTMLFormElement} */ (
+    h('form', {class: 'card__body', novalidate: true}, customerField, h('div', null, find), result)
+  )
+
+  const readList = () => get('/v1/admin/erasures')
+  async function showList() {
+    const {count} = await readList()
+    const onclick = () =>
+      readList().then(({file}) => saveFile('erased.txt', file, 'text/plain'), toastError)
+    patch(
+      listBody,
+      h('p', null, t('admin-erasure-list-hint')),
+      h(
+        'div',
+        {class: 'row row--wrap'},
+        button(t('admin-download-list'), {icon: 'download', disabled: !count, onclick}),
+        h('small', null, t('admin-erased-count', {count})),
+      ),
+    )
+  }
+
+  /** @param {string} customer */
+  async function confirm(customer) {
+    if (!(await erase(customer))) return
+    form.reset()
+    result.replaceChildren(callout(t('admin-erasure-next-step')))
+    await showList()
+  }
+
+  /** @param {string} number */
+  const suggestion = number =>
+    button(number, {
+      onclick: () => {
+        for (const input of customerField.querySelectorAll('input')) input.value = number
+        form.requestSubmit()
+      },
+    })
+
+  form.addEventListener('submit', async event => {
+    event.preventDefault()
+    clearFieldErrors(form)
+    if (!validate(form)) return
+    const customer = valueOf(form, 'customer')
+    find.setAttribute('aria-busy', 'true')
+    try {
+      const plan = await readPlan(customer)
+      if (customer !== valueOf(form, 'customer')) return
+      const onclick = () => confirm(customer).catch(toastError)
+      // A number without its country code would erase nothing, yet look like an erasure.
+      const isAmbiguous = plan.similar.length > 0
+      const actions = isAmbiguous
+        ? plan.similar.map(suggestion)
+        : [button(t('admin-erase'), {kind: 'danger', onclick})]
+      result.replaceChildren(
+        isAmbiguous ? callout(t('admin-erasure-similar'), 'warn') : planView(customer, plan),
+        h('div', {class: 'row row--wrap'}, ...actions),
+      )
+    } catch (error) {
+      setFieldError(form, 'customer', describeError(error))
+    } finally {
+      find.removeAttribute('aria-busy')
+    }
+  })
+
+  page.append(
+    h(
+      'div',
+      {class: 'admin-columns'},
+      card({title: t('admin-erase-title'), subtitle: t('admin-erase-hint')}, form),
+      card({title: t('admin-erasure-list')}, listBody),
+    ),
+  )
+  await showList()
+}

@@ -1,0 +1,87 @@
+// The administration frame: tabs, and one section that loads on demand.
+
+import {errorState, loadingState, tabs} from '../../components/widgets.js'
+import {h, icon, patch} from '../../core/dom.js'
+import {t} from '../../core/i18n.js'
+import {navigate} from '../../core/router.js'
+import {hasRole} from '../../core/store.js'
+
+/** @typedef {import('./section.js').SectionContext} SectionContext */
+/** @typedef {import('./section.js').SectionLocation} SectionLocation */
+/** @typedef {{mount: (context: SectionContext) => unknown}} SectionModule */
+/** @typedef {{id: string, load: () => Promise<SectionModule>, adminOnly?: boolean}} Section */
+
+/** @type {Section[]} */
+const SECTIONS = [
+  {id: 'people', load: () => import('./people/index.js')},
+  {id: 'queues', load: () => import('./queues/index.js')},
+  {id: 'hours', load: () => import('./hours/index.js')},
+  {id: 'codes', load: () => import('./codes/index.js')},
+  {id: 'keys', load: () => import('./keys/index.js'), adminOnly: true},
+  {id: 'webhooks', load: () => import('./webhooks/index.js'), adminOnly: true},
+  {id: 'audit', load: () => import('./audit/index.js')},
+  {id: 'erasure', load: () => import('./erasure/index.js'), adminOnly: true},
+  {id: 'configuration', load: () => import('./configuration/index.js')},
+]
+
+/** @param {import('../../core/router.js').ScreenContext} context */
+export function mount({root, toolbar, signal, user, onLocation}) {
+  const sections = SECTIONS.filter(section => !section.adminOnly || hasRole('admin'))
+  const bar = h('div', {class: 'subbar'})
+  root.append(bar)
+  toolbar.append(
+    h('span', {class: 'grow'}),
+    h('a', {class: 'btn hide-sm', href: '/admin/configuration'}, icon('download'), t('admin-export')),
+  )
+
+  /** @type {{section: Section, stop: AbortController, listeners: Set<(location: SectionLocation) => void>} | undefined} */
+  let open
+  /** @type {SectionLocation} */
+  let location
+  signal.addEventListener('abort', () => open?.stop.abort())
+
+  /** @param {Section} section */
+  async function show(section) {
+    open?.stop.abort()
+    const stop = new AbortController()
+    /** @type {Set<(location: SectionLocation) => void>} */
+    const listeners = new Set()
+    open = {section, stop, listeners}
+    const loading = loadingState()
+    const page = h('div', {class: 'page'}, loading)
+    root.append(page)
+    stop.signal.addEventListener('abort', () => page.remove())
+    try {
+      const module = await section.load()
+      if (stop.signal.aborted) return
+      loading.remove()
+      await module.mount({
+        page,
+        signal: stop.signal,
+        user,
+        onLocation(listener) {
+          if (stop.signal.aborted) return
+          listeners.add(listener)
+          listener(location)
+        },
+      })
+    } catch (error) {
+      page.replaceChildren(errorState(error, () => show(section)))
+    }
+  }
+
+  onLocation(({segments: [id, ...segments], query}) => {
+    const section = sections.find(section => section.id === id)
+    if (!section) return navigate('/admin/people', {replace: true})
+    location = {segments, query}
+    const items = sections.map(({id}) => ({
+      label: t(`admin-section-${id}`),
+      href: `/admin/${id}`,
+      current: id === section.id,
+    }))
+    patch(bar, tabs(t('admin-sections'), items))
+    bar.querySelector('[aria-current]')?.scrollIntoView({block: 'nearest', inline: 'nearest'})
+    if (open?.section !== section) show(section)
+    else for (const listener of open.listeners) listener(location)
+  })
+}

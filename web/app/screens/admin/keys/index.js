@@ -1,0 +1,205 @@
+// API keys of integrations, and wallboard keys.
+
+import {FieldError} from '../../../components/dialog.js'
+import {field} from '../../../components/field.js'
+import {confirmPlan} from '../../../components/plan-dialog.js'
+import {dataTable} from '../../../components/table.js'
+import {toastError} from '../../../components/toast.js'
+import {badge, button, card, emptyState, loadingState} from '../../../components/widgets.js'
+import {change, now} from '../../../core/api.js'
+import {h} from '../../../core/dom.js'
+import {formatDate} from '../../../core/format.js'
+import {t} from '../../../core/i18n.js'
+import {accountPath, loadAccounts} from '../accounts.js'
+import {canEdit, loadConfig} from '../config/model.js'
+import {showSecret} from '../secret.js'
+import {callout, facts, planOf, valueOf} from '../section.js'
+import {addServiceAccount} from './service-account.js'
+
+/** @typedef {import('../accounts.js').Account} Account */
+/** @typedef {import('../../../api-types.js').ApiKey & {account: Account}} Key */
+
+const VALIDITY_DAYS = [30, 90, 365]
+const NAME_BYTES_MAX = 200
+
+const rolesText = (/** @type {string[]} */ roles) =>
+  roles.map(role => t(`admin-role-${role}`)).join(', ')
+const isWallboard = (/** @type {Account} */ {roles}) => roles.join() === 'wallboard'
+
+/** @param {Key} key */
+function expiry({expires_at: at}) {
+  if (!at) return t('admin-until-revoked')
+  return Date.parse(at) <= now() ? badge(t('admin-expired'), 'bad') : formatDate(at)
+}
+
+/**
+ * Creates a key and shows it once.
+ * @param {Account[] | null} accounts The possible owners, or null for a wallboard key.
+ * @param {string} [owner] The account to preselect.
+ */
+async function createKey(accounts, owner) {
+  const validity = VALIDITY_DAYS.map(days => ({value: String(days), label: t('admin-days', {days})}))
+  const options = (accounts ?? []).map(({principal}) => ({value: principal, label: principal}))
+  const account = {label: t('admin-account'), name: 'principal', options, value: owner}
+  const hint = t(accounts ? 'admin-key-name-hint' : 'admin-wallboard-name-hint')
+  const fields = h(
+    'div',
+    {class: 'stack'},
+    field({label: t('admin-key-name'), name: 'name', required: true, autocomplete: 'off', hint}),
+    h(
+      'div',
+      {class: 'field-pair'},
+      accounts && field({...account, type: 'select', required: true}),
+      field({
+        label: t('admin-validity'),
+        name: 'days',
+        type: 'select',
+        value: accounts ? '365' : '',
+        options: [...validity, {value: '', label: t('admin-until-revoked')}],
+      }),
+    ),
+  )
+  /** @type {{key: string | null} | undefined} */
+  let created
+  const title = t(accounts ? 'admin-create-key' : 'admin-create-wallboard-key')
+  await confirmPlan({
+    title,
+    fields,
+    submitLabel: title,
+    reasonRequired: true,
+    plan(form) {
+      const owner = accounts?.find(({principal}) => principal === valueOf(form, 'principal'))
+      if (!owner) return planOf(callout(t('admin-wallboard-key-effect')))
+      const tone = owner.roles.includes('admin') ? 'warn' : 'accent'
+      return planOf(callout(t('admin-key-effect', {roles: rolesText(owner.roles)}), tone))
+    },
+    async apply({form, reason}) {
+      const name = valueOf(form, 'name')
+      if (!name || new Blob([name]).size > NAME_BYTES_MAX) {
+        throw new FieldError('name', t('admin-key-name-invalid'))
+      }
+      const path = accounts
+        ? `${accountPath(valueOf(form, 'principal'))}/keys`
+        : '/v1/admin/wallboard-keys'
+      created = await change('POST', path, {name, days: Number(valueOf(form, 'days')) || null, reason})
+    },
+  })
+  if (!created) return
+  const {key} = created
+  await showSecret({
+    title: t('admin-key-created'),
+    label: t(accounts ? 'admin-api-key' : 'admin-wallboard-link'),
+    secret: accounts ? key : key && `${location.origin}/wall#key=${key}`,
+    usage: t(accounts ? 'admin-key-usage' : 'admin-wallboard-usage'),
+  })
+}
+
+/** @param {Key} key */
+function revokeKey({id, name, account}) {
+  const summary = () =>
+    facts([
+      [t('admin-key-name'), name],
+      [t('admin-account'), account.principal],
+      [t('admin-id'), id],
+    ])
+  return confirmPlan({
+    title: t('admin-revoke-key'),
+    submitLabel: t('admin-revoke-key'),
+    danger: true,
+    reasonRequired: true,
+    done: t('admin-key-revoked'),
+    plan: () => planOf(summary(), callout(t('admin-revoke-effect'), 'warn')),
+    apply: ({reason}) => change('POST', `${accountPath(account.principal)}/revoke-key`, {id, reason}),
+  })
+}
+
+/**
+ * @param {'api' | 'wallboard'} kind
+ * @param {(key: Key) => void} onRevoke
+ */
+function keyTable(kind, onRevoke) {
+  /** @type {import('../../../components/table.js').Column<Key>[]} */
+  const owner = [
+    {id: 'account', label: t('admin-account'), cell: key => key.account.principal},
+    {id: 'roles', label: t('admin-roles'), class: 'hide-sm', cell: key => rolesText(key.account.roles)},
+  ]
+  const revoke = (/** @type {Key} */ key) =>
+    button(t('admin-revoke'), {
+      small: true,
+      'aria-label': t('admin-revoke-named', {name: key.name}),
+      onclick: () => onRevoke(key),
+    })
+  return dataTable({
+    label: t(`admin-${kind}-keys`),
+    class: 'table--roomy',
+    keyOf: (/** @type {Key} */ key) => key.id,
+    sort: {id: 'name', descending: false},
+    empty: emptyState({icon: kind === 'api' ? 'lock' : 'screen', title: t(`admin-no-${kind}-keys`)}),
+    columns: [
+      {
+        id: 'name',
+        label: t('admin-key-name'),
+        header: true,
+        sortBy: key => key.name,
+        cell: key =>
+          h('span', {class: 'lines admin-name'}, h('bdi', null, key.name), h('small', null, key.id)),
+      },
+      ...(kind === 'api' ? owner : []),
+      {id: 'added', label: t('admin-created'), class: 'hide-sm', cell: key => formatDate(key.added_at)},
+      {id: 'expires', label: t('admin-expires'), class: 'hide-sm', cell: expiry},
+      {id: 'revoke', label: t('admin-actions'), numeric: true, cell: revoke},
+    ],
+  })
+}
+
+/** @param {import('../section.js').SectionContext} context */
+export async function mount({page, signal, user}) {
+  page.append(loadingState())
+  /** @type {Account[]} */
+  let accounts = []
+  const after = (/** @type {Promise<unknown>} */ change) => change.then(reload).catch(toastError)
+  const api = keyTable('api', key => after(revokeKey(key)))
+  const wallboard = keyTable('wallboard', key => after(revokeKey(key)))
+
+  async function reload() {
+    accounts = await loadAccounts()
+    const keys = accounts.flatMap(account => account.api_keys.map(key => ({...key, account})))
+    api.rows = keys.filter(key => !isWallboard(key.account))
+    wallboard.rows = keys.filter(key => isWallboard(key.account))
+  }
+
+  /** Returns the accounts that may own a key, service accounts first. */
+  function owners() {
+    const rank = (/** @type {Account} */ {roles}) => (roles.includes('ingress') ? 0 : 1)
+    const isOwner = (/** @type {Account} */ {deactivated, roles}) =>
+      !deactivated && roles.some(role => role !== 'agent' && role !== 'wallboard')
+    return accounts.filter(isOwner).sort((a, b) => rank(a) - rank(b))
+  }
+
+  async function addAccount() {
+    const id = await addServiceAccount(await loadConfig(), signal)
+    if (!id) return
+    await reload()
+    await createKey(owners(), id)
+  }
+
+  const [config] = await Promise.all([loadConfig(), reload()])
+  const apiActions = [
+    canEdit(config, user, 'principal') &&
+      button(t('admin-add-service-account'), {onclick: () => after(addAccount())}),
+    button(t('admin-create-key'), {icon: 'plus', onclick: () => after(createKey(owners()))}),
+  ]
+  const wallboardAction = button(t('admin-create-wallboard-key'), {
+    icon: 'plus',
+    onclick: () => after(createKey(null)),
+  })
+  const head = (/** @type {string} */ kind) => ({
+    title: t(`admin-${kind}-keys`),
+    subtitle: t(`admin-${kind}-keys-hint`),
+    class: 'admin-card',
+  })
+  page.replaceChildren(
+    card({...head('api'), actions: apiActions}, api),
+    card({...head('wallboard'), actions: wallboardAction}, wallboard),
+  )
+}

@@ -1,0 +1,59 @@
+// Administration of queues.
+
+import {badge} from '../../../components/widgets.js'
+import {h} from '../../../core/dom.js'
+import {formatNumber} from '../../../core/format.js'
+import {t} from '../../../core/i18n.js'
+import {nameIn} from '../config/model.js'
+import {mountObjectLists} from '../config/object-list.js'
+import {formatDurationText} from '../config/values.js'
+import {queueForm} from './form.js'
+
+/** @type {import('../config/object-list.js').KindView['columns']} */
+function columns(config) {
+  /** @type {Map<string, number>} */
+  const agents = new Map()
+  for (const id of config.agents.flatMap(({entry}) => Object.keys(entry.queues ?? {}))) {
+    agents.set(id, (agents.get(id) ?? 0) + 1)
+  }
+  const channelBadge = (/** @type {string} */ it) => badge(t(`config-channel-${it}`), 'neutral')
+  return [
+    {
+      id: 'channels',
+      label: t('config-field-channels'),
+      class: 'hide-sm',
+      cell: entry => h('span', {class: 'row'}, ...entry.channels.map(channelBadge)),
+    },
+    {
+      id: 'calendar',
+      label: t('config-field-calendar'),
+      class: 'hide-sm admin-secondary',
+      cell: ({calendar}) =>
+        calendar ? nameIn(config, 'calendar', calendar) : t('config-always-open'),
+    },
+    {
+      id: 'target',
+      label: t('config-field-target-percent'),
+      cell: ({target}) =>
+        t('config-target', {percent: target.percent, time: formatDurationText(target.within)}),
+    },
+    {
+      id: 'strategy',
+      label: t('config-field-strategy'),
+      class: 'hide-sm hide-md admin-secondary',
+      cell: entry => t(`config-strategy-${entry.strategy}`),
+    },
+    {
+      id: 'agents',
+      label: t('config-title-agent'),
+      numeric: true,
+      sortBy: entry => agents.get(entry.id) ?? 0,
+      cell: entry => formatNumber(agents.get(entry.id) ?? 0),
+    },
+  ]
+}
+
+/** @param {import('../section.js').SectionContext} context */
+export function mount(context) {
+  return mountObjectLists(context, [{kind: 'queue', icon: 'contacts', columns, buildForm: queueForm}])
+}

@@ -1,0 +1,46 @@
+// Dialogs for secrets, which the server returns only once.
+
+import {openDialog} from '../../components/dialog.js'
+import {announce} from '../../components/toast.js'
+import {button} from '../../components/widgets.js'
+import {h, setText} from '../../core/dom.js'
+import {t} from '../../core/i18n.js'
+import {callout} from './section.js'
+
+/**
+ * Builds a read-only field with a button that copies its value.
+ * @param {string} label
+ * @param {string} value
+ */
+export function secretField(label, value) {
+  const input = /** @type {HTMLInputElement} */ (
+    h('input', {class: 'input admin-secret', readonly: true, value, 'aria-label': label})
+  )
+  input.addEventListener('focus', () => input.select())
+  const outcome = h('small', null)
+  const copy = async () => {
+    input.select()
+    // Browsers may deny access to the clipboard; the selected text can still be copied by hand.
+    const text = await Promise.resolve()
+      .then(() => navigator.clipboard.writeText(value))
+      .then(
+        () => t('admin-copied'),
+        () => t('admin-copy-failed'),
+      )
+    setText(outcome, text)
+    announce(text)
+  }
+  const row = h('div', {class: 'row'}, input, button(t('admin-copy'), {onclick: copy}))
+  return h('div', {class: 'field'}, h('span', {class: 'label'}, label), row, outcome)
+}
+
+/**
+ * Shows a new secret. `secret` is null if the response that carried it was lost in a failover.
+ * @param {{title: string, label: string, secret: string | null, usage: string}} options
+ */
+export function showSecret({title, label, secret, usage}) {
+  const parts = secret
+    ? [secretField(label, secret), h('p', null, usage), callout(t('admin-shown-once'), 'warn')]
+    : [callout(t('admin-secret-lost'), 'warn')]
+  return openDialog({title, body: h('div', {class: 'stack'}, ...parts)})
+}

@@ -1,0 +1,61 @@
+// The state of a webhook, and the validation of its form.
+
+/** @typedef {import('../../../api-types.js').Webhook} Webhook */
+/** @typedef {Pick<Webhook, 'url' | 'events' | 'queues' | 'addresses'>} Settings */
+
+/** The event types by subject. A subject's name selects all of its types. */
+export const EVENTS = {
+  contact: [
+    'enqueued',
+    'queued',
+    'offered',
+    'offer-ended',
+    'accepted',
+    'connected',
+    'held',
+    'retrieved',
+    'transferred',
+    'overflowed',
+    'became-callback',
+    'wrap-up-started',
+    'disposition-set',
+    'recording-set',
+    'csat-received',
+    'closed',
+  ],
+  agent: ['logged-in', 'ready', 'not-ready', 'unreachable', 'offline', 'logged-out'],
+}
+
+/**
+ * @param {Webhook} webhook
+ * @returns {{id: string, tone: 'good' | 'warn' | 'bad' | 'neutral', detail?: string | null}}
+ */
+export function deliveryStatus(webhook) {
+  if (webhook.gone) return {id: 'gone', tone: 'bad'}
+  if (webhook.failure) return {id: 'failing', tone: 'bad', detail: webhook.failure}
+  if (!webhook.sent_by) return {id: 'no-gateway', tone: 'warn'}
+  if (!webhook.tested) return {id: 'testing', tone: 'neutral'}
+  if (webhook.test_failure) return {id: 'test-failed', tone: 'warn', detail: webhook.test_failure}
+  return {id: 'delivering', tone: 'good'}
+}
+
+/** @param {string} text */
+function isIpAddress(text) {
+  if (text.includes(':')) return URL.canParse(`http://[${text}]`)
+  const parts = text.split('.')
+  return parts.length === 4 && parts.every(part => /^(0|[1-9]\d*)$/.test(part) && Number(part) < 256)
+}
+
+/**
+ * Returns the first invalid field and the id of its message, or undefined if there is none.
+ * @param {string} id
+ * @param {Settings} settings
+ * @returns {[string, string] | undefined}
+ */
+export function findError(id, {url, addresses}) {
+  if (!/^[a-z0-9][a-z0-9._-]{0,62}$/.test(id)) return ['id', 'admin-login-invalid']
+  if (!/^https?:\/\/\S+$/.test(url) || !URL.canParse(url)) return ['url', 'admin-url-invalid']
+  if (!addresses.every(isIpAddress)) return ['addresses', 'admin-addresses-invalid']
+  if (url.startsWith('http:') && !addresses.length) return ['url', 'admin-url-needs-https']
+  return undefined
+}

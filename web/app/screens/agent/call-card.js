@@ -1,0 +1,268 @@
+/** The head of an interaction: the customer, the state, the call controls and any consultations. */
+import {badge, button} from '../../components/widgets.js'
+import {h, icon} from '../../core/dom.js'
+import {formatDuration, formatPhone, joinParts} from '../../core/format.js'
+import {t} from '../../core/i18n.js'
+import {keyHint} from '../../core/shortcuts.js'
+import {
+  addressOf,
+  channelIcon,
+  channelName,
+  contactStatus,
+  customerName,
+  isCall,
+  isTalking,
+  isUnverified,
+  routingReason,
+} from './model.js'
+import {bind} from './shortcuts.js'
+import {timer} from './timer.js'
+
+/**
+ * @typedef {import('./workspace.js').Workspace} Workspace
+ * @typedef {import('./interaction.js').Interaction} Interaction
+ * @typedef {{id: string, label: string, icon: string, key: string, run: () => unknown, enabled: boolean, active?: boolean}} Control
+ */
+
+/** Builds the timer of a contact's current state. @param {Workspace} workspace @param {Interaction} interaction @param {Record<string, string>} [attributes] */
+export function stateTimer({session}, {contact, screenPop}, attributes) {
+  if (contact.state === 'offered' || contact.state === 'wrap-up') return timer({until: contact.ends}, attributes)
+  // A browser that did not see the answer derives its time from the wait.
+  const answered = screenPop && Date.parse(contact.arrived_at) + screenPop.waited_ms - session.ahead
+  return timer({since: contact.since ?? answered}, attributes)
+}
+
+/** @param {Interaction} interaction @param {'consult' | 'transfer'} purpose */
+const chooseTarget = async (interaction, purpose) =>
+  (await import('./dialogs/target.js')).chooseTarget(interaction, purpose)
+
+/** Lists the controls of a conversation. They keep their places from connecting to the end. @param {Interaction} interaction */
+function controlsOf(interaction) {
+  const {contact} = interaction
+  const {state, muted, channel} = contact
+  const [enabled, isHeld, isConnected] = [isTalking(contact), state === 'held', state === 'connected']
+  const isRecording = contact.recorded && !interaction.saved.isPaused
+  const isCustomer = !contact.consult_of
+  /** @type {(Control | false)[]} */
+  const controls = [
+    isCall(contact) && {
+      id: 'mute',
+      label: muted ? t('agent-unmute') : t('agent-mute'),
+      icon: 'mic',
+      key: 'M',
+      run: () => interaction.send('mute', {muted: !muted}),
+      enabled: isConnected,
+      active: muted,
+    },
+    {
+      id: 'hold',
+      label: isHeld ? t('agent-resume') : t('agent-hold'),
+      icon: 'hold',
+      key: 'H',
+      run: () => interaction.send(isHeld ? 'retrieve' : 'hold'),
+      enabled,
+      active: isHeld,
+    },
+    isCall(contact) &&
+      (isCustomer || channel === 'outgoing') && {
+        id: 'keypad',
+        label: t('agent-keypad'),
+        icon: 'keypad',
+        key: 'K',
+        run: () => {
+          interaction.isKeypadOpen = !interaction.isKeypadOpen
+        },
+        enabled,
+        active: interaction.isKeypadOpen,
+      },
+    isCall(contact) &&
+      isCustomer && {
+        id: 'record',
+        label: isRecording ? t('agent-pause-recording') : t('agent-record'),
+        icon: 'record-pause',
+        key: 'V',
+        run: () => interaction.record(!isRecording),
+        enabled,
+      },
+    isCustomer && {
+      id: 'consult',
+      label: t('agent-consult'),
+      icon: 'consult',
+      key: 'C',
+      run: () => chooseTarget(interaction, 'consult'),
+      enabled,
+    },
+    isCustomer && {
+      id: 'transfer',
+      label: t('agent-transfer'),
+      icon: 'transfer',
+      key: 'T',
+      run: () => chooseTarget(interaction, 'transfer'),
+      enabled,
+    },
+    {
+      id: 'end',
+      label: t('agent-end-contact', {medium: isCall(contact) ? 'voice' : channel}),
+      icon: isCall(contact) ? 'phone-end' : 'close',
+      key: 'E',
+      run: () => (interaction.isLive ? interaction.sendAfterNotes('end') : interaction.send('end')),
+      enabled: enabled || channel === 'outgoing',
+    },
+  ]
+  return controls.filter(control => control !== false)
+}
+
+/** @param {Workspace} workspace @param {Interaction} interaction */
+function conversationControls(workspace, interaction) {
+  const buttons = controlsOf(interaction).map(({id, label, icon: name, key, run, enabled, active}) =>
+    h(
+      'button',
+      {
+        key: id,
+        type: 'button',
+        class: ['control', id === 'end' && 'control--end', active && 'control--active'],
+        'aria-expanded': id === 'keypad' ? String(active) : null,
+        disabled: !enabled,
+        ...bind(key),
+        ...workspace.trigger(`${id} ${interaction.key}`, run),
+      },
+      icon(name),
+      label,
+      keyHint(`Alt+${key}`),
+    ),
+  )
+  return h(
+    'div',
+    {key: 'controls', class: 'call__controls', role: 'group', 'aria-label': t('agent-controls')},
+    ...buttons,
+  )
+}
+
+/** @param {Workspace} workspace @param {Interaction} interaction */
+function offerControls(workspace, interaction) {
+  const {contact, key} = interaction
+  const answer = () => {
+    const answered = interaction.answer()
+    workspace.select(interaction)
+    interaction.crm.onAnswer()
+    return answered
+  }
+  const decline = button(t('agent-decline'), {
+    ...bind('N'),
+    ...workspace.trigger(`decline ${key}`, () => interaction.send('decline')),
+  })
+  const accept = button(t('agent-answer'), {
+    kind: 'primary',
+    icon: channelIcon(contact),
+    ...bind('Enter'),
+    ...workspace.trigger(`answer ${key}`, answer),
+  })
+  accept.append(keyHint('Enter'))
+  decline.append(keyHint('Alt+N'))
+  const consequence = isCall(contact) ? t('agent-offer-timeout-call') : t('agent-offer-timeout-other')
+  return h('div', {key: 'offer', class: 'call__offer'}, accept, decline, contact.ends && h('small', null, consequence))
+}
+
+/** @param {Workspace} workspace @param {Interaction} interaction @param {import('./model.js').Consult} consult */
+function consultRow(workspace, interaction, consult) {
+  const {contact: id, agent, in_conference: isConference} = consult
+  // The agent holds the call to an external party as a contact of its own.
+  const number = workspace.interactions.find(({contact}) => contact.contact === id)?.contact.attributes.to
+  /** @type {import('./model.js').Target} */
+  const to = number ? {number} : agent ? {agent} : (interaction.saved.asked?.[id] ?? {})
+  const party = to.agent
+    ? workspace.name('agents', to.agent)
+    : to.queue
+      ? workspace.name('queues', to.queue)
+      : to.number && formatPhone(to.number)
+  const stage = isConference
+    ? 'conference'
+    : !isTalking(consult)
+      ? 'calling'
+      : isCall(interaction.contact)
+        ? 'talking'
+        : 'writing'
+  /** @param {string} name @param {string} key @param {() => unknown} run */
+  const action = (name, key, run) => {
+    const element = button(t(`agent-${name}`), {key: name, ...bind(key), ...workspace.trigger(`${name} ${id}`, run)})
+    element.append(keyHint(`Alt+${key}`))
+    return element
+  }
+  return h(
+    'li',
+    {key: id, class: 'consult'},
+    h('span', {class: 'glyph is-accent'}, icon(isConference ? 'conference' : 'consult')),
+    h(
+      'span',
+      {class: 'lines grow', role: 'status'},
+      h('b', {dir: 'auto'}, party || t('agent-colleague')),
+      h('small', null, t(`agent-consult-${stage}`)),
+    ),
+    h(
+      'span',
+      {class: 'row row--wrap'},
+      isTalking(consult) &&
+        !isConference &&
+        action('conference', 'J', () => interaction.send('conference', {consult: id})),
+      isTalking(consult) && action('complete-transfer', 'G', () => interaction.sendAfterNotes('transfer', {to})),
+      action('end-consult', 'Q', () => interaction.send('end-consult', {consult: id})),
+    ),
+  )
+}
+
+/** @param {string} tone @param {string} name the icon @param {...(Node | string)} content */
+const callout = (tone, name, ...content) =>
+  h('p', {class: `callout is-${tone}`}, icon(name), h('span', {class: 'grow'}, ...content))
+
+/** Builds the children of an interaction's card. @param {Workspace} workspace @param {Interaction} interaction */
+export function callCard(workspace, interaction) {
+  const {contact, screenPop, isOffered} = interaction
+  const {label, tone} = contactStatus(contact)
+  const waited = screenPop && screenPop.waited_ms >= 1_000 && contact.channel !== 'outgoing' ? screenPop.waited_ms : 0
+  const details = joinParts([
+    contact.attributes.name && addressOf(contact) ? formatPhone(addressOf(contact)) : '',
+    contact.consult_of ? t('agent-consultation') : channelName(contact.channel),
+    screenPop?.queue_name ?? workspace.name('queues', contact.queue),
+    waited ? t('agent-waited', {time: formatDuration(waited)}) : '',
+  ])
+  const reason = routingReason(screenPop?.why ?? '', contact.channel)
+  const callouts = [
+    isUnverified(contact) &&
+      callout('warn', 'alert', h('b', null, t('agent-redial-title')), ' ', t('agent-redial-detail')),
+    isOffered && reason && callout('accent', 'info', reason),
+    isOffered &&
+      contact.notes &&
+      callout('neutral', 'file', h('b', null, t('agent-notes-so-far')), ' ', h('bdi', {class: 'note'}, contact.notes)),
+  ].filter(Boolean)
+  const isRecording = contact.recorded && isTalking(contact)
+  return [
+    h(
+      'div',
+      {key: 'head', class: 'call__head'},
+      h('span', {class: `glyph glyph--lg is-${tone}`}, icon(channelIcon(contact))),
+      h(
+        'div',
+        {class: 'lines call__title'},
+        h('h2', {class: 'call__name', tabindex: -1}, h('bdi', null, customerName(contact))),
+        h('span', {class: 'muted'}, details),
+      ),
+      h(
+        'div',
+        {class: 'row row--wrap'},
+        isRecording &&
+          (interaction.saved.isPaused
+            ? badge(t('agent-recording-paused'), 'neutral')
+            : badge(t('agent-recording'), 'bad', {dot: true})),
+        contact.muted && badge(t('agent-muted'), 'warn'),
+        badge(label, tone),
+        stateTimer(workspace, interaction, {class: 'call__timer num'}),
+      ),
+    ),
+    isOffered
+      ? offerControls(workspace, interaction)
+      : contact.state !== 'wrap-up' && conversationControls(workspace, interaction),
+    callouts.length > 0 && h('div', {key: 'callouts', class: 'call__callouts'}, ...callouts),
+    contact.consults.length > 0 &&
+      h('ul', {key: 'consults'}, ...contact.consults.map(consult => consultRow(workspace, interaction, consult))),
+  ]
+}

@@ -1,0 +1,32 @@
+/** Decides which transfer target the text in the search field means. */
+
+/** @typedef {{to: import('../model.js').Target, name: string}} Option */
+
+/** @param {string} text */
+const fold = text =>
+  text
+    .replace(/[`´ʼ‘’]/g, "'")
+    .normalize('NFKC')
+    .toLowerCase()
+
+/** @param {string} text @returns {string[]} */
+const wordsOf = text => fold(text).match(/[\p{L}\p{N}]+/gu) ?? []
+
+/**
+ * Returns the only option, or the only one with exactly that name; otherwise the reason why there is none.
+ * @template {Option} T
+ * @param {T[]} options the results for `text`
+ * @param {string} text
+ * @param {boolean} wasSeen whether the agent has had time to read the options. If not, a part of a word is not
+ *   enough: "anna" must not select Joanna.
+ * @returns {T | 'empty' | 'none' | 'several' | 'changed'}
+ */
+export function matchTarget(options, text, wasSeen) {
+  if (!text) return 'empty'
+  const named = options.filter(({name}) => fold(name) === fold(text))
+  const [option, ...others] = named.length ? named : options
+  if (!option) return 'none'
+  if (others.length) return 'several'
+  const hasWholeWords = 'number' in option.to || wordsOf(text).every(word => wordsOf(option.name).includes(word))
+  return wasSeen || hasWholeWords ? option : 'changed'
+}

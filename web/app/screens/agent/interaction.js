@@ -1,0 +1,177 @@
+/** One contact of the agent, from its offer to the end of wrap-up: local state and actions. */
+import {keyOf, recall, remember} from '../../../kept.js'
+import {isOpen} from '../../../link.js'
+import {isWhole, Notes} from '../../../notes.js'
+import {act} from '../../../seat.js'
+import {get} from '../../core/api.js'
+import {CrmPop} from './crm.js'
+import {reportFailure} from './errors.js'
+import {isCall} from './model.js'
+
+/** How long ending a contact waits for its notes. Slower notes are still delivered afterwards. */
+const NOTES_WAIT_MS = 1_000
+/** Another site's gateway may learn of the contact slightly later than the session. */
+const SCREEN_POP_ATTEMPTS = 5
+const RETRY_MS = 1_000
+
+/** @param {number} ms */
+export const delay = ms => new Promise(resolve => setTimeout(resolve, ms))
+
+export class Interaction {
+  /** @type {import('./model.js').ScreenPop | undefined} */
+  screenPop
+  hasScreenPopFailed = false
+  /** Whether the agent still has the contact. */
+  isActive = true
+  /** Whether the agent has pressed Answer. From then on, typed text goes into the notes. */
+  isAnswering = false
+  isKeypadOpen = false
+  /** Whether the last edit of the notes exceeded their limit. */
+  areNotesTruncated = false
+  acceptsCallbacks = true
+  crm = new CrmPop(this)
+  #markLive = () => {}
+  /** Settles when the conversation starts or the contact is gone. The cluster accepts no notes earlier. */
+  #live = new Promise(resolve => {
+    this.#markLive = () => resolve(undefined)
+  })
+
+  /** @param {import('./model.js').Contact} contact @param {() => void} onChange */
+  constructor(contact, onChange) {
+    this.contact = contact
+    this.key = keyOf(contact)
+    this.onChange = onChange
+    this.notes = new Notes(contact, contact.notes, async (/** @type {string} */ notes) => {
+      await this.#live
+      await this.send('notes', {notes})
+      // `Notes` records the result after this function returns.
+      setTimeout(onChange)
+    })
+    this.#loadScreenPop()
+    if (isCall(contact)) this.#loadCallbackRule()
+    // A reload interrupted the request.
+    if (this.saved.isUnsaid) this.#saveDisposition().catch(reportFailure)
+  }
+
+  /** The state that the browser keeps across reloads and shares between tabs. */
+  get saved() {
+    return recall(this.contact)
+  }
+
+  get isOffered() {
+    return this.contact.state === 'offered'
+  }
+
+  /** Whether the conversation has started. */
+  get isLive() {
+    return !this.isOffered && this.contact.state !== 'accepted'
+  }
+
+  /** @param {import('./model.js').Contact} contact */
+  update(contact) {
+    this.contact = contact
+    if (this.isLive) this.#markLive()
+  }
+
+  close() {
+    this.isActive = false
+    this.#markLive()
+  }
+
+  /** Sends an action for this contact. @param {string} action @param {object} [fields] */
+  send(action, fields) {
+    const {contact, token} = this.contact
+    return act({do: action, contact, token, ...fields})
+  }
+
+  /** Sends the notes, and then an action that gives up the contact. @param {string} action @param {object} [fields] */
+  async sendAfterNotes(action, fields) {
+    // `Notes` retries by itself.
+    await Promise.race([this.notes.flush().catch(() => {}), delay(NOTES_WAIT_MS)])
+    return this.send(action, fields)
+  }
+
+  async answer() {
+    this.isAnswering = true
+    try {
+      await this.send('accept')
+    } catch (error) {
+      this.isAnswering = false
+      throw error
+    }
+  }
+
+  complete() {
+    return this.sendAfterNotes('complete', this.#outcome())
+  }
+
+  /** @param {boolean} on */
+  async record(on) {
+    await this.send('record', {on})
+    remember(this.contact, {isPaused: !on})
+  }
+
+  /** @param {string} text */
+  writeNotes(text) {
+    this.areNotesTruncated = !isWhole(text)
+    this.notes.write(text)
+    this.onChange()
+  }
+
+  /** @param {string} disposition */
+  setDisposition(disposition) {
+    remember(this.contact, {disposition})
+    return this.#saveDisposition()
+  }
+
+  /** Without a disposition, the flag is sent when the agent completes the contact. @param {boolean} isSolved */
+  async setResolved(isSolved) {
+    remember(this.contact, {isSolved})
+    if (this.saved.disposition) await this.#saveDisposition()
+  }
+
+  /** A contact counts as resolved only if the agent says so, whatever its disposition. */
+  #outcome() {
+    const {disposition, isSolved} = this.saved
+    return {disposition, resolved: disposition ? isSolved === true : isSolved}
+  }
+
+  /** Sends the disposition as soon as a gateway responds. */
+  async #saveDisposition() {
+    remember(this.contact, {isUnsaid: true})
+    await this.#live
+    for (;;) {
+      try {
+        await this.send('disposition', this.#outcome())
+        break
+      } catch (error) {
+        if (isOpen(error) && this.saved.disposition) continue
+        remember(this.contact, {isUnsaid: undefined})
+        throw error
+      }
+    }
+    remember(this.contact, {isUnsaid: undefined})
+  }
+
+  async #loadScreenPop() {
+    const {contact, token} = this.contact
+    for (let attempt = 0; attempt < SCREEN_POP_ATTEMPTS && this.isActive; attempt++) {
+      try {
+        this.screenPop = await get('/seat/card', {contact, token})
+        this.crm.page = this.screenPop?.page ?? null
+        return this.onChange()
+      } catch {
+        await delay(RETRY_MS)
+      }
+    }
+    this.hasScreenPopFailed = true
+    this.onChange()
+  }
+
+  async #loadCallbackRule() {
+    // If the rule is unknown, the cluster decides when the agent tries.
+    const rule = await get('/seat/callbacks', {queue: this.contact.queue}).catch(() => ({taken: true}))
+    this.acceptsCallbacks = rule.taken
+    this.onChange()
+  }
+}

@@ -1,0 +1,137 @@
+/** The agent session's data types, and what the workspace derives from them. No DOM, no requests. */
+import {formatPhone} from '../../core/format.js'
+import {nameOf, t} from '../../core/i18n.js'
+
+/**
+ * @typedef {{contact: string, agent: string | null, state: string | null, in_conference: boolean}} Consult
+ * @typedef {{
+ *   contact: string, token: number, state: string, channel: string, queue: string, arrived_at: string,
+ *   auto_answer: boolean, consult_of: string | null, muted: boolean, recorded: boolean, consults: Consult[],
+ *   attributes: Record<string, string>, notes: string, since?: number, ends?: number,
+ * }} Contact `since` and `ends` bound the current state, by the browser's clock.
+ * @typedef {{reason: string | null, reason_kind: string | null, set_by?: string | null}} Reason
+ * @typedef {Reason & {state: string, since?: string | null}} Presence
+ * @typedef {{id: string, text: string, posted_by: string, posted_at: string | null}} Announcement
+ * @typedef {{
+ *   presence: Presence, pending: Reason | null, closed_media: string[], contacts: Contact[], through?: string | null,
+ *   outages?: Record<string, string>, island?: string | null, announcements?: Announcement[],
+ * }} SessionState `through` is the site of the node that holds the session.
+ * @typedef {{state?: SessionState, city?: string, lost?: number, over?: string, by?: string | null, ahead: number}} Session
+ *   `city` is the gateway's site, `lost` the time of disconnection, `over` the reason why the session ended, and
+ *   `ahead` the gateway's clock minus the browser's.
+ * @typedef {{id: string, name: string, names?: Record<string, string>, key?: string | null, queues?: string[]}} Code
+ * @typedef {{reasons: Code[], dispositions: Code[], cities: string[], has_window: boolean, home: string}} Choices
+ * @typedef {{
+ *   arrived_at: string | null, channel: string, queue: string, outcome: string, agent: string | null,
+ *   disposition: string | null, notes: string, waited_ms: number,
+ * }} PastContact
+ * @typedef {{url: string, framed: boolean, by_hand: boolean}} CrmPage
+ * @typedef {{
+ *   queue_name: string, why: string, waited_ms: number, past: PastContact[], more: number, incomplete: boolean,
+ *   page: CrmPage | null,
+ * }} ScreenPop
+ * @typedef {{agent?: string, queue?: string, number?: string}} Target Exactly one field is set.
+ */
+
+const CALL_CHANNELS = ['voice', 'callback', 'outgoing']
+const CHANNELS = [...CALL_CHANNELS, 'chat', 'email', 'message']
+/** Attributes that have their own place in the workspace. */
+const SHOWN_ATTRIBUTES = ['from', 'to', 'name', 'callback']
+/** Contact states, the most urgent first. */
+const URGENCY = ['offered', 'connected', 'held', 'accepted', 'wrap-up']
+/** A national prefix after the country code, as in `+380 (0)44`. In Italy the zero is part of the number. */
+const NATIONAL_PREFIX = /^((?:\+|00)(?!39\D)\d{1,3}[\s-]*)\(0\)/
+
+/** @param {{channel: string}} contact */
+export const isCall = ({channel}) => CALL_CHANNELS.includes(channel)
+
+/** @param {{state: string | null}} contact */
+export const isTalking = ({state}) => state === 'connected' || state === 'held'
+
+/** @param {Contact} contact */
+export const isUnverified = ({attributes}) => attributes.redial === 'unverified'
+
+/** @param {Contact[]} contacts @returns {Contact | undefined} */
+export const mostUrgent = contacts =>
+  contacts.toSorted((a, b) => URGENCY.indexOf(a.state) - URGENCY.indexOf(b.state))[0]
+
+/** Returns the customer's number or address as recorded. @param {Pick<Contact, 'channel' | 'attributes'>} contact */
+export const addressOf = ({channel, attributes: {from, to, callback}}) =>
+  (channel === 'outgoing' ? to : callback || from) ?? ''
+
+/** Returns the customer's name, or else their number. @param {Pick<Contact, 'channel' | 'attributes'>} contact */
+export const customerName = contact =>
+  contact.attributes.name || (addressOf(contact) ? formatPhone(addressOf(contact)) : t('agent-unknown-customer'))
+
+/** Returns the attributes to list. Names with a dot are for integrations. @param {Contact} contact */
+export const listedAttributes = contact =>
+  Object.entries(contact.attributes).filter(
+    ([name]) =>
+      !SHOWN_ATTRIBUTES.includes(name) && !name.includes('.') && !(name === 'redial' && isUnverified(contact)),
+  )
+
+/** Returns the dialable form of a telephone number, or '' if `text` is not one. @param {string} text */
+export function parseNumber(text) {
+  const number = text
+    .trim()
+    .replace(NATIONAL_PREFIX, '$1')
+    .replace(/[\s().\p{Pd}\p{Cf}]/gu, '')
+  return /^\+?\d{2,32}$/.test(number) ? number : ''
+}
+
+/** @param {string} channel */
+export const channelName = channel => (CHANNELS.includes(channel) ? t(`agent-channel-${channel}`) : channel)
+
+/** @param {{channel: string}} contact */
+export function channelIcon({channel}) {
+  if (channel === 'callback') return 'callback'
+  if (isCall({channel})) return 'phone'
+  return channel === 'email' ? 'mail' : 'chat'
+}
+
+/** Returns the label and tone of a contact's state. @param {Pick<Contact, 'state' | 'channel'>} contact */
+export function contactStatus({state, channel}) {
+  const medium = isCall({channel}) ? 'voice' : channel
+  if (state === 'offered') return {label: t('agent-state-offered', {medium}), tone: 'accent'}
+  if (state === 'accepted') return {label: t('agent-state-connecting'), tone: 'accent'}
+  if (state === 'held') return {label: t('agent-state-held'), tone: 'warn'}
+  if (state === 'wrap-up') return {label: t('agent-state-wrap-up'), tone: 'violet'}
+  return {label: t('agent-state-connected', {medium}), tone: 'good'}
+}
+
+/** Returns the label and tone of the agent's presence. @param {Presence} presence @param {Code[]} reasons */
+export function presenceStatus({state, reason, reason_kind: kind}, reasons) {
+  if (state === 'ready') return {label: t('agent-available'), tone: 'good'}
+  if (state === 'unreachable') return {label: t('agent-unreachable'), tone: 'bad'}
+  if (kind !== 'said' && kind !== 'supervisor') return {label: t('agent-not-ready'), tone: 'neutral'}
+  const code = reasons.find(({id}) => id === reason)
+  return {label: code ? nameOf(code) : reason && reason !== 'break' ? reason : t('agent-break'), tone: 'warn'}
+}
+
+/** Explains why a contact was routed to the agent, unless routing was ordinary. @param {string} why @param {string} channel */
+export function routingReason(why, channel) {
+  if (channel === 'outgoing' && why !== 'passed-on') return ''
+  return ['preferred', 'passed-on', 'asked', 'callback'].includes(why) ? t(`agent-why-${why}`) : ''
+}
+
+/** Returns a closed contact's disposition, or else its outcome. @param {PastContact} past @param {Code[]} dispositions */
+export function outcomeName({disposition, outcome}, dispositions) {
+  const code = dispositions.find(({id}) => id === disposition)
+  return code ? nameOf(code) : (disposition ?? t('agent-outcome', {outcome}))
+}
+
+/**
+ * Gives each code the digit of its shortcut, and sorts the codes by it. A one-digit `key` is used as it is, so
+ * that the phone and the workspace agree. Codes without a `key` get the unused digits.
+ * @param {Code[]} codes
+ * @returns {(Code & {digit?: string})[]}
+ */
+export function withDigits(codes) {
+  const unused = [...'123456789'].filter(digit => !codes.some(({key}) => key === digit))
+  const numbered = codes.map(code => ({
+    ...code,
+    digit: code.key ? (/^\d$/.test(code.key) ? code.key : undefined) : unused.shift(),
+  }))
+  const rank = (/** @type {{digit?: string}} */ {digit}) => (digit ? Number(digit) || 10 : 11)
+  return numbered.sort((a, b) => rank(a) - rank(b))
+}

@@ -1,0 +1,124 @@
+/** The central column: every offer, and the selected interaction. Each panel lasts as long as its interaction. */
+import {toast} from '../../components/toast.js'
+import {h, patch} from '../../core/dom.js'
+import {t} from '../../core/i18n.js'
+import {callCard} from './call-card.js'
+import {Keypad} from './keypad.js'
+import {isTalking} from './model.js'
+import {NotesCard} from './notes-card.js'
+
+/** A click within this time of a layout change was aimed at the previous layout. */
+const REACTION_MS = 500
+/** A layout change within this time of the agent's own action is expected. */
+const EXPECTED_MS = 1_000
+
+/** @typedef {import('./workspace.js').Workspace} Workspace */
+
+/** Returns an element's distance from the top of the page, regardless of scrolling. @param {Element | null} element @returns {number} */
+const topOf = element => (element instanceof HTMLElement ? element.offsetTop + topOf(element.offsetParent) : 0)
+
+class Panel {
+  /** @param {Workspace} workspace @param {import('./interaction.js').Interaction} interaction */
+  constructor(workspace, interaction) {
+    this.workspace = workspace
+    this.interaction = interaction
+    this.card = h('div', {class: 'card call'})
+    this.notes = new NotesCard(workspace, interaction)
+    this.keypad = new Keypad(workspace, interaction)
+    this.tools = h('div', {class: 'call__tools'}, this.notes.element, this.keypad.element)
+    this.element = h('div', {class: 'panel'}, this.card, this.tools)
+  }
+
+  render() {
+    const {workspace, interaction, element} = this
+    const {isOffered} = interaction
+    const isSelected = workspace.selected === interaction
+    element.hidden = !isSelected && !isOffered
+    element.classList.toggle('panel--selected', isSelected)
+    element.classList.toggle('panel--offer', isOffered)
+    this.tools.hidden = !isSelected || (isOffered && !interaction.isAnswering)
+    patch(this.card, ...callCard(workspace, interaction))
+    this.notes.render()
+    this.keypad.render(interaction.isKeypadOpen && isTalking(interaction.contact))
+    interaction.crm.update(element, isOffered)
+  }
+}
+
+export class Panels {
+  element = h('div', {class: 'panels'})
+  /** @type {Map<import('./interaction.js').Interaction, Panel>} */
+  #panels = new Map()
+  #layout = ''
+  #movedAt = -Infinity
+  #wasExpected = false
+
+  /** @param {Workspace} workspace */
+  constructor(workspace) {
+    this.workspace = workspace
+    this.element.addEventListener('click', event => this.#rejectMisaimedClick(event), true)
+  }
+
+  render() {
+    const {interactions, selected} = this.workspace
+    const hadFocus = this.element.contains(document.activeElement)
+    for (const [interaction, panel] of this.#panels) {
+      if (interaction.isActive) continue
+      panel.element.remove()
+      this.#panels.delete(interaction)
+    }
+    const added = interactions.filter(interaction => !this.#panels.has(interaction))
+    for (const interaction of added) {
+      const panel = new Panel(this.workspace, interaction)
+      this.#panels.set(interaction, panel)
+      this.element.prepend(panel.element)
+    }
+    for (const panel of this.#panels.values()) panel.render()
+    this.element.hidden = !interactions.length
+
+    const focused = document.activeElement
+    const isFocusLost = focused === document.body || !focused?.checkVisibility() || focused.matches(':disabled')
+    const offer = added.find(({isOffered}) => isOffered)
+    // An offer does not interrupt an agent who is typing or using a dialog.
+    const isFocusFree = (isFocusLost || focused?.matches('button,summary')) && !document.querySelector('dialog[open]')
+    if (offer && isFocusFree) this.#focus(offer, '[data-key=Enter]')
+    else if (hadFocus && isFocusLost && selected) this.#focus(selected, '.call__name')
+    this.#trackLayout()
+  }
+
+  /** @param {import('./interaction.js').Interaction} interaction @param {string} selector */
+  #focus(interaction, selector) {
+    const target = /** @type {HTMLElement | null | undefined} */ (
+      this.#panels.get(interaction)?.element.querySelector(selector)
+    )
+    target?.focus()
+  }
+
+  #trackLayout() {
+    const visible = [...this.#panels.values()].filter(({element}) => !element.hidden)
+    const layout = visible
+      .map(({interaction: {key, isOffered, contact}, element}) =>
+        [key, isOffered, contact.state === 'wrap-up', contact.consults.map(isTalking), topOf(element)].join(),
+      )
+      .join()
+    // No control has moved if the column was empty.
+    if (this.#layout && layout !== this.#layout) {
+      this.#movedAt = performance.now()
+      this.#wasExpected =
+        this.#movedAt - this.workspace.actedAt < EXPECTED_MS &&
+        visible.length === 1 &&
+        !visible[0].interaction.isOffered
+    }
+    this.#layout = layout
+  }
+
+  /** Keys and screen readers, whose clicks have no `detail`, activate a control wherever it is. @param {MouseEvent} event */
+  #rejectMisaimedClick(event) {
+    const isControl = /** @type {Element} */ (event.target).closest('button,label')
+    if (!isControl || !event.detail || performance.now() - this.#movedAt > REACTION_MS) return
+    const isDoubleClick = event.detail > 1
+    if (this.#wasExpected && !isDoubleClick) return
+    event.preventDefault()
+    event.stopPropagation()
+    if (!isDoubleClick) toast(t('agent-layout-changed'), {tone: 'warn'})
+  }
+}

@@ -1,0 +1,194 @@
+/** The workspace's state: the agent's session, its interactions, and which of them is selected. */
+import {forgetOthers, keepFor, keyOf} from '../../../kept.js'
+import {called, namesOf} from '../../../names.js'
+import {sendRest} from '../../../notes.js'
+import {act, begin, isFirst, sit} from '../../../seat.js'
+import {announce} from '../../components/toast.js'
+import {get} from '../../core/api.js'
+import {t} from '../../core/i18n.js'
+import {openEmptyWindow} from './crm-window.js'
+import {reportFailure} from './errors.js'
+import {delay, Interaction} from './interaction.js'
+import {contactStatus, customerName, isCall, mostUrgent} from './model.js'
+import {notify, requestNotifications, ring, stopRinging} from './ring.js'
+
+const RETRY_MS = 1_000
+
+/** @param {{contact: string, token: number}} contact @param {string} notes */
+const sendNotes = (contact, notes) => act({do: 'notes', ...contact, notes})
+
+export class Workspace {
+  /** @type {import('./model.js').Session} */
+  session = {ahead: 0, lost: Date.now()}
+  /** @type {import('./model.js').Choices} */
+  choices = {reasons: [], dispositions: [], cities: [], has_window: false, home: ''}
+  /** The agent's queues, the longest wait first. @type {import('./sidebar.js').OwnQueue[]} */
+  ownQueues = []
+  /** @type {Interaction[]} */
+  interactions = []
+  /** The interaction that shortcuts and typed text go to. @type {Interaction | undefined} */
+  selected
+  /** When the agent's last action started or finished, by `performance.now()`. */
+  actedAt = -Infinity
+  /** The functions that render after a change. @type {Set<() => void>} */
+  views = new Set()
+  /** The ids of the actions in progress. @type {Set<string>} */
+  #busy = new Set()
+  #isRenderDue = false
+  #hasSentLeftovers = false
+
+  /** @param {string} agent the agent's id @param {AbortSignal} signal */
+  constructor(agent, signal) {
+    this.agent = agent
+    this.signal = signal
+    keepFor(agent)
+    /** Settles when the code lists have loaded. */
+    this.choicesLoaded = this.#loadChoices()
+  }
+
+  connect() {
+    sit((/** @type {any} */ session) => this.#onSession(session))
+  }
+
+  /** Schedules a render. Unlike timers and animation frames, microtasks are not delayed in a background tab. */
+  invalidate = () => {
+    if (this.#isRenderDue) return
+    this.#isRenderDue = true
+    queueMicrotask(() => {
+      this.#isRenderDue = false
+      for (const render of this.views) render()
+    })
+  }
+
+  /** Returns a display name, or '' while it is loading. @param {'agents' | 'queues' | 'sites'} kind @param {string} id */
+  name(kind, id) {
+    const name = called(kind, id)
+    if (!name) namesOf(kind, [id]).then(([loaded]) => loaded && this.invalidate())
+    return name
+  }
+
+  /** @param {Interaction} interaction */
+  select(interaction) {
+    this.selected = interaction
+    this.actedAt = performance.now()
+    this.invalidate()
+  }
+
+  /** Selects the next or previous interaction. @param {1 | -1} step */
+  cycle(step) {
+    const {interactions, selected} = this
+    if (selected)
+      this.select(interactions[(interactions.indexOf(selected) + step + interactions.length) % interactions.length])
+  }
+
+  /** @param {string} id */
+  isBusy(id) {
+    return this.#busy.has(id)
+  }
+
+  /** Runs an action unless the action `id` is in progress, and reports its failure. @param {string} id @param {() => unknown} action */
+  async perform(id, action) {
+    if (this.#busy.has(id)) return
+    this.#busy.add(id)
+    this.actedAt = performance.now()
+    this.invalidate()
+    try {
+      await action()
+    } catch (error) {
+      reportFailure(error)
+    }
+    this.#busy.delete(id)
+    this.actedAt = performance.now()
+    this.invalidate()
+  }
+
+  /** Returns the attributes of a button that performs `action`. @param {string} id @param {() => unknown} action */
+  trigger(id, action) {
+    return {'aria-busy': this.isBusy(id) ? 'true' : null, onclick: () => this.perform(id, action)}
+  }
+
+  /** Starts a new session after the previous one has ended. */
+  goOnline() {
+    if (this.session.over) begin()
+  }
+
+  async goAvailable() {
+    requestNotifications()
+    const crmWindow = this.choicesLoaded.then(() => this.choices.has_window && openEmptyWindow())
+    await Promise.all([act({do: 'ready'}), crmWindow])
+  }
+
+  /** Delivers all notes, so that the browser's next user does not find them, and ends the session. */
+  async goOffline() {
+    const contacts = this.interactions.map(({contact}) => contact)
+    await sendRest(forgetOthers(contacts), sendNotes)
+    forgetOthers(contacts)
+    await act({do: 'log-out'})
+  }
+
+  async refreshChoices() {
+    this.choices = await get('/seat/choices')
+    // Loaded in advance, so that a failover can name its site.
+    namesOf('sites', this.choices.cities)
+    this.invalidate()
+  }
+
+  async #loadChoices() {
+    for (;;) {
+      try {
+        return await this.refreshChoices()
+      } catch {
+        await delay(RETRY_MS)
+      }
+    }
+  }
+
+  /** @param {import('./model.js').Session} session */
+  #onSession(session) {
+    this.session = session
+    const contacts = session.state?.contacts ?? []
+    const before = this.interactions
+    this.interactions = contacts.map(contact => {
+      const known = before.find(({key}) => key === keyOf(contact))
+      const interaction = known ?? new Interaction(contact, this.invalidate)
+      const wasAnswered = known?.isOffered && contact.state !== 'offered'
+      interaction.update(contact)
+      // A contact that was answered automatically must not take over the agent's typing.
+      if (wasAnswered && (!contact.auto_answer || isCall(contact))) this.selected = interaction
+      return interaction
+    })
+    const gone = before.filter(interaction => !this.interactions.includes(interaction))
+    for (const interaction of gone) interaction.close()
+    if (!this.selected?.isActive) {
+      const contact = mostUrgent(contacts.filter(({state}) => state !== 'offered')) ?? contacts[0]
+      this.selected = this.interactions.find(interaction => interaction.contact === contact)
+    }
+    if (session.state && (gone.length || !this.#hasSentLeftovers)) {
+      const unsent = forgetOthers(contacts)
+      // A reload interrupted these notes, and their contacts have closed since.
+      if (!this.#hasSentLeftovers && isFirst()) sendRest(unsent, sendNotes)
+      this.#hasSentLeftovers = true
+    }
+    const offers = this.interactions.filter(({isOffered}) => isOffered)
+    if (!offers.length) stopRinging()
+    for (const offer of offers) if (!before.includes(offer)) this.#onOffer(offer)
+    this.invalidate()
+  }
+
+  /** @param {Interaction} offer */
+  async #onOffer(offer) {
+    const {contact} = offer
+    if (contact.auto_answer && isFirst()) offer.answer().catch(reportFailure)
+    const isOnCall = this.interactions.some(({contact}) => contact.state === 'connected' && isCall(contact))
+    ring(((contact.ends ?? 0) - Date.now()) / 1_000, isOnCall)
+    const [queue] = await namesOf('queues', [contact.queue])
+    if (!offer.isActive) return
+    const text = t('agent-offer-announcement', {
+      status: contactStatus(contact).label,
+      customer: customerName(contact),
+      queue,
+    })
+    announce(text)
+    if (isFirst()) notify(text)
+  }
+}

@@ -1,0 +1,62 @@
+/** Pages through the closed contacts that a URL selects. */
+import {get} from '../../core/api.js'
+import {periodOf} from '../reports/period.js'
+import {amend} from './contact.js'
+
+/** @typedef {import('./contact.js').ListedContact} ListedContact */
+
+/** The URL parameters that the API takes unchanged. */
+const API_FILTERS = ['text', 'queue', 'agent', 'site', 'channel', 'outcome', 'disposition', 'counted_as', 'repeat_days', 'call_back', 'limit']
+/** A node examines a limited number of records per page, so a search continues until it has this many, or time is up. */
+const ENOUGH = 20
+const PATIENCE_MS = 5000
+const PAGE_SIZE = 200
+const EXPORT_PAGE_SIZE = 1000
+/** An export reads no further page once it has this many contacts. */
+const EXPORT_MAX = 10_000
+
+export class Search {
+  /** @type {ListedContact[]} */
+  contacts = []
+  /** The next page's cursor: undefined before the first page, and null after the last. @type {string | null | undefined} */
+  next
+  isIncomplete = false
+  /** @type {string | null} */
+  deletedBefore = null
+
+  /** @param {URLSearchParams} query @param {import('../reports/directory.js').Directory} directory @param {number} now */
+  constructor(query, directory, now) {
+    this.directory = directory
+    /** @type {Record<string, string | undefined>} */
+    this.filters = Object.fromEntries(API_FILTERS.map(name => [name, query.get(name)?.trim() || undefined]))
+    this.team = query.get('team')
+    this.period = periodOf(query, this.filters.counted_as || this.filters.call_back ? 'today' : 'last-7-days', now)
+  }
+
+  /** @param {Record<string, string | number | boolean>} parameters */
+  async #readPage(parameters) {
+    const {team, directory, period} = this
+    const query = {...this.filters, from: period.from, to: period.to, newest_first: true, after: this.next, ...parameters}
+    const page = await get('/v1/reports/contacts', query, {slow: true})
+    /** @type {ListedContact[]} */
+    const contacts = page.contacts.filter((/** @type {ListedContact} */ {agent}) => !team || directory.isInTeam(agent, team))
+    this.contacts = [...this.contacts, ...contacts.map(contact => amend(contact, contact.amendments))]
+    this.next = page.next
+    this.isIncomplete ||= page.incomplete
+    this.deletedBefore = page.deleted_before
+  }
+
+  /** Reads the next contacts. Calls must not overlap. @param {() => boolean} isWanted */
+  async readMore(isWanted) {
+    const limit = Number(this.filters.limit) || PAGE_SIZE
+    const [goal, deadline] = [this.contacts.length + Math.min(ENOUGH, limit), performance.now() + PATIENCE_MS]
+    do await this.#readPage({limit})
+    while (this.next && this.contacts.length < goal && performance.now() < deadline && isWanted())
+  }
+
+  /** Reads all contacts of a new search, which the audit log records as an export. @param {() => boolean} isWanted */
+  async readForExport(isWanted) {
+    do await this.#readPage({limit: EXPORT_PAGE_SIZE, export: true})
+    while (this.next && this.contacts.length < EXPORT_MAX && isWanted())
+  }
+}

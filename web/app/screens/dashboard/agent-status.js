@@ -1,0 +1,62 @@
+/** Groups and labels the states of agents. */
+import {nameOf, t} from '../../core/i18n.js'
+
+/**
+ * @typedef {{state: string, site?: string | null, reason?: string | null, reason_kind?: string | null}} Activity
+ * @typedef {{id: string, name: string, names?: Record<string, string>}} ReasonCode
+ */
+
+/** Each group with its tone, in display order. */
+const TONES = /** @type {const} */ ({
+  'on-contact': 'accent',
+  'wrap-up': 'violet',
+  available: 'good',
+  break: 'warn',
+  'not-ready': 'neutral',
+  missed: 'bad',
+  unreachable: 'bad',
+  'out-of-service': 'neutral',
+  offline: 'neutral',
+})
+
+/** @typedef {keyof typeof TONES} AgentGroup */
+
+export const AGENT_GROUPS = /** @type {AgentGroup[]} */ (Object.keys(TONES))
+
+const CONTACT_STATES = ['talking', 'writing', 'connecting', 'ringing', 'on-hold']
+const AUTOMATIC_REASONS = ['phone-off', 'other-call', 'logged-in']
+
+/**
+ * Returns an agent's group. An agent who is ready at a site that is out of service gets no contacts.
+ * @param {Activity} agent
+ * @param {{site: string, state: string}[]} [sites]
+ * @returns {AgentGroup}
+ */
+export function agentGroup({state, site, reason_kind: kind}, sites = []) {
+  if (CONTACT_STATES.includes(state)) return 'on-contact'
+  if (state === 'wrap-up' || state === 'unreachable' || state === 'offline') return state
+  if (state === 'ready') {
+    return sites.some(other => other.site === site && other.state !== 'active') ? 'out-of-service' : 'available'
+  }
+  if (kind === 'rona') return 'missed'
+  return kind === 'said' || kind === 'supervisor' ? 'break' : 'not-ready'
+}
+
+/** @param {AgentGroup} group */
+export const groupStatus = group => ({group, tone: TONES[group], label: t(`status-agent-${group}`)})
+
+/**
+ * Returns an agent's group and tone, with the most specific label: the activity, or a break's reason.
+ * @param {Activity} agent
+ * @param {{sites?: {site: string, state: string}[], reasons?: ReasonCode[]}} centre
+ */
+export function agentStatus(agent, {sites, reasons = []}) {
+  const status = groupStatus(agentGroup(agent, sites))
+  if (status.group === 'on-contact') return {...status, label: t(`status-activity-${agent.state}`)}
+  if (status.group === 'break' && agent.reason) {
+    const code = reasons.find(({id}) => id === agent.reason)
+    return {...status, label: code ? nameOf(code) : agent.reason}
+  }
+  const isExplained = status.group === 'not-ready' && AUTOMATIC_REASONS.includes(agent.reason_kind ?? '')
+  return isExplained ? {...status, label: t(`status-reason-${agent.reason_kind}`)} : status
+}

@@ -1,0 +1,64 @@
+/** Filters, groups and ranks agents. */
+import {AGENT_GROUPS, agentGroup, groupStatus} from '../agent-status.js'
+import {servedQueues} from '../centre.js'
+
+/** @typedef {import('../centre.js').Centre} Centre @typedef {import('../centre.js').Agent} Agent */
+
+/** Ignores case, accents and the kind of apostrophe. @param {string} text */
+const fold = text => text.normalize('NFD').replace(/[\p{M}'’ʼ]/gu, '').toLowerCase()
+
+/** Applies the parameters `team`, `site`, `queue`, `state` and `text`. @param {Centre} centre @param {URLSearchParams} query */
+export function filterAgents({agents, sites}, query) {
+  const [team, site, queue, state] = ['team', 'site', 'queue', 'state'].map(name => query.get(name))
+  const words = fold(query.get('text') ?? '').split(/\s+/).filter(Boolean)
+  return agents.filter(
+    agent =>
+      (!team || agent.teams.includes(team)) &&
+      (!site || (agent.site ?? agent.home_site) === site) &&
+      (!queue || servedQueues(agent).includes(queue)) &&
+      (!state || agentGroup(agent, sites) === state) &&
+      words.every(word => fold(`${agent.name} ${agent.agent}`).includes(word)),
+  )
+}
+
+/** Counts the agents of every group, in display order. @param {Pick<Centre, 'sites'>} centre @param {Agent[]} agents */
+export function countByGroup({sites}, agents) {
+  const counts = new Map(AGENT_GROUPS.map(group => [group, 0]))
+  for (const agent of agents) {
+    const group = agentGroup(agent, sites)
+    counts.set(group, (counts.get(group) ?? 0) + 1)
+  }
+  return [...counts].map(([group, value]) => ({...groupStatus(group), value}))
+}
+
+/** Returns each team's members, ordered by team. An agent may be in several teams. @param {Agent[]} agents */
+export function groupByTeam(agents) {
+  /** @type {Map<string, Agent[]>} */
+  const teams = new Map()
+  for (const agent of agents) {
+    for (const team of agent.teams) {
+      if (!teams.has(team)) teams.set(team, [])
+      teams.get(team)?.push(agent)
+    }
+  }
+  return [...teams].sort(([one], [other]) => one.localeCompare(other))
+}
+
+/** Returns whether the current activity has lasted unusually long. @param {Pick<Centre, 'time'>} centre @param {Agent} agent */
+export const isLong = ({time}, {long_from: from}) => from !== null && Date.parse(from) <= time
+
+/**
+ * Returns up to `limit` agents to watch: those who need attention, then the longest contacts.
+ * @param {Pick<Centre, 'time' | 'sites'>} centre
+ * @param {Agent[]} agents
+ * @param {number} limit
+ */
+export function watchList(centre, agents, limit) {
+  const ranked = agents.flatMap(agent => {
+    const group = agentGroup(agent, centre.sites)
+    const isFlagged = isLong(centre, agent) || group === 'missed'
+    return isFlagged || group === 'on-contact' ? [{agent, isFlagged, since: Date.parse(agent.since ?? '')}] : []
+  })
+  ranked.sort((one, other) => Number(other.isFlagged) - Number(one.isFlagged) || one.since - other.since)
+  return {needsAttention: ranked[0]?.isFlagged ?? false, watched: ranked.slice(0, limit).map(({agent}) => agent)}
+}

@@ -1,0 +1,104 @@
+/** Loads today's states of the agents on the screen, a few at a time. */
+import {get} from '../../../core/api.js'
+import {t} from '../../../core/i18n.js'
+import {agentStatus} from '../agent-status.js'
+import {apiPath} from '../shared.js'
+
+/**
+ * @typedef {import('../centre.js').Agent} Agent
+ * @typedef {object} StateRecord
+ * @property {string} state
+ * @property {string | null} reason
+ * @property {string | null} reason_kind
+ * @property {string | null} set_by
+ * @property {string} began_at
+ * @property {string | null} ended_at
+ */
+
+const CONCURRENT_READS = 2
+const LIFETIME_MS = 120_000
+const RETRY_MS = 15_000
+
+/** Changes when the agent's presence does. Contacts do not end a recorded state. @param {Agent} agent */
+const presenceOf = ({state, reason_kind: kind, reason}) =>
+  state === 'offline' || state === 'unreachable' ? state : `${kind}:${reason}`
+
+/** @param {string} agent */
+async function readStates(agent) {
+  /** @type {StateRecord[]} */
+  const states = []
+  let after
+  do {
+    /** @type {{states: StateRecord[], next: string | null}} */
+    const page = await get(`${apiPath('agents', agent)}/states`, {limit: '1000', ...(after ? {after} : {})})
+    states.push(...page.states)
+    after = page.next
+  } while (after)
+  return states
+}
+
+/** Converts records into the spans of a timeline. @param {import('../centre.js').Centre} centre @param {StateRecord[]} records */
+export const toSpans = ({reasons, time}, records) =>
+  records.map(record => {
+    const {label, tone} = agentStatus(record, {reasons})
+    return {
+      from: Date.parse(record.began_at),
+      to: record.ended_at ? Date.parse(record.ended_at) : time,
+      // A ready period includes its contacts, so it is not labelled "Available".
+      label: record.state === 'ready' ? t('dashboard-ready-or-busy') : label,
+      tone,
+      setBy: record.set_by,
+    }
+  })
+
+export class StateHistories {
+  /** @type {Map<string, {records?: StateRecord[], presence: string, expiry: number}>} */
+  #entries = new Map()
+  /** @type {Agent[]} */
+  #wanted = []
+  #reading = 0
+  #onLoad
+  #signal
+
+  /** @param {() => void} onLoad @param {AbortSignal} signal */
+  constructor(onLoad, signal) {
+    this.#onLoad = onLoad
+    this.#signal = signal
+  }
+
+  /** Returns an agent's records, or undefined until they are loaded. @param {string} agent */
+  get(agent) {
+    return this.#entries.get(agent)?.records
+  }
+
+  /** Sets the agents whose records are kept current. @param {Agent[]} agents */
+  want(agents) {
+    this.#wanted = agents
+    const canRead = !document.hidden && this.#reading < CONCURRENT_READS
+    if (canRead && agents.some(agent => this.#isStale(agent))) this.#readStale()
+  }
+
+  /** @param {Agent} agent */
+  #isStale(agent) {
+    const entry = this.#entries.get(agent.agent)
+    return entry?.presence !== presenceOf(agent) || entry.expiry < performance.now()
+  }
+
+  async #readStale() {
+    this.#reading += 1
+    for (;;) {
+      const agent = this.#wanted.find(it => this.#isStale(it))
+      if (!agent || this.#signal.aborted) break
+      const entry = {records: this.get(agent.agent), presence: presenceOf(agent), expiry: performance.now() + LIFETIME_MS}
+      this.#entries.set(agent.agent, entry)
+      try {
+        entry.records = await readStates(agent.agent)
+      } catch {
+        // The timeline shows no data rather than an outdated state.
+        Object.assign(entry, {records: undefined, expiry: performance.now() + RETRY_MS})
+      }
+    }
+    this.#reading -= 1
+    if (!this.#signal.aborted) this.#onLoad()
+  }
+}

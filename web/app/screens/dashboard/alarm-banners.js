@@ -1,0 +1,139 @@
+/** Alarms as banners, each with Acknowledge and a next step. */
+import {change, get} from '../../core/api.js'
+import {h, icon, patch} from '../../core/dom.js'
+import {nameOf, t} from '../../core/i18n.js'
+import {openDialog} from '../../components/dialog.js'
+import {field} from '../../components/field.js'
+import {announce, toast, toastError} from '../../components/toast.js'
+import {button} from '../../components/widgets.js'
+import {notices} from './notices.js'
+import {canRebalance, isOnDuty} from './scope.js'
+import {apiPath, formValue, repeat, urlOf} from './shared.js'
+import {applyOption} from './workforce/apply-option.js'
+import {describeEffects, optionTitle} from './workforce/options.js'
+
+/**
+ * @typedef {import('./notices.js').Notice} Notice
+ * @typedef {import('./index.js').ActionContext} ActionContext
+ * @typedef {import('../../api-types.js').RebalancingOption} Option
+ */
+
+const SHOWN_MAX = 2
+/** A recommendation takes a node seconds to simulate, so it is reused for this long. */
+const RECOMMENDATION_LIFETIME_MS = 30_000
+const NOTE_LENGTH_MAX = 200
+/** The administration page that resolves an alarm, by the prefix of its id. */
+const ADMIN_PAGES = {webhook: 'webhooks', calendar: 'hours', 'api-key': 'keys'}
+
+/** @param {Notice} notice @param {string | null} note */
+async function acknowledge({alarms, title}, note) {
+  await Promise.all(alarms.map(({id}) => change('POST', `${apiPath('alarms', id)}/acknowledge`, {note})))
+  toast(t('dashboard-acknowledged'), {detail: title})
+}
+
+/** Explains an alarm, and lets the duty staff leave a handover note. @param {ActionContext} context @param {Notice} notice */
+function openDetails({user, signal}, notice) {
+  const meanings = notice.alarms.map(({meaning, meanings}) => h('p', null, nameOf({name: meaning, names: meanings})))
+  const note = field({
+    label: t('dashboard-handover-note'),
+    name: 'note',
+    value: notice.alarms.find(alarm => alarm.note)?.note ?? '',
+    maxlength: NOTE_LENGTH_MAX,
+  })
+  const form = isOnDuty(user) && {
+    submitLabel: t('dashboard-acknowledge'),
+    onSubmit: (/** @type {HTMLFormElement} */ filled) => acknowledge(notice, formValue(filled, 'note') || null),
+  }
+  openDialog({title: notice.title, subtitle: notice.detail, body: [...meanings, form && note], signal, ...form})
+}
+
+/** @param {string} label @param {string} href */
+const stepLink = (label, href) => h('a', {class: 'btn btn--primary', href}, label, icon('arrow-right'))
+
+/** @param {ActionContext} context @param {Notice} notice @param {Option | undefined} option */
+function nextStep(context, {queue, site, alarms}, option) {
+  if (option) {
+    const label = option.agents.length ? t('dashboard-review-move') : t('dashboard-review-change')
+    return button(label, {kind: 'primary', onclick: () => applyOption(context, option)})
+  }
+  if (queue) return stepLink(t('dashboard-find-agents'), urlOf('/floor/agents', {queue: queue.agents.not_ready ? queue.queue : null}))
+  if (site) return stepLink(t('dashboard-open-incidents'), '/floor/incidents')
+  const page = Object.entries(ADMIN_PAGES).find(([prefix]) => alarms[0]?.id.startsWith(prefix))?.[1]
+  return page && context.user.roles.includes('admin') ? stepLink(t('dashboard-open-settings'), `/admin/${page}`) : null
+}
+
+/** @param {ActionContext} context @param {Notice} notice @param {Option | undefined} option */
+function noticeBanner(context, notice, option) {
+  const centre = context.live.current
+  const isNew = isOnDuty(context.user) && notice.alarms.some(alarm => !alarm.acknowledged_by)
+  return h(
+    'div',
+    {key: notice.key, class: `banner is-${notice.tone}`, role: 'group', 'aria-label': notice.title},
+    icon('alert'),
+    h('div', {class: ['lines', !option && 'grow']}, h('b', {class: 'banner__title'}, notice.title), h('small', {class: 'num'}, notice.detail)),
+    option &&
+      h(
+        'div',
+        {class: 'lines banner__advice'},
+        h('b', null, t('dashboard-recommended', {action: optionTitle(centre, option)})),
+        h('small', null, describeEffects(centre, option)),
+      ),
+    h(
+      'div',
+      {key: 'actions', class: 'row row--wrap banner__actions'},
+      notice.alarms.length > 0 && button(t('dashboard-details'), {key: 'details', kind: 'ghost', onclick: () => openDetails(context, notice)}),
+      isNew && button(t('dashboard-acknowledge'), {key: 'acknowledge', onclick: () => acknowledge(notice, null).catch(toastError)}),
+      nextStep(context, notice, option),
+    ),
+  )
+}
+
+/** Builds the list of banners, which stays current until the context's signal is aborted. @param {ActionContext} context */
+export function alarmBanners(context) {
+  const {live, user, signal} = context
+  const element = h('section', {class: 'stack alarm-banners', 'aria-label': t('dashboard-alarms')})
+  let isExpanded = false
+  /** @type {Set<string>} */
+  let announced = new Set()
+  /** @type {{queue: string, option?: Option, expiry: number} | undefined} */
+  let advice
+
+  function render() {
+    const all = notices(live.current)
+    const fresh = all.filter(({key, tone}) => tone === 'bad' && !announced.has(key))
+    if (fresh.length) announce(fresh.map(({title}) => title).join('. '))
+    announced = new Set(all.filter(({tone}) => tone === 'bad').map(({key}) => key))
+    const optionFor = (/** @type {Notice} */ {queue}) => (queue && queue.queue === advice?.queue ? advice.option : undefined)
+    const toggle = () => {
+      isExpanded = !isExpanded
+      render()
+    }
+    const label = isExpanded ? t('dashboard-fewer-alarms') : t('dashboard-more-alarms', {count: all.length - SHOWN_MAX})
+    element.hidden = !all.length
+    patch(
+      element,
+      ...all.slice(0, isExpanded ? undefined : SHOWN_MAX).map(notice => noticeBanner(context, notice, optionFor(notice))),
+      all.length > SHOWN_MAX && button(label, {key: 'toggle', small: true, 'aria-expanded': String(isExpanded), onclick: toggle}),
+    )
+  }
+
+  async function refreshAdvice() {
+    const queue = notices(live.current).find(notice => notice.queue)?.queue?.queue
+    if (!queue || (queue === advice?.queue && performance.now() < advice.expiry)) return
+    // Without a recommendation, the banner leads to the agents instead.
+    const response = await get('/v1/rebalancing', {queue}, {slow: true}).catch(() => null)
+    const option = response?.options.find((/** @type {Option} */ it) => it.recommended)
+    advice = {queue, option, expiry: performance.now() + RECOMMENDATION_LIFETIME_MS}
+  }
+
+  live.watch(() => {
+    // A move makes the recommendation obsolete.
+    const isApplied = advice?.option?.action === 'move' && live.current.agents.some(
+      ({agent, moved}) => moved && Object.hasOwn(moved.queues, advice?.queue ?? '') && advice?.option?.agents.includes(agent),
+    )
+    if (isApplied && advice) advice.option = undefined
+    render()
+  }, signal)
+  if (canRebalance(user)) repeat(refreshAdvice, 1_000, signal)
+  return element
+}

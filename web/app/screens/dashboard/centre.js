@@ -1,0 +1,105 @@
+/** The live state of the centre, assembled from the gateway's dashboard stream. */
+import {get} from '../../core/api.js'
+import {stream} from '../../core/live.js'
+import {Store} from '../../core/store.js'
+
+/**
+ * @typedef {import('../../api-types.js').DashboardSnapshot} Snapshot
+ * @typedef {import('../../api-types.js').DashboardAgents} AgentChanges
+ * @typedef {import('../../api-types.js').DashboardAgent} Agent
+ * @typedef {import('../../api-types.js').DashboardQueue} Queue
+ * @typedef {import('./agent-status.js').ReasonCode} ReasonCode
+ * @typedef {Snapshot & {agents: Agent[], reasons: ReasonCode[], time: number}} Centre
+ *   `time` is `as_of` in milliseconds. Durations are measured against it, so they stop with stale data.
+ * @typedef {{readonly current: Centre, watch(render: (centre: Centre) => void, signal: AbortSignal): void}} LiveCentre
+ */
+
+/**
+ * Appends the id to each name that is not unique.
+ * @template {{name: string}} T
+ * @param {T[]} items
+ * @param {(item: T) => string} idOf
+ */
+export function withDistinctNames(items, idOf) {
+  /** @type {Map<string, number>} */
+  const counts = new Map()
+  for (const {name} of items) counts.set(name, (counts.get(name) ?? 0) + 1)
+  return items.map(item => (counts.get(item.name) === 1 ? item : {...item, name: `${item.name} (${idOf(item)})`}))
+}
+
+/** Accumulates `agents` events. A `snapshot` event publishes them, so a half-received update is never shown. */
+export class CentreBuilder {
+  /** @type {Map<string, Agent>} */
+  #agents = new Map()
+  /** @type {ReasonCode[]} */
+  reasons = []
+
+  /** @param {AgentChanges} changes */
+  applyAgents({reset, changed, removed}) {
+    if (reset) this.#agents.clear()
+    for (const id of removed) this.#agents.delete(id)
+    for (const agent of changed) this.#agents.set(agent.agent, agent)
+  }
+
+  /** @param {Snapshot} snapshot @returns {Centre} */
+  build(snapshot) {
+    return {
+      ...snapshot,
+      queues: withDistinctNames(snapshot.queues, ({queue}) => queue),
+      sites: withDistinctNames(snapshot.sites, ({site}) => site),
+      agents: withDistinctNames([...this.#agents.values()], ({agent}) => agent),
+      reasons: this.reasons,
+      time: Date.parse(snapshot.as_of ?? '') || 0,
+    }
+  }
+}
+
+/**
+ * Subscribes to the stream until `signal` is aborted. Resolves with the first snapshot.
+ * @param {AbortSignal} signal
+ * @returns {Promise<LiveCentre>}
+ */
+export function watchCentre(signal) {
+  const builder = new CentreBuilder()
+  get('/seat/choices').then(
+    ({reasons}) => Object.assign(builder, {reasons}),
+    // Breaks are then labelled with their ids.
+    () => {},
+  )
+  return new Promise(resolve => {
+    /** @type {Store<{centre: Centre}> | undefined} */
+    let shared
+    const snapshot = (/** @type {Snapshot} */ data) => {
+      const centre = builder.build(data)
+      if (shared) return shared.set({centre})
+      const created = new Store({centre})
+      shared = created
+      resolve({
+        get current() {
+          return created.state.centre
+        },
+        watch: (render, until) => created.watch(state => render(state.centre), until),
+      })
+    }
+    stream('/v1/dashboard', {agents: changes => builder.applyAgents(changes), snapshot}, signal)
+  })
+}
+
+/** @param {Pick<Centre, 'queues'>} centre @param {string} id */
+export const queueName = ({queues}, id) => queues.find(({queue}) => queue === id)?.name ?? id
+/** @param {Pick<Centre, 'sites'>} centre @param {string} id */
+export const siteName = ({sites}, id) => sites.find(({site}) => site === id)?.name ?? id
+/** @param {Pick<Centre, 'agents'>} centre @param {string | null | undefined} id */
+export const findAgent = ({agents}, id) => agents.find(({agent}) => agent === id)
+/** Returns an agent's name, or the id of any other principal. @param {Pick<Centre, 'agents'>} centre @param {string} id */
+export const personName = (centre, id) => findAgent(centre, id)?.name ?? id
+/** Returns the queues that an agent serves now. @param {Agent} agent */
+export const servedQueues = ({queues, moved}) => (moved ? Object.keys(moved.queues) : queues)
+/** Returns an agent's time in the current state. @param {Centre} centre @param {Agent} agent */
+export const timeInState = ({time}, {since}) => (since ? Math.max(0, time - Date.parse(since)) : null)
+/** @param {Pick<Centre, 'queues'>} centre */
+export const queueOptions = ({queues}) => queues.map(({queue, name}) => ({value: queue, label: name}))
+/** @param {Pick<Centre, 'sites'>} centre */
+export const siteOptions = ({sites}) => sites.map(({site, name}) => ({value: site, label: name}))
+/** @param {Pick<Centre, 'agents'>} centre */
+export const teamsOf = ({agents}) => [...new Set(agents.flatMap(({teams}) => teams))].sort()

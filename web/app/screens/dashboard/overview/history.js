@@ -1,0 +1,37 @@
+/** Today's intervals, last week's figures and the forecast. They change slowly, so they are polled. */
+import {get} from '../../../core/api.js'
+import {Store} from '../../../core/store.js'
+import {repeat} from '../shared.js'
+
+/**
+ * @typedef {import('../../../api-types.js').ReportRow} ReportRow
+ * @typedef {object} History
+ * @property {ReportRow[] | null} intervals Null until loaded.
+ * @property {unknown} error Why the intervals could not be refreshed.
+ * @property {ReportRow[]} totals With last week's figures as `earlier`.
+ * @property {import('../../../api-types.js').StaffingRow[]} forecast
+ */
+
+const REPORT_INTERVAL_MS = 60_000
+const FORECAST_INTERVAL_MS = 600_000
+
+/** @param {AbortSignal} signal */
+export function watchHistory(signal) {
+  const history = new Store(/** @type {History} */ ({intervals: null, error: null, totals: [], forecast: []}))
+  const readReports = async () => {
+    try {
+      history.set({intervals: (await get('/v1/reports/queues', {by: '30m'}, {slow: true})).rows, error: null})
+      history.set({totals: (await get('/v1/reports/queues', {compare_days: '7'}, {slow: true})).rows})
+    } catch (error) {
+      history.set({error, totals: []})
+    }
+  }
+  const readForecast = async () => {
+    // Scoped users and islands have no forecast, and the chart is complete without one.
+    const plan = await get('/v1/staffing-plan', {}, {slow: true}).catch(() => null)
+    history.set({forecast: plan?.history_days ? plan.rows : []})
+  }
+  repeat(readReports, REPORT_INTERVAL_MS, signal)
+  repeat(readForecast, FORECAST_INTERVAL_MS, signal)
+  return history
+}

@@ -1,0 +1,118 @@
+/** The row of key figures for today. */
+import {sparkline} from '../../../charts/sparkline.js'
+import {h, icon} from '../../../core/dom.js'
+import {formatDuration, formatNumber, formatPercent, formatSpan} from '../../../core/format.js'
+import {t} from '../../../core/i18n.js'
+import {statTile} from '../../../components/widgets.js'
+import {queueStatus} from '../queue-status.js'
+import {ratio, sum, urlOf} from '../shared.js'
+import {commonTarget, keyFigures} from './figures.js'
+
+/**
+ * @typedef {ReturnType<typeof keyFigures>} Figures
+ * @typedef {object} KpiInputs
+ * @property {import('../centre.js').Centre} centre
+ * @property {import('../centre.js').Queue[]} queues The queues that the filter selects.
+ * @property {string | null} queue The filter.
+ * @property {Partial<Figures>[]} intervals
+ * @property {Figures | null} lastWeek The same part of the day, seven days earlier.
+ * @property {number[]} backlogs Recent numbers of waiting contacts.
+ */
+
+const TREND_INTERVALS = 12
+
+/**
+ * Describes the change since last week. A rise is bad unless the figure `isNeutral`.
+ * @param {number | null} value
+ * @param {number | null | undefined} before
+ * @param {(difference: number) => string} format
+ */
+function comparison(value, before, format, isNeutral = false) {
+  if (value === null || before == null) return t('dashboard-today')
+  const isUp = value >= before
+  const tone = isNeutral || value === before ? 'neutral' : isUp ? 'bad' : 'good'
+  const delta = h(
+    'span',
+    {class: `delta is-${tone}`},
+    icon(isUp ? 'arrow-up' : 'arrow-down', 'icon--sm'),
+    h('span', {class: 'visually-hidden'}, isUp ? '+' : '−'),
+    format(Math.abs(value - before)),
+  )
+  return h('span', {class: 'row kpi-note'}, delta, h('span', {class: 'truncate'}, t('dashboard-vs-last-week')))
+}
+
+/** @param {KpiInputs['queues']} queues */
+function targetNote(queues) {
+  const target = commonTarget(queues)
+  if (target === null) return t('dashboard-today')
+  const [threshold, ...others] = new Set(queues.map(queue => queue.target?.within_ms))
+  const values = {target: formatPercent(target), threshold: formatSpan(threshold)}
+  return others.length ? t('charts-target', values) : t('dashboard-target-within', values)
+}
+
+/** @param {KpiInputs} inputs */
+export function kpiTiles({centre, queues, queue, intervals, lastWeek, backlogs}) {
+  const today = keyFigures(queues.map(it => it.today))
+  const recent = intervals.filter(it => it.offered !== undefined).slice(-TREND_INTERVALS)
+  const trend = (/** @type {keyof Figures} */ name) => sparkline(recent.map(it => it[name]))
+  const contacts = (/** @type {string} */ figure) => urlOf('/contacts', {queue, counted_as: figure})
+  const waiting = sum(queues, it => it.waiting)
+  const tones = queues.filter(it => it.waiting).map(it => queueStatus(it).tone)
+  const backlogTone = /** @type {const} */ (['bad', 'warn']).find(tone => tones.includes(tone))
+  const longest = Math.max(0, ...queues.map(it => it.longest_wait_ms ?? 0))
+  const points = (/** @type {number} */ share) => t('dashboard-points', {points: formatNumber(share * 100, 1)})
+  const growth = (/** @type {number} */ count) => formatPercent(count / (lastWeek?.offered ?? 1))
+  const isBelowTarget = today.serviceLevel !== null && today.serviceLevel < (commonTarget(queues) ?? 0)
+  return [
+    statTile({
+      label: t('dashboard-service-level'),
+      value: formatPercent(today.serviceLevel),
+      tone: isBelowTarget ? 'warn' : undefined,
+      note: targetNote(queues),
+      chart: trend('serviceLevel'),
+      href: contacts('offered'),
+    }),
+    statTile({
+      label: t('dashboard-in-queue'),
+      value: formatNumber(waiting),
+      tone: backlogTone,
+      note: waiting ? t('dashboard-longest-wait-is', {wait: formatDuration(longest)}) : t('dashboard-none-waiting'),
+      chart: sparkline(backlogs, {tone: backlogTone}),
+    }),
+    statTile({
+      label: t('dashboard-offered'),
+      value: formatNumber(today.offered),
+      note: comparison(today.offered, lastWeek?.offered || null, growth, true),
+      // The running interval is incomplete, and would always look like a drop.
+      chart: sparkline(recent.slice(0, -1).map(it => it.offered)),
+      href: contacts('offered'),
+    }),
+    statTile({
+      label: t('dashboard-abandoned'),
+      value: formatPercent(today.abandonRate, 1),
+      note: comparison(today.abandonRate, lastWeek?.abandonRate, points),
+      chart: trend('abandonRate'),
+      href: contacts('abandoned'),
+    }),
+    statTile({
+      label: t('dashboard-asa'),
+      value: formatDuration(today.asa),
+      note: comparison(today.asa, lastWeek?.asa, formatDuration),
+      chart: trend('asa'),
+      href: contacts('answered'),
+    }),
+    statTile({
+      label: t('dashboard-aht'),
+      value: formatDuration(today.aht),
+      note: comparison(today.aht, lastWeek?.aht, formatDuration),
+      chart: trend('aht'),
+      href: contacts('answered'),
+    }),
+    statTile({
+      label: t('dashboard-occupancy'),
+      value: formatPercent(ratio(centre.handling_ms, centre.handling_ms + centre.available_ms)),
+      note: t('dashboard-all-agents-today'),
+      href: '/floor/agents',
+    }),
+  ]
+}

@@ -1,0 +1,15 @@
+/** Translates the `/floor#view?query` links of earlier releases. */
+
+/** Returns the current URL for a released fragment, or null if it is not one. @param {string} hash */
+export function translateFragment(hash) {
+  const [, view, text] = /^#(now|team|live|states|report|contacts)(?:\?(.*))?$/.exec(hash) ?? []
+  if (!view) return null
+  const query = new URLSearchParams(text)
+  const withQuery = (/** @type {string} */ path) => (text ? `${path}?${query}` : path)
+  const [queue, agent] = [query.get('queue'), query.get('agent')]
+  if (view === 'report') return withQuery('/reports')
+  if (view === 'contacts') return withQuery('/contacts')
+  if (view === 'live') return queue ? `/floor/queues/${encodeURIComponent(queue)}` : '/floor'
+  if (view === 'states') return agent ? `/floor/agents/${encodeURIComponent(agent)}` : '/floor/agents'
+  return view === 'team' || text ? withQuery('/floor/agents') : '/floor'
+}

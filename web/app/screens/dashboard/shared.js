@@ -1,0 +1,93 @@
+/** Small pieces that several views of the dashboard share. */
+import {h} from '../../core/dom.js'
+import {t} from '../../core/i18n.js'
+import {setQuery} from '../../core/router.js'
+import {select} from '../../components/field.js'
+import {badge} from '../../components/widgets.js'
+import {agentStatus} from './agent-status.js'
+
+/** @param {string} path @param {Record<string, string | null | undefined>} query Empty values are omitted. */
+export function urlOf(path, query) {
+  const pairs = Object.entries(query).flatMap(([name, value]) => (value ? [[name, value]] : []))
+  return pairs.length ? `${path}?${new URLSearchParams(pairs)}` : path
+}
+
+/** @param {'agents' | 'queues' | 'contacts' | 'alarms'} collection @param {string} id */
+export const apiPath = (collection, id) => `/v1/${collection}/${encodeURIComponent(id)}`
+
+/** Returns the URL of a drawer, keeping the current filters. @param {'agents' | 'queues'} kind @param {string} id */
+export const drawerUrl = (kind, id) => `/floor/${kind}/${encodeURIComponent(id)}${location.search}`
+
+/** Returns the value of a form's control, or '' if it is disabled or absent. @param {HTMLFormElement} form @param {string} name */
+export const formValue = (form, name) => String(new FormData(form).get(name) ?? '').trim()
+
+/** @param {number} part @param {number} whole */
+export const ratio = (part, whole) => (whole ? part / whole : null)
+
+/** @template T @param {T[]} items @param {(item: T) => number} amountOf */
+export const sum = (items, amountOf) => items.reduce((total, item) => total + amountOf(item), 0)
+
+/**
+ * Calls `refresh` now and `intervalMs` after each call has settled, except while the page is hidden.
+ * Unlike `poll`, a failure does not mark the connection as lost: the caller shows it in place.
+ * @param {() => Promise<unknown>} refresh Must not reject.
+ * @param {number} intervalMs
+ * @param {AbortSignal} signal
+ */
+export async function repeat(refresh, intervalMs, signal) {
+  while (!signal.aborted) {
+    if (!document.hidden) await refresh()
+    await new Promise(resolve => setTimeout(resolve, document.hidden ? 1_000 : intervalMs))
+  }
+}
+
+/**
+ * Builds a drop-down list that sets the query parameter `name`.
+ * @param {string} name
+ * @param {{value: string, label: string}[]} options
+ * @param {URLSearchParams} query
+ */
+export function queryFilter(name, options, query) {
+  const value = query.get(name) ?? ''
+  const unlisted = value && !options.some(option => option.value === value) ? [{value, label: value}] : []
+  return select([{value: '', label: t(`dashboard-all-${name}`)}, ...options, ...unlisted], {
+    name,
+    value,
+    'aria-label': t(`dashboard-filter-${name}`),
+    onchange: (/** @type {Event} */ event) =>
+      setQuery({[name]: /** @type {HTMLSelectElement} */ (event.target).value || null}, {replace: true}),
+  })
+}
+
+/** @param {import('./centre.js').Centre} centre @param {import('./centre.js').Agent} agent */
+export function agentBadge(centre, agent) {
+  const {label, tone} = agentStatus(agent, centre)
+  return badge(label, tone, {dot: true})
+}
+
+/** Builds a list of labelled values. Rows without a value are omitted. @param {[string, Node | string | null | undefined | false][]} rows */
+export const factList = rows =>
+  h(
+    'dl',
+    {class: 'facts facts--wide'},
+    ...rows.flatMap(([label, value]) => (value ? [h('dt', null, label), h('dd', null, value)] : [])),
+  )
+
+/**
+ * Builds a short, static table. Columns after the first `textColumns` are right-aligned.
+ * @param {string} label
+ * @param {string[]} headings
+ * @param {(Node | string)[][]} rows
+ */
+export function plainTable(label, headings, rows, textColumns = 1) {
+  const align = (/** @type {number} */ index) => index >= textColumns && 'num'
+  const cell = (/** @type {Node | string} */ content, /** @type {number} */ index) =>
+    index ? h('td', {class: align(index)}, content) : h('th', {scope: 'row'}, content)
+  const head = h('tr', null, ...headings.map((text, index) => h('th', {scope: 'col', class: align(index)}, text)))
+  const body = rows.map(cells => h('tr', null, ...cells.map(cell)))
+  return h(
+    'div',
+    {class: 'table-wrap', tabindex: 0, role: 'group', 'aria-label': label},
+    h('table', {class: 'table'}, h('thead', null, head), h('tbody', null, ...body)),
+  )
+}

@@ -1,0 +1,143 @@
+/** What-if: simulates a past or a forecast day without and with changes. */
+import {now, post} from '../../../core/api.js'
+import {h, patch} from '../../../core/dom.js'
+import {addDays, dayOf, formatDuration, formatNumber, formatPercent, formatTime, joinParts, timeZone} from '../../../core/format.js'
+import {t} from '../../../core/i18n.js'
+import {FieldError, openDialog} from '../../../components/dialog.js'
+import {field, setFieldError, validate} from '../../../components/field.js'
+import {announce} from '../../../components/toast.js'
+import {button, card, emptyState, loadingState, statTile} from '../../../components/widgets.js'
+import {queueName} from '../centre.js'
+import {plainTable} from '../shared.js'
+import {levelChange} from './options.js'
+import {CHANGE_FIELDS, changeFields, describeChange, periodFields, periodOf, toChange} from './scenario.js'
+import {failureState, incompleteNotice} from './states.js'
+
+/** @typedef {import('../../../api-types.js').WhatIfResult} WhatIfResult @typedef {WhatIfResult['rows'][number]} Row */
+
+const CHANGES_MAX = 16
+
+/** @param {HTMLFormElement} form */
+const valuesOf = form => Object.fromEntries([...new FormData(form)].map(([name, value]) => [name, String(value)]))
+
+/** Returns a tone only if the change in service level exceeds the simulation's noise. @param {Row} row */
+export function changeTone({before, after, margin}) {
+  const difference = after.service_level - before.service_level
+  if (Math.abs(difference) <= Math.max(margin, 0.005)) return undefined
+  return difference > 0 ? 'good' : 'bad'
+}
+
+/** @param {string} title @param {string} heading @param {Row[]} rows @param {(row: Row) => string} labelOf */
+function comparisonCard(title, heading, rows, labelOf) {
+  const cells = rows.map(row => {
+    const [{before, after}, tone] = [row, changeTone(row)]
+    return [
+      labelOf(row),
+      `${formatNumber(Math.round(before.contacts))} → ${formatNumber(Math.round(after.contacts))}`,
+      h('span', {class: tone && `toned is-${tone}`}, levelChange(before.service_level, after.service_level)),
+      `${formatPercent(before.abandoned, 1)} → ${formatPercent(after.abandoned, 1)}`,
+      `${formatDuration(before.asa_ms)} → ${formatDuration(after.asa_ms)}`,
+    ]
+  })
+  const headings = [heading, ...['offered', 'service-level', 'abandoned', 'asa'].map(id => t(`dashboard-${id}`))]
+  return card({title, subtitle: t('dashboard-without-with')}, plainTable(title, headings, cells))
+}
+
+/** @param {import('../centre.js').Centre} centre @param {WhatIfResult} result */
+function resultView(centre, result) {
+  const [all, ...groups] = result.rows
+  if (!all?.before.contacts) return [emptyState({icon: 'calendar', title: t('dashboard-nothing-to-simulate')})]
+  const {before, after, actual, margin} = all
+  const baseline = (/** @type {string} */ value) => t('dashboard-baseline-is', {value})
+  const basis = joinParts([
+    t(`dashboard-shifts-${result.shifts}`),
+    t('dashboard-margin', {points: formatNumber(margin * 100, 1)}),
+    actual && t('dashboard-actual-level', {level: formatPercent(actual.service_level)}),
+    timeZone(),
+  ])
+  return [
+    incompleteNotice(result),
+    h(
+      'div',
+      {class: 'stats'},
+      statTile({label: t('dashboard-service-level'), value: formatPercent(after.service_level), tone: changeTone(all), note: baseline(formatPercent(before.service_level))}),
+      statTile({label: t('dashboard-abandoned'), value: formatPercent(after.abandoned, 1), note: baseline(formatPercent(before.abandoned, 1))}),
+      statTile({label: t('dashboard-asa'), value: formatDuration(after.asa_ms), note: baseline(formatDuration(before.asa_ms))}),
+      statTile({label: t('dashboard-offered'), value: formatNumber(Math.round(after.contacts)), note: baseline(formatNumber(Math.round(before.contacts)))}),
+    ),
+    h('small', null, basis),
+    comparisonCard(t('dashboard-by-queue'), t('dashboard-queue'), groups.filter(row => row.queue), row => queueName(centre, row.queue ?? '')),
+    comparisonCard(t('dashboard-by-hour'), t('dashboard-interval'), groups.filter(row => row.from_ms), row => formatTime(row.from_ms ?? 0)),
+  ]
+}
+
+/** @param {import('./index.js').TabContext} context */
+export function mountWhatIf({page, live, signal}) {
+  /** @type {{title: string, detail: string, change: object}[]} */
+  let changes = []
+  let latest = 0
+  const [list, result] = [h('div', {class: 'stack'}), h('div', {class: 'stack'})]
+
+  /** A result never stays beside a scenario that it does not belong to. */
+  function resetResult() {
+    latest += 1
+    patch(result, emptyState({icon: 'bolt', title: t('dashboard-what-if-empty'), detail: t('dashboard-what-if-hint')}))
+  }
+
+  /** @param {typeof changes} next */
+  function setChanges(next) {
+    changes = next
+    const items = changes.map(item => {
+      const remove = () => setChanges(changes.filter(other => other !== item))
+      return h(
+        'li',
+        null,
+        h('span', {class: 'lines grow'}, h('b', null, item.title), h('small', null, item.detail)),
+        button(t('dashboard-remove-change', {change: item.title}), {icon: 'close', iconOnly: true, small: true, kind: 'ghost', onclick: remove}),
+      )
+    })
+    const kinds = /** @type {import('./scenario.js').ChangeKind[]} */ (Object.keys(CHANGE_FIELDS))
+    const disabled = changes.length >= CHANGES_MAX
+    const adders = kinds.map(kind => button(t(`dashboard-change-${kind}`), {icon: 'plus', small: true, disabled, onclick: () => addChange(kind)}))
+    patch(list, h('div', {class: 'row row--wrap'}, ...adders), items.length > 0 && h('ul', {class: 'list'}, ...items))
+    resetResult()
+  }
+
+  /** @param {import('./scenario.js').ChangeKind} kind */
+  function addChange(kind) {
+    const title = t(`dashboard-change-${kind}`)
+    const onSubmit = (/** @type {HTMLFormElement} */ filled) => {
+      const values = valuesOf(filled)
+      setChanges([...changes, {title, change: toChange(kind, values), detail: describeChange(live.current, kind, values)}])
+    }
+    openDialog({title, body: changeFields(live.current, kind), submitLabel: t('dashboard-add-change'), onSubmit, signal})
+  }
+
+  /** @param {Event} event */
+  async function simulate(event) {
+    event.preventDefault()
+    if (!validate(form)) return
+    const [values, request] = [valuesOf(form), ++latest]
+    try {
+      const scenario = {date: values.date, ...periodOf(values), changes: changes.map(({change}) => change)}
+      patch(result, loadingState())
+      const response = await post('/v1/what-if', scenario, {slow: true})
+      if (request !== latest) return
+      patch(result, ...resultView(live.current, response))
+      announce(t('dashboard-simulated'))
+    } catch (error) {
+      if (error instanceof FieldError) setFieldError(form, 'to', error.message)
+      else if (request === latest) patch(result, failureState(error))
+    }
+  }
+
+  const day = field({label: t('dashboard-day'), name: 'date', type: 'date', value: addDays(dayOf(now()), 1), required: true})
+  const form = h(
+    'form',
+    {class: 'card__body', novalidate: true, onsubmit: simulate, oninput: resetResult},
+    h('div', {class: 'filters planning-form'}, day, ...periodFields(), button(t('dashboard-simulate'), {kind: 'primary', type: 'submit'})),
+    list,
+  )
+  page.append(card({title: t('dashboard-scenario'), subtitle: t('dashboard-scenario-hint')}, form), result)
+  setChanges([])
+}

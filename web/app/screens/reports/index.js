@@ -1,0 +1,122 @@
+/** The reports screen. The URL holds the subject, the period and the filters. */
+import {banner, button, emptyState, errorState, loadingState, tabs} from '../../components/widgets.js'
+import {now} from '../../core/api.js'
+import {h, patch} from '../../core/dom.js'
+import {joinParts, timeZone} from '../../core/format.js'
+import {t} from '../../core/i18n.js'
+import {setQuery} from '../../core/router.js'
+import {agentStatesView} from './agent-states.js'
+import {loadDirectory} from './directory.js'
+import {dispositionsView} from './dispositions.js'
+import {downloadCsv, exportMenu} from './export.js'
+import {channelOptions, filter, periodMenu, urlOf} from './filters.js'
+import {formatRange, intervalsFor} from './period.js'
+import {Report, STATE_FIGURES, SUBJECTS} from './report.js'
+import {statisticsView} from './statistics.js'
+
+/** @typedef {{content: import('../../core/dom.js').Child, csv: () => import('./export.js').Cell[][]}} View */
+
+const REPEAT_WINDOWS = [1, 3, 7, 14, 30]
+
+/** Returns the agent whose individual states the report lists, if any. @param {Report} report */
+const listedAgent = ({subject, filters}) => (subject === 'states' ? filters.agent : undefined)
+
+/** Loads a report. Returns null if the period has no data. @param {Report} report */
+function loadView(report) {
+  const agent = listedAgent(report)
+  if (agent) return agentStatesView(report, agent)
+  return report.subject === 'dispositions' ? dispositionsView(report) : statisticsView(report)
+}
+
+/** @param {Report} report @param {AbortSignal} signal */
+function filterBar(report, signal) {
+  const {subject, period, directory, filters, kind} = report
+  const options = (/** @type {string[]} */ values, /** @type {string} */ prefix) => values.map(value => ({value, label: t(`reports-${prefix}-${value}`)}))
+  const hasStatistics = subject !== 'dispositions' && !listedAgent(report)
+  const hasIntervals = hasStatistics && (kind !== 'agent' || report.rows !== 'total')
+  const lists = SUBJECTS[subject].filters.map(name => {
+    const choices = name === 'channel' ? channelOptions() : directory.options(name)
+    /** @type {Record<string, null>} */
+    const alsoSet = name === 'queue' ? {team: null, agent: null} : name === 'team' ? {agent: null} : {}
+    return choices.length > 0 && filter(name, filters[name], choices, {alsoSet})
+  })
+  const rows = [
+    {value: 'total', label: t(`reports-filter-${kind}`)},
+    {value: 'interval', label: t('reports-filter-by')},
+    {value: 'both', label: t('reports-rows-both')},
+  ]
+  const windows = REPEAT_WINDOWS.map(count => ({value: String(count), label: t('reports-days', {count})}))
+  const onchange = () => setQuery({compare_days: report.compareDays ? 0 : null})
+  const comparison = h('input', {type: 'checkbox', class: 'switch', checked: report.compareDays > 0, onchange})
+  return [
+    periodMenu(period, signal),
+    hasIntervals && filter('by', report.by, options(intervalsFor(period), 'interval'), {required: true, alsoSet: {rows: report.rows}}),
+    lists,
+    hasStatistics && filter('rows', report.rows, rows, {required: true}),
+    subject === 'queues' && filter('repeat_days', String(report.repeatDays), windows, {required: true}),
+    listedAgent(report) && filter('counted_as', report.stateFigure, options(STATE_FIGURES, 'state')),
+    hasStatistics && h('label', {class: 'row push', key: 'compare'}, comparison, t('reports-compare')),
+  ]
+}
+
+/** @param {Report} report */
+const noData = ({period}) =>
+  emptyState({
+    icon: 'reports',
+    title: t('reports-empty'),
+    detail: t('reports-empty-detail'),
+    action: period.preset !== 'today' && button(t('reports-show-today'), {onclick: () => setQuery({time: 'today', from: null, to: null})}),
+  })
+
+/** @param {import('../../core/router.js').ScreenContext} context */
+export async function mount({root, toolbar, signal, onLocation}) {
+  root.append(loadingState())
+  const directory = await loadDirectory()
+  const subbar = h('div', {class: 'subbar'})
+  const caption = h('p', {class: 'report__caption'})
+  const filters = h('div', {class: 'filters report__filters'})
+  const content = h('div', {class: 'report'}, loadingState())
+  root.replaceChildren(subbar, h('div', {class: 'page'}, caption, filters, content))
+
+  /** @type {Report} */
+  let report
+  /** @type {Promise<View | null>} */
+  let view
+  const title = () => joinParts([t(`reports-subject-${report.subject}`), formatRange(report.period)])
+  const save = async () => {
+    const name = title()
+    downloadCsv(name, (await view)?.csv() ?? [])
+  }
+  // A shared link names its days, so that it shows the same report tomorrow.
+  const url = () => {
+    const {from, to} = report.period
+    return location.origin + urlOf('/reports', {...Object.fromEntries(new URLSearchParams(location.search)), time: null, from, to})
+  }
+  const zone = h('small', {class: 'push truncate'}, t('reports-zone', {zone: timeZone()}))
+  toolbar.append(zone, exportMenu({save, print: () => view.then(() => print()), title, url}))
+
+  /** @param {URLSearchParams} query */
+  async function show(query) {
+    const own = new Report(query, directory, now())
+    report = own
+    const kept = Object.fromEntries(['time', 'from', 'to', 'compare_days'].map(name => [name, query.get(name)]))
+    const links = Object.keys(SUBJECTS).map(subject => ({
+      label: t(`reports-subject-${subject}`),
+      href: urlOf('/reports', {subject, ...kept}),
+      current: subject === own.subject,
+    }))
+    patch(subbar, tabs(t('nav-reports'), links))
+    patch(filters, filterBar(own, signal))
+    patch(caption, joinParts([title(), timeZone()]))
+    content.ariaBusy = 'true'
+    view = loadView(own)
+    const result = await view.then(
+      loaded => [own.isIncomplete && banner({tone: 'warn', title: t('reports-incomplete'), detail: t('reports-incomplete-detail')}), loaded?.content ?? noData(own)],
+      error => errorState(error, () => show(query)),
+    )
+    if (report !== own) return
+    content.replaceChildren(...h('div', null, result).childNodes)
+    content.ariaBusy = 'false'
+  }
+  onLocation(({query}) => show(query))
+}

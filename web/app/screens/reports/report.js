@@ -1,0 +1,103 @@
+/** What a report's URL selects, and the data behind it. */
+import {ApiError, get} from '../../core/api.js'
+import {urlOf} from './filters.js'
+import {parseRow} from './metrics.js'
+import {comparisonOffset, defaultInterval, intervalsFor, periodOf} from './period.js'
+
+/**
+ * @typedef {import('./period.js').Range} Range
+ * @typedef {Partial<Record<'queue' | 'site' | 'team' | 'agent' | 'channel', string>>} Filters
+ * @typedef {{kind: 'queue' | 'agent' | 'site', filters: (keyof Filters)[]}} Subject `kind` is that of the rows.
+ */
+
+/** @type {Record<string, Subject>} */
+export const SUBJECTS = {
+  queues: {kind: 'queue', filters: ['queue', 'channel']},
+  agents: {kind: 'agent', filters: ['team', 'agent', 'channel']},
+  states: {kind: 'agent', filters: ['team', 'agent']},
+  sites: {kind: 'site', filters: ['site', 'channel']},
+  dispositions: {kind: 'queue', filters: ['queue', 'team', 'agent']},
+}
+/** The values of `counted_as` that select agent states instead of contacts. */
+export const STATE_FIGURES = ['at-work', 'breaks', 'not-ready', 'unreachable']
+/** Short enough for most first contacts of the last week to have a result. */
+const REPEAT_DAYS = 3
+
+/** @param {string | null} text @param {number} maximum */
+const parseDays = (text, maximum) => (/^\d+$/.test(text ?? '') && Number(text) <= maximum ? Number(text) : undefined)
+
+export class Report {
+  /** Whether a response said that records may be missing. */
+  isIncomplete = false
+
+  /** @param {URLSearchParams} query @param {import('./directory.js').Directory} directory @param {number} now */
+  constructor(query, directory, now) {
+    this.directory = directory
+    this.now = now
+    this.subject = Object.keys(SUBJECTS).find(name => name === query.get('subject')) ?? 'queues'
+    this.period = periodOf(query, 'previous-7-days', now)
+    this.by = intervalsFor(this.period).find(name => name === query.get('by')) ?? defaultInterval(this.period)
+    // Links of earlier releases select a row per interval and id with `by` alone.
+    this.rows = ['total', 'interval', 'both'].find(name => name === query.get('rows')) ?? (query.has('by') ? 'both' : 'total')
+    /** The offset of the comparison period in days, or 0 for none. */
+    this.compareDays = parseDays(query.get('compare_days'), 400) ?? comparisonOffset(this.period)
+    this.repeatDays = parseDays(query.get('repeat_days'), 31) || REPEAT_DAYS
+    this.stateFigure = STATE_FIGURES.find(name => name === query.get('counted_as'))
+    const {kind, filters} = SUBJECTS[this.subject]
+    /** @type {Filters} */
+    this.filters = Object.fromEntries(filters.flatMap(name => (query.get(name) ? [[name, query.get(name)]] : [])))
+    // Dispositions are counted by queue or by agent, but not by both.
+    this.kind = this.filters.team || this.filters.agent ? 'agent' : kind
+    if (this.kind === 'agent') delete this.filters.queue
+  }
+
+  /** Returns whether the filters include the queue, agent or site `id`. @param {string} id */
+  includes(id) {
+    const {team, [this.kind]: only} = this.filters
+    return (!only || only === id) && (!team || this.directory.isInTeam(id, team))
+  }
+
+  /** @param {string} path @param {Record<string, string | number | undefined>} parameters @returns {Promise<any[]>} */
+  async #read(path, parameters) {
+    const {from, to} = this.period
+    const {rows, incomplete} = await get(path, {from, to, ...parameters}, {slow: true})
+    this.isIncomplete ||= incomplete
+    return rows.filter((/** @type {{id: string}} */ {id}) => this.includes(id))
+  }
+
+  /** @param {Record<string, string | number | undefined>} parameters */
+  async readRows(parameters) {
+    const rows = await this.#read(`/v1/reports/${this.kind}s`, {channel: this.filters.channel, ...parameters})
+    return rows.map(row => parseRow(row, this.directory.reasons))
+  }
+
+  /** Reads rows with their comparison and, for queues, their repeat contacts. @param {string} [by] */
+  async readFullRows(by) {
+    const parameters = {by, compare_days: this.compareDays || undefined}
+    if (this.kind !== 'queue') return this.readRows(parameters)
+    try {
+      return await this.readRows({...parameters, repeat_days: this.repeatDays})
+    } catch (error) {
+      // Repeat contacts need contact records, which may have expired or be too many.
+      if (error instanceof ApiError && error.status === 400) return this.readRows(parameters)
+      throw error
+    }
+  }
+
+  /** @returns {Promise<{id: string, disposition: string | null, contacts: number, resolved: number}[]>} */
+  readDispositions() {
+    return this.#read('/v1/reports/dispositions', {group: this.kind})
+  }
+
+  /**
+   * Returns the URL of the contacts or agent states behind a figure.
+   * @param {string | undefined} countedAs
+   * @param {{id?: string, range?: Range}} [row] The figure's row, unless it is the total.
+   */
+  drillDown(countedAs, {id, range = this.period} = {}) {
+    const values = {...this.filters, ...(id && {[this.kind]: id}), from: range.from, to: range.to, counted_as: countedAs}
+    if (STATE_FIGURES.includes(countedAs ?? '')) return urlOf('/reports', {subject: 'states', ...values})
+    const isRepeat = countedAs === 'repeat' || countedAs === 'resolved'
+    return urlOf('/contacts', {...values, repeat_days: isRepeat && this.repeatDays})
+  }
+}

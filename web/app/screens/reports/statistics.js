@@ -1,0 +1,73 @@
+/** The reports on queues, sites, agents and agent states: tiles, charts and a table. */
+import {stateBar} from '../../charts/bars.js'
+import {card} from '../../components/widgets.js'
+import {h} from '../../core/dom.js'
+import {formatDuration, joinParts} from '../../core/format.js'
+import {t} from '../../core/i18n.js'
+import {STATE_TONES} from './agent-states.js'
+import {heatCard, tiles, volumeCard} from './cards.js'
+import {dispositionsCard} from './dispositions.js'
+import {labelOf, metric, totalOf} from './metrics.js'
+import {earlierRange, formatRange} from './period.js'
+import {byInterval, linesOf, reportCsv, reportTable} from './table.js'
+
+const TRAFFIC_COLUMNS = ['offered', 'answered', 'abandoned', 'rejected', 'service-level', 'asa', 'aht']
+const STATE_PARTS = ['handling', 'available', 'breaks', 'not-ready', 'unreachable']
+/** Each subject's metrics. @type {Record<string, {tiles: string[], columns: string[]}>} */
+const LAYOUTS = {
+  queues: {tiles: ['offered', 'service-level', 'abandon-rate', 'asa', 'aht', 'fcr'], columns: [...TRAFFIC_COLUMNS, 'repeats', 'fcr']},
+  sites: {tiles: ['offered', 'answered', 'service-level', 'abandon-rate', 'asa', 'aht'], columns: TRAFFIC_COLUMNS},
+  agents: {
+    tiles: ['answered', 'aht', 'occupancy', 'transferred', 'declined', 'missed'],
+    columns: ['answered', 'aht', 'transferred', 'declined', 'missed', 'at-work', 'breaks', 'occupancy'],
+  },
+  states: {tiles: [...STATE_PARTS, 'occupancy'], columns: ['at-work', ...STATE_PARTS]},
+}
+const OUTBOUND_COLUMNS = ['dialled', 'reached', 'outbound-talk']
+
+/** @returns {import('./table.js').Column} */
+const stateBarColumn = () => ({
+  id: 'shares',
+  label: t('reports-share'),
+  class: 'report__shares hide-sm',
+  cell: ({sums}) =>
+    stateBar(STATE_PARTS.map(id => ({label: labelOf(metric(id)), value: metric(id).value(sums) ?? 0, tone: STATE_TONES[id]})), {format: formatDuration}),
+})
+
+const stateKey = () =>
+  h('ul', {class: 'legend hide-sm'}, STATE_PARTS.map(id => h('li', null, h('i', {class: `dot is-${STATE_TONES[id]}`}), labelOf(metric(id)))))
+
+/** @param {import('./report.js').Report} report @returns {Promise<import('./index.js').View | null>} */
+export async function statisticsView(report) {
+  const {subject, kind, by, period, compareDays, directory} = report
+  const hasCharts = kind !== 'agent'
+  const rows = await report.readFullRows(report.rows === 'total' ? undefined : by)
+  if (!rows.length) return null
+  // A row per agent and interval is too much to read for sparklines alone.
+  const series = report.rows !== 'total' ? byInterval(report, rows) : hasCharts ? byInterval(report, await report.readRows({by})) : []
+  const total = totalOf(rows)
+  const hasOutbound = subject !== 'states' && (total.sums.calls || total.earlier.calls)
+  const hasRepeats = 'repeats' in total.sums
+  const ids = [...LAYOUTS[subject].columns, ...(hasOutbound ? OUTBOUND_COLUMNS : [])]
+  const metrics = ids.filter(id => hasRepeats || (id !== 'repeats' && id !== 'fcr')).map(metric)
+  const table = reportTable(report, linesOf(report, rows), metrics, subject === 'states' ? [stateBarColumn()] : [])
+  const comparison = compareDays > 0 && t('reports-table-comparison', {range: formatRange(earlierRange(period, compareDays, report.now))})
+  const tableCard = card(
+    {
+      title: t(`reports-table-${report.rows === 'interval' ? 'interval' : kind}`),
+      subtitle: joinParts([t('reports-table-hint'), comparison]),
+      actions: subject === 'states' && stateKey(),
+      class: 'card--table',
+    },
+    table,
+  )
+  const target = kind === 'queue' ? directory.targetOf(rows.map(({id}) => id)) : null
+  return {
+    content: [
+      tiles(report, LAYOUTS[subject].tiles.map(metric), total, series),
+      hasCharts && h('div', {class: 'report__row report__row--charts'}, volumeCard(report, series, target), heatCard(report)),
+      kind === 'queue' ? h('div', {class: 'report__row'}, tableCard, dispositionsCard(report)) : tableCard,
+    ],
+    csv: () => reportCsv(report, table.sortedRows, metrics),
+  }
+}

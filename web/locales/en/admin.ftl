@@ -1,0 +1,369 @@
+## Frame
+
+admin-sections = Administration
+admin-section-people = People
+admin-section-queues = Queues
+admin-section-hours = Hours and holidays
+admin-section-codes = Codes
+admin-section-keys = Keys
+admin-section-webhooks = Webhooks
+admin-section-audit = Audit log
+admin-section-erasure = Erasure
+admin-section-configuration = Configuration
+admin-export = Export configuration
+
+## Shared
+
+admin-setting = Setting
+admin-before = Before
+admin-after = After
+admin-added = Added
+admin-edited = Edited
+admin-all = All
+admin-none = None
+admin-add = Add
+admin-id = ID
+admin-name = Name
+admin-key-name = Name
+admin-actions = Actions
+admin-review = Review changes
+admin-discard = Discard
+admin-copy = Copy
+admin-copied = Copied
+admin-copy-failed = The browser denied access to the clipboard. Copy the selected text yourself.
+admin-shown-once = This is shown only once. Save it before you close this dialog.
+admin-secret-lost = The change was applied, but the response with the secret was lost. Create a new secret.
+admin-change-filters = Change the filters to see more.
+admin-remove-named = Remove { $name }
+admin-choose-or-create = Choose an existing one, or type a new name.
+admin-name-unusable = Enter a name with at least one letter or digit.
+admin-already-listed = This is already in the list.
+admin-queue = Queue
+admin-queues = Queues
+admin-skill = Skill
+admin-skills = Skills
+admin-team = Team
+admin-teams = Teams
+admin-site = Site
+admin-sites = Sites
+admin-role = Role
+admin-roles = Roles
+admin-add-queue = Add queue
+admin-add-skill = Add skill
+admin-add-team = Add team
+admin-add-site = Add site
+
+## Roles
+
+admin-role-agent = Agent
+admin-role-admin = Admin
+admin-role-supervisor = Supervisor
+admin-role-operator = Cluster operator
+admin-role-listener = Listener
+admin-role-viewer = Viewer
+admin-role-ingress = Ingress
+admin-role-gateway = Gateway
+admin-role-wallboard = Wallboard
+admin-role-admin-hint = Manages roles, accounts, keys and settings
+admin-role-supervisor-hint = Manages agents, queues, hours and codes
+admin-role-operator-hint = Manages sites, failover and drills
+admin-role-listener-hint = Plays call recordings
+admin-role-viewer-hint = Reads dashboards, reports and contacts
+admin-role-ingress-hint = Enqueues contacts
+
+## People
+
+admin-person = Person
+admin-filter-by-name = Filter by name
+admin-status = Account
+admin-account = Account
+admin-status-active = Active
+admin-status-invited = Invited
+admin-status-no-password = No password
+admin-status-deactivated = Deactivated
+admin-no-people = No matching people
+admin-people-count = { $count ->
+    [one] { $count } person
+   *[other] { $count } people
+}
+admin-people-shown = People: { $shown } of { $count }
+admin-select-named = Select { $name }
+admin-select-all = Select all
+admin-select-none = Clear selection
+admin-selected = { $count } selected
+admin-import = Import CSV
+admin-add-person = Add person
+admin-remove-person = Remove person
+admin-remove-people = Remove people
+admin-tab-profile = Profile and routing
+admin-tab-access = Access
+admin-tab-history = Change history
+admin-signed-in = Signed in { $time }
+admin-display-name = Display name
+admin-login = Login
+admin-login-hint = Cannot be changed later.
+admin-login-invalid = Use lower-case Latin letters, digits, dots, hyphens and underscores. Begin with a letter or digit.
+admin-login-taken = This is already in use. Choose another.
+admin-is-agent = Handles contacts as an agent
+admin-role-needed = Give this person a role, or make them an agent.
+admin-queues-hint = Priority 1 is served first
+admin-skills-hint = Level 1 to 10
+admin-priority = Priority { $level }
+admin-level = Level { $level }
+admin-queue-grade = Priority
+admin-skill-grade = Level
+admin-level-of-queue = Priority: { $name }
+admin-level-of-skill = Level: { $name }
+admin-channels = Channels
+admin-phone = Phone extension
+admin-chats = Concurrent chats
+admin-scope = Scope
+admin-scope-hint = Limits the roles to these teams, queues and sites. If all are empty, the roles cover the whole centre.
+admin-unsaved = { $count ->
+    [one] { $count } unsaved change
+   *[other] { $count } unsaved changes
+}
+admin-applies-from-next-contact = Routing changes apply from the next contact. Contacts in progress are not affected.
+admin-no-history = No changes in the last { $days } days
+admin-open-in-audit = Open in the audit log
+admin-bulk-actions = Actions
+admin-edit-several = Edit selected people
+admin-operation = Change
+admin-assign-queue = Add to a queue
+admin-remove-queue = Remove from a queue
+admin-assign-skill = Give a skill
+admin-remove-skill = Remove a skill
+admin-assign-team = Add to a team
+admin-remove-team = Remove from a team
+admin-assign-site = Move to a site
+admin-assign-role = Grant a role
+admin-remove-role = Remove a role
+admin-nobody-affected = This changes nothing for the selected people.
+
+## Accounts
+
+admin-password-set = Password set
+admin-invited-until = Invitation expires
+admin-open-sessions = Open sessions
+admin-skipped = Skipped
+admin-and-more = { $names } and { $count } more
+admin-invite = Create invitation
+admin-invite-effect = Each person gets a link with which to set a password. The link works once, for three days.
+admin-reset = Reset password
+admin-reset-effect = The current password stops working and its sessions end. You get a link with which to set a new password.
+admin-deactivate = Deactivate
+admin-deactivate-effect = Sessions end at once, and passwords, keys and certificates are revoked. Queues, roles and history are kept.
+admin-deactivate-done = Accounts deactivated: { $count }
+admin-reactivate = Reactivate
+admin-reactivate-effect = Single sign-on works again. Revoked credentials stay revoked: create an invitation for a new password.
+admin-reactivate-done = Accounts reactivated: { $count }
+admin-invitations-created = { $count ->
+    [one] Invitation created
+   *[other] { $count } invitations created
+}
+admin-invitation-link = Invitation link
+admin-invitation-usage = Send this link to { $name } over a private channel. Anyone who has it can set the password.
+admin-invitations-usage = Send each person their own link over a private channel, then delete the file.
+admin-download-links = Download links
+
+## Keys
+
+admin-api-key = API key
+admin-api-keys = API keys
+admin-api-keys-hint = For integrations. A key has its account’s roles.
+admin-no-api-keys = No API keys
+admin-wallboard-keys = Wallboard keys
+admin-wallboard-keys-hint = For screens that show statistics without a sign-in.
+admin-no-wallboard-keys = No wallboard keys
+admin-create-key = Create API key
+admin-create-wallboard-key = Create wallboard key
+admin-add-service-account = Add service account
+admin-choose-role = Choose at least one role.
+admin-key-name-hint = What uses the key, such as “CRM import”.
+admin-wallboard-name-hint = Where the screen is, such as “Second floor”.
+admin-key-name-invalid = Enter a name of at most 200 bytes.
+admin-validity = Validity
+admin-days = { $days } days
+admin-until-revoked = Until revoked
+admin-created = Created
+admin-expires = Expires
+admin-expired = Expired
+admin-key-effect = Anyone who has the key can act with these roles: { $roles }.
+admin-wallboard-key-effect = The key reads statistics and agents’ states, but no customer data.
+admin-key-created = Key created
+admin-key-usage = Send the key in the header “Authorization: Bearer KEY”.
+admin-wallboard-link = Wallboard link
+admin-wallboard-usage = Open this link once in the screen’s browser. The browser stays signed in.
+admin-revoke = Revoke
+admin-revoke-named = Revoke { $name }
+admin-revoke-key = Revoke key
+admin-revoke-effect = The key stops working at once. This cannot be undone.
+admin-key-revoked = Key revoked
+
+## Webhooks
+
+admin-webhook = Webhook
+admin-webhooks-hint = Webhooks deliver signed contact and agent events to your systems.
+admin-no-webhooks = No webhooks
+admin-no-webhooks-hint = Add one to notify a CRM when a contact closes, for example.
+admin-add-webhook = Add webhook
+admin-save-webhook = Save webhook
+admin-webhook-saved = Webhook saved
+admin-remove-webhook = Remove webhook
+admin-remove-webhook-effect = Events that are still waiting are not delivered.
+admin-webhook-removed = Webhook removed
+admin-webhook-effect = A gateway sends a test event to the receiver. The list shows the result.
+admin-webhook-changed = Someone else has changed this webhook since you opened it. The plan shows which of the current values you would replace.
+admin-url = URL
+admin-url-invalid = Enter a full address, such as https://crm.example/hook.
+admin-url-needs-https = Use HTTPS, or allow the receiver’s private address below.
+admin-addresses = Allowed private addresses
+admin-addresses-hint = Needed only for a receiver in a private network.
+admin-addresses-invalid = Enter IP addresses separated by commas, such as 10.0.0.5.
+admin-events = Events
+admin-events-contact = All contact events
+admin-events-agent = All agent events
+admin-empty-is-all = All, unless you choose some
+admin-send-test = Send test event
+admin-rotate-secret = Rotate secret
+admin-rotate-effect = The receiver cannot verify events until it has the new secret.
+admin-signing-secret = Signing secret
+admin-signing-secret-usage = The receiver verifies each event with this secret, as in Standard Webhooks.
+admin-delivery = Delivery
+admin-waiting = Waiting
+admin-delivery-delivering = Delivering
+admin-delivery-failing = Failing
+admin-delivery-gone = Unsubscribed
+admin-delivery-no-gateway = Waiting for a gateway
+admin-delivery-testing = Testing
+admin-delivery-test-failed = Test failed
+
+## Audit log
+
+admin-search-audit = Search actions and reasons
+admin-kind = Kind
+admin-kind-change = Changes
+admin-kind-data-access = Data access
+admin-kind-sign-in = Sign-ins
+admin-kind-rejected = Rejected
+admin-period = Period
+admin-period-1 = Today
+admin-period-7 = 7 days
+admin-period-30 = 30 days
+admin-period-90 = 90 days
+admin-period-all = All time
+admin-period-custom = Custom
+admin-from = From
+admin-to = To
+admin-only-object = Object: { $id }
+admin-time = Time
+admin-user = User
+admin-origin = Origin
+admin-action = Action
+admin-object = Object
+admin-reason = Reason
+admin-outcome = Outcome
+admin-applied = Done
+admin-rejected = Rejected
+admin-changes = Changes
+admin-command = Command
+admin-action-id = Action ID
+admin-entry-number = Entry number
+admin-hash = Hash
+admin-entries = { $count ->
+    [one] { $count } entry
+   *[other] { $count } entries
+}
+admin-times-in = Times in { $zone }
+admin-no-entries = No matching entries
+admin-load-more = Load older entries
+admin-audit-incomplete = Some entries may be missing, because a node is still fetching records or an island is not merged yet.
+admin-export-csv = Export CSV
+admin-exported = Entries exported: { $count }
+admin-export-truncated = Older entries were omitted. Choose a shorter period.
+admin-undo = Undo action
+admin-undo-summary = Changes to undo: { $pending } of { $count }.
+admin-undo-superseded = Skipped: { $principal } has changed this since.
+admin-nothing-to-undo = Nothing is left to undo.
+admin-undone = Changes undone: { $undone } of { $count }
+admin-command-agent-put = Save agent
+admin-command-agent-delete = Remove agent
+admin-command-agent-move = Move agent
+admin-command-agent-end-move = End agent’s move
+admin-command-agent-ready = Set agent available
+admin-command-agent-not-ready = Set agent not ready
+admin-command-agent-log-out = Log agent out
+admin-command-agent-listen = Monitor call
+admin-command-principal-put = Set roles
+admin-command-principal-delete = Remove roles
+admin-command-skill-put = Save skill
+admin-command-skill-delete = Remove skill
+admin-command-queue-put = Save queue
+admin-command-queue-delete = Remove queue
+admin-command-queue-close = Close queue
+admin-command-queue-reopen = Reopen queue
+admin-command-calendar-put = Save opening hours
+admin-command-calendar-delete = Remove opening hours
+admin-command-timetable-put = Save timetable
+admin-command-break-put = Save reason code
+admin-command-break-delete = Remove reason code
+admin-command-disposition-put = Save disposition
+admin-command-disposition-delete = Remove disposition
+admin-command-settings-put = Save settings
+admin-command-site-put = Save site
+admin-command-site-drain = Drain site
+admin-command-site-cancel-drain = Cancel drain
+admin-command-identity-invite = Create invitation
+admin-command-identity-delete-password = Delete password
+admin-command-identity-revoke = Revoke credentials
+admin-command-identity-issue = Issue certificate or reactivate
+admin-command-identity-key-add = Create key
+admin-command-identity-key-revoke = Revoke key
+admin-command-choose-a-password = Set password
+admin-command-sign-in = Sign in
+admin-command-sign-out = Sign out
+admin-command-webhook-add = Save webhook
+admin-command-webhook-remove = Remove webhook
+admin-command-contact-show = Open contact
+admin-command-contact-move = Move contact
+admin-command-contact-remove = Reject contact
+admin-command-contact-export = Export contacts
+admin-command-customer-show = Open customer history
+admin-command-customer-export = Export customer data
+admin-command-customer-erase = Erase customer
+admin-command-report-contacts = Search contacts
+admin-command-recording-play = Play recording
+admin-command-alarm-acknowledge = Acknowledge alarm
+admin-command-announcement-post = Post announcement
+admin-command-announcement-withdraw = Withdraw announcement
+admin-command-snapshot-save = Save backup
+admin-command-drill-run = Run drill
+
+## Erasure
+
+admin-erase-title = Erase a customer’s data
+admin-erase-hint = For a request under data protection law.
+admin-customer = Customer
+admin-customer-number = Phone number or customer ID
+admin-customer-hint = Include the country code, as in +380441234567.
+admin-find-data = Find data
+admin-closed-contacts = Closed contacts
+admin-recordings = Recordings
+admin-live-contacts = Live contacts
+admin-last-contact = Last contact
+admin-erasure-no-records = No records were found. Check the spelling. An erasure still removes this customer when a backup is restored.
+admin-erasure-similar = No records have exactly this number. Choose the customer’s full number.
+admin-erasure-incomplete = There may be more records than are counted here. They are erased too.
+admin-erasure-live = Pending callbacks are cancelled. Contacts in progress are stored without customer data.
+admin-erasure-effect = This cannot be undone. Numbers, attributes, notes and recordings are erased at all sites. Reports keep their totals.
+admin-erase = Erase customer
+admin-erase-permanently = Erase permanently
+admin-erasure-confirm = Type { $customer } to confirm
+admin-erasure-mismatch = This does not match the customer.
+admin-erasure-reason-private = The audit log keeps the reason, so leave the customer’s number out of it.
+admin-erased = Customer erased
+admin-erasure-next-step = The customer was erased. Download the updated erasure list.
+admin-erasure-list = Erasure list
+admin-erasure-list-hint = Earlier backups still contain erased customers, so a restore needs this list. Download it after each erasure, and keep it safe, apart from the backups.
+admin-download-list = Download list
+admin-erased-count = Customers erased: { $count }

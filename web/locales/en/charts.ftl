@@ -1,0 +1,13 @@
+charts-service-level = Service level
+charts-offered = Offered contacts
+charts-answered = Answered
+charts-abandoned = Abandoned
+charts-forecast = Forecast
+charts-below-target = Below target
+charts-target = Target { $target }
+charts-no-data = No data
+charts-peak = Peak: { $place }, { $value }
+charts-point = { $offered } offered, { $abandoned } abandoned, service level { $level }
+charts-point-forecast = forecast { $count }
+charts-summary = Service level and volume by interval. Offered: { $total }. Busiest interval: { $interval }, with { $peak }.
+charts-summary-misses = Intervals below the { $target } target: { $count }.

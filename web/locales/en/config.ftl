@@ -1,0 +1,226 @@
+## Kinds
+
+config-kind-agent = Agent
+config-kind-break = Reason code
+config-kind-calendar = Calendar
+config-kind-disposition = Disposition
+config-kind-principal = User
+config-kind-queue = Queue
+config-kind-skill = Skill
+config-kinds-agent = agents
+config-kinds-break = reason codes
+config-kinds-calendar = hours and holidays
+config-kinds-disposition = dispositions
+config-kinds-principal = roles and accounts
+config-kinds-queue = queues
+config-kinds-skill = skills
+config-title-agent = Agents
+config-title-break = Reason codes
+config-title-calendar = Hours and holidays
+config-title-disposition = Dispositions
+config-title-principal = Roles and accounts
+config-title-queue = Queues
+config-title-skill = Skills
+
+## Lists and editors
+
+config-about-break = Agents choose one when they are not ready
+config-about-calendar = A queue follows the calendar chosen in its settings
+config-about-disposition = Agents choose one to complete a contact
+config-about-queue = Channels, targets and routing
+config-add-break = Add reason code
+config-add-calendar = Add calendar
+config-add-disposition = Add disposition
+config-add-queue = Add queue
+config-delete-break = Delete reason code
+config-delete-calendar = Delete calendar
+config-delete-disposition = Delete disposition
+config-delete-queue = Delete queue
+config-empty-break = No reason codes yet
+config-empty-calendar = No calendars yet, so all queues are always open
+config-empty-disposition = No dispositions yet
+config-empty-queue = No queues yet
+config-filter = Filter by name
+config-no-matches = Nothing matches the filter
+config-read-only = Read-only: { $kinds }
+config-file-owned = They are managed in centre.toml, and the next apply would undo a change made here. An admin can hand them to the web app.
+config-needs-admin = Changes need the admin role.
+config-needs-supervisor = Changes need the supervisor role, which an admin can grant under People.
+config-id-hint = Cannot be changed later
+config-unsaved = Unsaved changes
+config-discard = Discard
+config-remove-named = Remove { $name }
+config-none = None
+config-yes = Yes
+config-no = No
+
+## Fields and values
+
+config-field-auto-answer = Answer automatically
+config-field-calendar = Opening hours
+config-field-channels = Channels
+config-field-closed = When closed
+config-field-holidays = Holiday
+config-field-home-site = Site
+config-field-id = ID
+config-field-key = Phone key
+config-field-length-max = Maximum in queue
+config-field-name = Name
+config-field-offer-timeout = Ring time
+config-field-only = Scope
+config-field-overflow = On overflow
+config-field-phone = Phone
+config-field-queues = Queues
+config-field-roles = Roles
+config-field-site = Site
+config-field-strategy = Agent selection
+config-field-target-percent = Service level target
+config-field-target-within = Answered within
+config-field-teams = Teams
+config-field-time-zone = Time zone
+config-field-wait-max = Maximum wait
+config-field-web-owned = Managed in the web app
+config-field-work = Counts as work
+config-field-wrap-up = Wrap-up time
+config-row-capacity = Concurrent contacts: { $name }
+config-row-name = Name ({ $language })
+config-row-queue = Queue { $name }
+config-row-skill = Skill { $name }
+config-row-special = Hours on { $date }
+config-in-percent = { $label } (%)
+config-in-seconds = { $label } (s)
+config-priority = Priority { $number }
+config-level = Level { $number }
+config-channel-callback = Callback
+config-channel-chat = Chat
+config-channel-email = E-mail
+config-channel-message = Messaging
+config-channel-voice = Voice
+config-role-admin = Admin
+config-role-gateway = Gateway
+config-role-ingress = Ingress
+config-role-listener = Listener
+config-role-operator = Operator
+config-role-supervisor = Supervisor
+config-role-viewer = Viewer
+config-role-wallboard = Wallboard
+
+## Queues
+
+config-strategy-least-occupied = Least occupied
+config-strategy-longest-idle = Longest idle
+config-strategy-most-skilled = Most skilled
+config-strategy-round-robin = Round robin
+config-treatment-callback = Offer a callback
+config-treatment-queue = Send to { $name }
+config-treatment-reject = Reject
+config-always-open = Always open
+config-no-limit = No limit
+config-target = { $percent }% in { $time }
+config-routing = Routing
+config-limits = Limits and overflow
+config-skills-required = Minimum levels
+config-skills-first-step = For the first routing step
+
+## Hours and holidays
+
+config-weekly = Weekly hours
+config-closed = Closed
+config-copy-monday = Copy Monday to weekdays
+config-hours-hint = For example 9-13, 14-18. Use 0-24 for a whole day, and 22-6 for a night.
+config-hours-invalid = Enter hours such as 09:00-18:00, or leave the field empty if closed.
+config-title-holiday = Holidays
+config-title-special = Special hours
+config-hint-holiday = Closed all day
+config-hint-special = Replace the weekly hours
+config-add-holiday = Add holiday
+config-add-special = Add day
+config-date-holiday = Holiday { $number }
+config-date-special = Special day { $number }
+config-hours-special = Hours of special day { $number }
+config-date-missing = Enter the date for these hours.
+config-date-twice = This date is already listed.
+config-next-holiday = Next holiday
+config-more-holidays = and { $count } more
+config-unused = Not used
+config-fixed-periods = Fixed periods until { $date }
+config-replaces-periods = This calendar lists fixed periods. Saving this form replaces them with weekly hours.
+
+## Codes
+
+config-translations = Translations
+config-translations-hint = Optional
+config-key-hint = 1 to 4 digits that select the code on a phone. Optional.
+config-all-queues = All queues
+config-queues-hint = All queues if none is listed
+
+## Review
+
+config-review = Review changes
+config-review-hint = Nothing changes until you apply.
+config-plan = Planned changes
+config-setting = Setting
+config-current = Current
+config-becomes = becomes
+config-new = New
+config-change = Change
+config-change-added = Added
+config-change-changed = Edited
+config-change-removed = Removed
+config-more-objects = Further objects that change: { $count }
+config-effect-arrivals = New contacts in { $name }, from now: { $action }.
+config-effect-opens = { $name } admits new contacts again.
+config-effect-staffing = Logged-in agents in { $name }: { $before } now, { $after } afterwards.
+config-reason = Reason (required)
+config-reason-hint = Recorded in the audit log with your name and the time.
+config-reason-missing = Enter a reason.
+config-merged = Another user changed this while you were editing. The plan now applies your edits to their version. Review it before you apply.
+config-apply = { $count ->
+    [one] Apply { $count } change
+   *[other] Apply { $count } changes
+}
+config-applied = { $count ->
+    [one] { $count } change applied
+   *[other] { $count } changes applied
+}
+config-no-changes = Nothing to change
+config-rejected = These changes cannot be applied
+config-unchanged = Nothing was changed.
+
+## Import
+
+config-import = Import people
+config-import-help = Each row adds a person, or updates the person with that login. Empty cells leave a value as it is, and nobody is removed.
+config-import-template = Download template
+config-import-file = CSV file
+config-import-hint = Columns: login, name, site, queues, skills, teams, phone, roles.
+config-import-too-large = The file is larger than { $megabytes } MB. Split it.
+config-import-unreadable = The file could not be read. Choose it again.
+config-import-bad-rows = Nothing was imported. Correct these rows, and choose the file again.
+config-import-row = Row
+config-import-error = Error
+config-import-people = People in the file: { $count }
+config-import-ignored = These columns are not imported: { $columns }.
+
+## Ownership and export
+
+config-ownership = Ownership
+config-ownership-help = Each kind is edited in one place
+config-kind = Kind
+config-count = Objects
+config-owner = Managed in
+config-owner-file = centre.toml
+config-owner-web = Web app
+config-hand-to-file = Hand to the file
+config-hand-to-web = Hand to the web app
+config-hand-to-file-effect = The forms become read-only. Export the configuration before the next apply, or it will undo the changes made here.
+config-hand-to-web-effect = The forms become editable, and quorumcall apply ignores these objects in the file.
+config-change-owner = Change owner
+config-owner-changed = Owner changed
+config-owner-needs-admin = Only an admin can change an owner.
+config-owner-needs-upgrade = Editing in the web app becomes available when the cluster’s upgrade is finalised.
+config-always-file = Sites and settings are always managed in centre.toml.
+config-export = Export
+config-export-help = Save the running configuration, including the changes made here, to keep it in version control. The file contains no passwords or keys.
+config-download = Download centre.toml
+config-export-command = The same on the command line:

@@ -1,0 +1,13 @@
+charts-service-level = Уровень обслуживания
+charts-offered = Поступило обращений
+charts-answered = Принято
+charts-abandoned = Потеряно
+charts-forecast = Прогноз
+charts-below-target = Ниже цели
+charts-target = Цель { $target }
+charts-no-data = Нет данных
+charts-peak = Пик: { $place }, { $value }
+charts-point = поступило { $offered }, потеряно { $abandoned }, уровень обслуживания { $level }
+charts-point-forecast = прогноз { $count }
+charts-summary = Уровень обслуживания и объём по интервалам. Поступило: { $total }. Наибольшая нагрузка: { $interval }, { $peak }.
+charts-summary-misses = Интервалов ниже цели { $target }: { $count }.

@@ -1,0 +1,228 @@
+## Kinds
+
+config-kind-agent = Оператор
+config-kind-break = Причина перерыва
+config-kind-calendar = Календарь
+config-kind-disposition = Результат обращения
+config-kind-principal = Пользователь
+config-kind-queue = Очередь
+config-kind-skill = Навык
+config-kinds-agent = операторы
+config-kinds-break = причины перерывов
+config-kinds-calendar = часы работы и праздники
+config-kinds-disposition = результаты обращений
+config-kinds-principal = роли и учётные записи
+config-kinds-queue = очереди
+config-kinds-skill = навыки
+config-title-agent = Операторы
+config-title-break = Причины перерывов
+config-title-calendar = Часы работы и праздники
+config-title-disposition = Результаты обращений
+config-title-principal = Роли и учётные записи
+config-title-queue = Очереди
+config-title-skill = Навыки
+
+## Lists and editors
+
+config-about-break = Оператор выбирает причину, когда не готов
+config-about-calendar = Очередь работает по календарю, выбранному в её настройках
+config-about-disposition = Оператор выбирает результат, завершая обращение
+config-about-queue = Каналы, цели и маршрутизация
+config-add-break = Добавить причину
+config-add-calendar = Добавить календарь
+config-add-disposition = Добавить результат
+config-add-queue = Добавить очередь
+config-delete-break = Удалить причину
+config-delete-calendar = Удалить календарь
+config-delete-disposition = Удалить результат
+config-delete-queue = Удалить очередь
+config-empty-break = Причин перерывов пока нет
+config-empty-calendar = Календарей пока нет, поэтому все очереди работают круглосуточно
+config-empty-disposition = Результатов обращений пока нет
+config-empty-queue = Очередей пока нет
+config-filter = Фильтр по названию
+config-no-matches = По фильтру ничего не найдено
+config-read-only = Только просмотр: { $kinds }
+config-file-owned = Ими управляет centre.toml, и следующее применение файла отменило бы изменение, сделанное здесь. Администратор может передать их веб-приложению.
+config-needs-admin = Для изменений нужна роль администратора.
+config-needs-supervisor = Для изменений нужна роль супервизора, которую выдаёт администратор.
+config-id-hint = Позже изменить нельзя
+config-unsaved = Есть изменения
+config-discard = Отменить
+config-remove-named = Удалить: { $name }
+config-none = Нет
+config-yes = Да
+config-no = Нет
+
+## Fields and values
+
+config-field-auto-answer = Отвечать автоматически
+config-field-calendar = Часы работы
+config-field-channels = Каналы
+config-field-closed = В нерабочее время
+config-field-holidays = Праздник
+config-field-home-site = Площадка
+config-field-id = Идентификатор
+config-field-key = Клавиша телефона
+config-field-length-max = Максимум в очереди
+config-field-name = Название
+config-field-offer-timeout = Время вызова
+config-field-only = Ограничение доступа
+config-field-overflow = При переполнении
+config-field-phone = Телефон
+config-field-queues = Очереди
+config-field-roles = Роли
+config-field-site = Площадка
+config-field-strategy = Выбор оператора
+config-field-target-percent = Целевой уровень сервиса
+config-field-target-within = Порог ответа
+config-field-teams = Команды
+config-field-time-zone = Часовой пояс
+config-field-wait-max = Наибольшее ожидание
+config-field-web-owned = Управляет веб-приложение
+config-field-work = Рабочее время
+config-field-wrap-up = Постобработка
+config-row-capacity = Одновременных обращений: { $name }
+config-row-name = Название ({ $language })
+config-row-queue = Очередь { $name }
+config-row-skill = Навык { $name }
+config-row-special = Часы работы { $date }
+config-in-percent = { $label } (%)
+config-in-seconds = { $label } (с)
+config-priority = Приоритет { $number }
+config-level = Уровень { $number }
+config-channel-callback = Обратный звонок
+config-channel-chat = Чат
+config-channel-email = Эл. почта
+config-channel-message = Сообщения
+config-channel-voice = Голос
+config-role-admin = Администратор
+config-role-gateway = Шлюз
+config-role-ingress = Источник обращений
+config-role-listener = Прослушивание записей
+config-role-operator = Инженер по эксплуатации
+config-role-supervisor = Супервизор
+config-role-viewer = Наблюдатель
+config-role-wallboard = Табло
+
+## Queues
+
+config-strategy-least-occupied = Наименее занятый
+config-strategy-longest-idle = Дольше всех свободный
+config-strategy-most-skilled = Самый квалифицированный
+config-strategy-round-robin = По кругу
+config-treatment-callback = Перезвонить
+config-treatment-queue = Передать в очередь { $name }
+config-treatment-reject = Отклонить
+config-always-open = Круглосуточно
+config-no-limit = Без ограничения
+config-target = { $percent }% за { $time }
+config-routing = Маршрутизация
+config-limits = Ограничения и переполнение
+config-skills-required = Минимальные уровни
+config-skills-first-step = Для первого шага
+
+## Hours and holidays
+
+config-weekly = Недельный график
+config-closed = Закрыто
+config-copy-monday = Понедельник на все будни
+config-hours-hint = Например, 9-13, 14-18. Все сутки: 0-24, ночь: 22-6.
+config-hours-invalid = Введите часы, например 09:00-18:00, или оставьте поле пустым для выходного.
+config-title-holiday = Праздники
+config-title-special = Особые дни
+config-hint-holiday = Закрыто весь день
+config-hint-special = Вместо графика
+config-add-holiday = Добавить праздник
+config-add-special = Добавить день
+config-date-holiday = Праздник { $number }
+config-date-special = Особый день { $number }
+config-hours-special = Часы особого дня { $number }
+config-date-missing = Укажите дату для этих часов.
+config-date-twice = Эта дата уже есть в списке.
+config-next-holiday = Ближайший праздник
+config-more-holidays = и ещё { $count }
+config-unused = Не используется
+config-fixed-periods = Фиксированные периоды до { $date }
+config-replaces-periods = Этот календарь состоит из фиксированных периодов. Сохранение формы заменит их недельным графиком.
+
+## Codes
+
+config-translations = Переводы
+config-translations-hint = Необязательно
+config-key-hint = От 1 до 4 цифр, выбирающих код на телефоне. Необязательно.
+config-all-queues = Все очереди
+config-queues-hint = Все, если не указаны
+
+## Review
+
+config-review = Проверить изменения
+config-review-hint = До применения ничего не изменится.
+config-plan = Запланированные изменения
+config-setting = Параметр
+config-current = Сейчас
+config-becomes = станет
+config-new = Будет
+config-change = Изменение
+config-change-added = Добавлено
+config-change-changed = Изменено
+config-change-removed = Удалено
+config-more-objects = Других объектов, которые изменятся: { $count }
+config-effect-arrivals = Новые обращения в очереди { $name } с этого момента: { $action }.
+config-effect-opens = Очередь { $name } снова принимает обращения.
+config-effect-staffing = Операторов в системе в очереди { $name }: сейчас { $before }, будет { $after }.
+config-reason = Причина (обязательно)
+config-reason-hint = Записывается в журнал аудита с вашим именем и временем.
+config-reason-missing = Укажите причину.
+config-merged = Пока вы редактировали, это изменил другой пользователь. Теперь план применяет ваши правки к его версии. Проверьте план перед применением.
+config-apply = { $count ->
+    [one] Применить { $count } изменение
+    [few] Применить { $count } изменения
+   *[other] Применить { $count } изменений
+}
+config-applied = { $count ->
+    [one] Применено { $count } изменение
+    [few] Применено { $count } изменения
+   *[other] Применено { $count } изменений
+}
+config-no-changes = Изменять нечего
+config-rejected = Эти изменения невозможно применить
+config-unchanged = Ничего не изменено.
+
+## Import
+
+config-import = Импорт сотрудников
+config-import-help = Каждая строка добавляет сотрудника или обновляет сотрудника с таким логином. Пустые ячейки не меняют значений; никто не будет удалён.
+config-import-template = Скачать шаблон
+config-import-file = Файл CSV
+config-import-hint = Столбцы: логин, ФИО, площадка, очереди, навыки, команды, телефон, роли.
+config-import-too-large = Файл больше { $megabytes } МБ. Разделите его.
+config-import-unreadable = Не удалось прочитать файл. Выберите его ещё раз.
+config-import-bad-rows = Ничего не импортировано. Исправьте эти строки и выберите файл ещё раз.
+config-import-row = Строка
+config-import-error = Ошибка
+config-import-people = Сотрудников в файле: { $count }
+config-import-ignored = Эти столбцы не импортируются: { $columns }.
+
+## Ownership and export
+
+config-ownership = Кто чем управляет
+config-ownership-help = Каждый тип редактируется в одном месте
+config-kind = Тип
+config-count = Объектов
+config-owner = Управляет
+config-owner-file = centre.toml
+config-owner-web = Веб-приложение
+config-hand-to-file = Передать файлу
+config-hand-to-web = Передать веб-приложению
+config-hand-to-file-effect = Формы станут доступны только для просмотра. Экспортируйте конфигурацию перед следующим применением файла, иначе оно отменит сделанные здесь изменения.
+config-hand-to-web-effect = Формы можно будет редактировать, а quorumcall apply будет игнорировать эти объекты в файле.
+config-change-owner = Передать
+config-owner-changed = Управление передано
+config-owner-needs-admin = Передавать управление может только администратор.
+config-owner-needs-upgrade = Редактирование в веб-приложении станет доступно после завершения обновления кластера.
+config-always-file = Площадками и настройками всегда управляет centre.toml.
+config-export = Экспорт
+config-export-help = Сохраните текущую конфигурацию вместе со сделанными здесь изменениями в системе контроля версий. Файл не содержит паролей и ключей.
+config-download = Скачать centre.toml
+config-export-command = То же в командной строке:

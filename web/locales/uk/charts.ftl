@@ -1,0 +1,13 @@
+charts-service-level = Рівень обслуговування
+charts-offered = Надійшло звернень
+charts-answered = Прийнято
+charts-abandoned = Втрачено
+charts-forecast = Прогноз
+charts-below-target = Нижче цілі
+charts-target = Ціль { $target }
+charts-no-data = Немає даних
+charts-peak = Пік: { $place }, { $value }
+charts-point = надійшло { $offered }, втрачено { $abandoned }, рівень обслуговування { $level }
+charts-point-forecast = прогноз { $count }
+charts-summary = Рівень обслуговування та обсяг за інтервалами. Надійшло: { $total }. Найбільше навантаження: { $interval }, { $peak }.
+charts-summary-misses = Інтервалів нижче цілі { $target }: { $count }.

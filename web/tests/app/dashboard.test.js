@@ -1,0 +1,128 @@
+import './environment.js'
+import assert from 'node:assert/strict'
+import {test} from 'node:test'
+import {filterAgents, watchList} from '../../app/screens/dashboard/agents/roster.js'
+import {CentreBuilder} from '../../app/screens/dashboard/centre.js'
+import {notices} from '../../app/screens/dashboard/notices.js'
+import {INTERVAL_MS, intervalPoints, keyFigures} from '../../app/screens/dashboard/overview/figures.js'
+import {queueStatus} from '../../app/screens/dashboard/queue-status.js'
+import {translateFragment} from '../../app/screens/dashboard/released-links.js'
+
+const NOON = Date.parse('2027-03-02T12:00:00Z')
+const ago = minutes => new Date(NOON - minutes * 60_000).toISOString()
+
+const queue = changes => ({
+  queue: 'billing',
+  name: 'Billing',
+  channels: ['voice'],
+  open: true,
+  waiting: 0,
+  unserved: 0,
+  longest_wait_ms: null,
+  target: {percent: 80, within_ms: 20_000},
+  judged_by: {service_level: 0.83},
+  agents: {free: 0, busy: 1},
+  ...changes,
+})
+
+const agent = (id, changes) => ({
+  agent: id,
+  name: id,
+  state: 'ready',
+  since: ago(1),
+  long_from: null,
+  site: null,
+  home_site: 'kyiv',
+  teams: [],
+  queues: ['billing'],
+  moved: null,
+  ...changes,
+})
+
+const counters = changes => ({
+  offered: 0,
+  answered: 0,
+  answered_in_target: 0,
+  abandoned: 0,
+  short_abandons: 0,
+  handled: 0,
+  wait_ms: 0,
+  talk_ms: 0,
+  hold_ms: 0,
+  wrap_up_ms: 0,
+  ...changes,
+})
+
+test('a crowd behind one busy agent is critical despite a good service level', () => {
+  const crowded = queue({waiting: 19, longest_wait_ms: 60_000})
+  assert.equal(queueStatus(crowded).id, 'critical')
+  assert.equal(notices({queues: [crowded], sites: [], alarms: []})[0].tone, 'bad')
+})
+
+test('an empty queue is not red for its past', () => {
+  assert.equal(queueStatus(queue({judged_by: {service_level: 0.2}})).tone, 'neutral')
+})
+
+test('e-mails may pile up within their target', () => {
+  const target = {percent: 80, within_ms: 3_600_000}
+  assert.equal(queueStatus(queue({channels: ['email'], waiting: 40, longest_wait_ms: 60_000, target})).id, 'on-target')
+})
+
+test('a site and its alarm share one notice', () => {
+  const alarm = {id: 'site-lost:lviv', text: 'site lviv is down', texts: {}, critical: true, since_ms: NOON}
+  const all = notices({queues: [], sites: [{site: 'lviv', name: 'Lviv', state: 'lost'}], alarms: [alarm]})
+  assert.deepEqual(all.map(notice => notice.alarms), [[alarm]])
+})
+
+test('agent changes accumulate until a reset, and namesakes get their ids', () => {
+  const builder = new CentreBuilder()
+  const names = () => builder.build({queues: [], sites: [], as_of: ago(0)}).agents.map(({name}) => name)
+  builder.applyAgents({reset: true, changed: [agent('a', {name: 'Anna'}), agent('b')], removed: []})
+  builder.applyAgents({reset: false, changed: [agent('c', {name: 'Anna'})], removed: ['b']})
+  assert.deepEqual(names(), ['Anna (a)', 'Anna (c)'])
+  builder.applyAgents({reset: true, changed: [agent('d')], removed: []})
+  assert.deepEqual(names(), ['d'])
+})
+
+test('filters follow temporary moves, and search ignores case and apostrophes', () => {
+  const agents = [agent('a', {name: 'Мар’яна Коваль', moved: {queues: {sales: 1}}}), agent('b', {teams: ['north']})]
+  const found = query => filterAgents({agents, sites: []}, new URLSearchParams(query)).map(it => it.agent)
+  assert.deepEqual(found('queue=billing'), ['b'])
+  assert.deepEqual(found("text=коваль мар'ЯНА"), ['a'])
+  assert.deepEqual(found('team=north&state=break'), [])
+})
+
+test('the watch list has flagged agents before the longest contacts', () => {
+  const agents = [
+    agent('idle', {since: ago(90)}),
+    agent('talking', {state: 'talking', since: ago(9)}),
+    agent('long', {state: 'wrap-up', since: ago(5), long_from: ago(1)}),
+    agent('missed', {state: 'not-ready', reason_kind: 'rona', since: ago(2)}),
+  ]
+  const {needsAttention, watched} = watchList({time: NOON, sites: []}, agents, 4)
+  assert.deepEqual([needsAttention, ...watched.map(it => it.agent)], [true, 'long', 'missed', 'talking'])
+})
+
+test('key figures are weighted by contacts, and missing without any', () => {
+  const figures = keyFigures([
+    counters({offered: 90, answered_in_target: 90}),
+    counters({offered: 10, abandoned: 6, short_abandons: 1}),
+  ])
+  assert.deepEqual([figures.serviceLevel, figures.abandonRate, figures.asa], [0.9, 0.05, null])
+})
+
+test('the chart keeps quiet intervals, and shows the forecast only ahead', () => {
+  const rows = [-2, 0, 0].map(index => ({from_ms: NOON + index * INTERVAL_MS, contacts: counters({offered: 5})}))
+  const forecast = [0, 1].map(index => ({from_ms: NOON + index * INTERVAL_MS, contacts: 7}))
+  const points = intervalPoints(rows, forecast, NOON + 1).slice(0, 4)
+  assert.deepEqual(points.map(point => point.offered), [5, 0, 10, undefined])
+  assert.deepEqual(points.map(point => point.forecast), [null, null, null, 7])
+})
+
+test('released links lead to the new views', () => {
+  assert.equal(translateFragment('#now'), '/floor')
+  assert.equal(translateFragment('#now?queue=billing'), '/floor/agents?queue=billing')
+  assert.equal(translateFragment('#live?queue=a%2Fb&state=queued'), '/floor/queues/a%2Fb')
+  assert.equal(translateFragment('#states?agent=anna'), '/floor/agents/anna')
+  assert.equal(translateFragment('#invitation=x'), null)
+})
