@@ -1,4 +1,4 @@
-//! Lists the files of the web app, which `src/browser/assets.rs` embeds in the binary.
+//! Collects the files of the web app, which `src/browser/assets.rs` embeds in the binary.
 
 use std::path::{Path, PathBuf};
 use std::{env, fs};
@@ -9,13 +9,20 @@ mod web_dir;
 const WEB_DIR: &str = "../../web";
 
 fn main() {
-    println!("cargo::rerun-if-changed={WEB_DIR}");
-    let names = web_dir::list(Path::new(WEB_DIR)).expect("web/ is readable");
-    let entries = names.iter().map(|name| {
-        let path = format!("/{WEB_DIR}/{name}");
-        format!("({name:?}, include_str!(concat!(env!(\"CARGO_MANIFEST_DIR\"), {path:?}))),\n")
-    });
-    let list = format!("&[{}]", entries.collect::<Vec<_>>().concat());
+    // A debug build that serves the files from disk needs no rebuild when they change.
+    println!("cargo::rerun-if-env-changed=QUORUMCALL_WEB_DIR");
+    let is_set = |name| env::var_os(name).is_some();
+    if !(is_set("QUORUMCALL_WEB_DIR") && is_set("CARGO_CFG_DEBUG_ASSERTIONS")) {
+        println!("cargo::rerun-if-changed={WEB_DIR}");
+    }
+    let root = Path::new(WEB_DIR);
+    let read = |name: String| {
+        let text = fs::read_to_string(root.join(&name));
+        let text = text.unwrap_or_else(|error| panic!("failed to read web/{name}: {error}"));
+        (name, text)
+    };
+    let names = web_dir::list(root).expect("web/ is readable");
+    let files: Vec<_> = names.into_iter().map(read).collect();
     let out_dir = PathBuf::from(env::var_os("OUT_DIR").expect("Cargo sets OUT_DIR"));
-    fs::write(out_dir.join("files.rs"), list).expect("OUT_DIR is writable");
+    fs::write(out_dir.join("files.rs"), format!("&{files:?}")).expect("OUT_DIR is writable");
 }

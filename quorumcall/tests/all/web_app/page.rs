@@ -94,6 +94,13 @@ pub fn screenshots_enabled() -> bool {
     env::var_os(SCREENSHOTS_VAR).is_some()
 }
 
+/// Returns the timeout of each wait on a page. `QUORUMCALL_PAGE_TIMEOUT`, in seconds, makes a test
+/// under development fail sooner.
+fn wait_timeout() -> Duration {
+    let seconds = env::var("QUORUMCALL_PAGE_TIMEOUT").ok().and_then(|text| text.parse().ok());
+    seconds.map_or(TEST_TIMEOUT, Duration::from_secs)
+}
+
 /// A node of the page's accessibility tree.
 #[derive(Clone)]
 pub struct AxNode {
@@ -246,7 +253,7 @@ impl<'a> Page<'a> {
             }
             // The actual content is printed on drop.
             assert!(
-                start.elapsed() < TEST_TIMEOUT,
+                start.elapsed() < wait_timeout(),
                 "timed out waiting on this page for: {description}"
             );
             // A page that is loading returns without waiting.
