@@ -1,0 +1,1516 @@
+// Generated from the OpenAPI document by .ci/api-types.mjs. To update it, run
+// UPDATE_DOCS=1 cargo test -p quorumcall-http-api --test openapi
+
+/** The credentials of a user or an integration. */
+export type Account = {
+  api_keys: ApiKey[]
+  /** Number of registered certificates. */
+  certificates: number
+  /** Whether all credentials are revoked, so that the principal cannot sign in. */
+  deactivated: boolean
+  /** Expiry of the latest unused invitation; null if there is none. */
+  invited_until: string | null
+  /** Null if there is no password. */
+  password_set_at: string | null
+  principal: string
+  /** The revision that deactivation and reactivation must name. */
+  revision: number
+  /** Includes `agent` for a member of the roster, and roles granted by the OpenID provider. */
+  roles: string[]
+  /** Number of current sessions. */
+  sessions: number
+  /** Start of the latest current session. */
+  signed_in_at: string | null
+  /** Number of SSH keys. */
+  ssh_keys: number
+}
+
+/** A request to deactivate or reactivate an account. */
+export type AccountChange = {
+  /** The reason for a change, which the audit log records: 1 to 200 bytes. */
+  reason: string
+  /** The account's current `revision`. */
+  revision: number
+}
+
+/** An agent and the agent's current activity. */
+export type Agent = {
+  agent: string
+  contacts: {
+    contact: string
+    queue: string
+    state: string
+  }[]
+  /** The agent's home site. */
+  home_site: string
+  /** Temporary move to other queues; null if there is none. */
+  moved: {
+    home_site: string
+    queues: Record<string, number>
+    /** An RFC 3339 timestamp. */
+    until: string | null
+  } | null
+  /** Display name. */
+  name: string
+  /** The agent's usual queues, ignoring any temporary move. */
+  queues: string[]
+  /** Not-ready reason given by the agent or a supervisor. */
+  reason: string | null
+  /** Source of the not-ready reason (rona: the agent missed a call); null if the agent is ready or absent. */
+  reason_kind: "logged-in" | "rona" | "said" | "supervisor" | "phone-off" | "other-call" | "other" | null
+  /** Revision, incremented on each change to the agent. Omitted from lists. */
+  revision?: number
+  /** Principal who set the agent to ready or not ready; null if set by the agent or automatically. */
+  set_by: string | null
+  /** An RFC 3339 timestamp. */
+  since: string | null
+  /** Site where the agent is currently working; null if none. */
+  site: string | null
+  /** Agent state: talking, writing, connecting, ringing, on-hold, wrap-up, ready, not-ready, unreachable or offline. */
+  state: string
+  /** The agent's teams. */
+  teams: string[]
+  /** The agent's usual queues with their grades, ignoring any temporary move. Omitted from lists. */
+  usual_queues?: Record<string, number>
+}
+
+/** Number of agents in each state. */
+export type AgentCounts = {
+  /** Agents handling at least one contact. */
+  busy: number
+  /** Agents who are ready and idle, and can be offered contacts. */
+  free: number
+  /** Agents who are logged in but not ready, and have no contacts. */
+  not_ready: number
+  /** Not logged in. */
+  offline: number
+  /** Agents who are ready and idle at a site that receives no offers (drained, lost or returning). */
+  out_of_service: number
+  /** Agents whose session was lost. */
+  unreachable: number
+}
+
+/** A supervisor's message to the agents of a team, queue or site. */
+export type Announcement = {
+  audience: Audience
+  /** An RFC 3339 timestamp. */
+  expires_at: string | null
+  id: string
+  /** An RFC 3339 timestamp. */
+  posted_at: string | null
+  /** The principal that posted the announcement. */
+  posted_by: string
+  /** Plain text. Escape it before inserting it into HTML. */
+  text: string
+}
+
+/** An API key, without its secret. */
+export type ApiKey = {
+  /** An RFC 3339 timestamp. */
+  added_at: string | null
+  /** Null if the key is valid until revoked. */
+  expires_at: string | null
+  id: string
+  name: string
+}
+
+/** The agents who receive an announcement. */
+export type Audience = {
+  team: string
+} | {
+  queue: string
+} | {
+  site: string
+}
+
+/** A field's old and new value, as `centre.toml` would have them. */
+export type AuditChange = {
+  after: string | null
+  before: string | null
+  field: string
+}
+
+/** An entry of the audit log. */
+export type AuditEntry = {
+  /** The ID that all commands of one action share. */
+  action: string | null
+  /** An RFC 3339 timestamp. */
+  at: string | null
+  /** The kind of an audit entry. */
+  category: "change" | "data-access" | "sign-in"
+  /** The changed fields, or the criteria of a search. */
+  changes: AuditChange[]
+  /** The command's name, as in `quorumcall audit list`, such as `agent put`. */
+  command: string
+  /** The hash of this entry and all before it. */
+  hash: string | null
+  /** The position in the replicated log, which is unique. */
+  id: string
+  /** The sequence number in the hash chain. */
+  number: number | null
+  /** The authentication method and source address. */
+  origin: string | null
+  principal: string
+  reason: string | null
+  /** Why the command was rejected; null if it was applied. */
+  rejection: string | null
+  /** The ID of the command's target; empty if it has none. */
+  subject: string
+  /** Whether the command has an undo. */
+  undoable: boolean
+}
+
+/** A page of the audit log. */
+export type AuditPage = {
+  /** Newest first. A page ends between two milliseconds, so it may exceed `limit`. */
+  entries: AuditEntry[]
+  /** Whether the node may lack entries, such as those of an island that is not merged yet. */
+  incomplete: boolean
+  /** The value of `to` for the next page; null on the last page. It may follow an empty page. */
+  next: string | null
+}
+
+/** A closed contact, as shown by `quorumcall report contacts`. */
+export type ClosedContact = {
+  /** Last agent who handled the contact. */
+  agent: string | null
+  /** Site where the agent was working. */
+  agent_site: string | null
+  /** Amendments made after the contact closed. */
+  amendments: ({
+    /** The customer's rating, from 0 to 100. */
+    csat?: number
+    /** Disposition code assigned by an agent after a transfer or after wrap-up ended. */
+    disposition?: string
+    /** Notes added later by an agent. */
+    notes?: string
+    /** External number to which an agent transferred the customer. */
+    passed_out?: string
+    /** Location of the recording, as reported later by the ingress. */
+    recording?: string
+    /** Whether the customer's issue was resolved. */
+    resolved?: boolean | null
+  })[]
+  /** Time when the contact was last answered, in ms since the Unix epoch. */
+  answered_ms: number | null
+  /** Arrival time, in ms since the Unix epoch. */
+  arrived_ms: number
+  /** Custom data attached to the contact, at most 4,096 bytes in total. `from` and `customer` link it to the customer's earlier contacts. */
+  attributes: Record<string, string>
+  /** Channel at the time the contact was closed. */
+  channel: "voice" | "chat" | "email" | "message" | "callback" | "outgoing"
+  /** Time when the contact was closed, in ms since the Unix epoch. */
+  closed_ms: number
+  contact: string
+  /** Disposition code assigned by an agent. */
+  disposition: string | null
+  /** Time of entry into the last queue, in ms since the Unix epoch. */
+  entered_queue_ms: number
+  /** Number of unsuccessful offers. */
+  failed_offers: number
+  /** Hold time. */
+  hold_ms: number
+  /** Ingress that enqueued the contact. */
+  ingress: string
+  /** Agents' notes. Notes written after the contact was closed are in `amendments`. */
+  notes: string | null
+  /** Final outcome. */
+  outcome: "handled" | "abandoned" | "waited-too-long" | "turned-away-closed" | "turned-away-full" | "flushed" | "lost-ingress" | "orphaned" | "removed" | "consult-over" | "cut" | "unreached" | "withdrawn" | "no-answer" | "busy" | "wrong-number" | "passed-out" | "redialled"
+  /** Priority, from 0 to 9; higher priorities are answered first. */
+  priority: number
+  /** The contact's last queue. */
+  queue: string
+  /** Location of the recording. */
+  recording: string | null
+  /** Whether the customer's issue was resolved. */
+  resolved: boolean | null
+  /** Site that carried the contact's media. */
+  site: string
+  /** Talk time, excluding hold. */
+  talk_ms: number
+  /** Number of transfers by agents. */
+  transfers: number
+  /** Total wrap-up time of all agents. */
+  wrap_up_ms: number
+}
+
+/** A contact, agent or webhook event in CloudEvents 1.0 format. */
+export type CloudEvent = {
+  /** Event payload, which depends on the event type. */
+  data: {
+    /** Channel of a contact. `callback` is a call back to the customer; `outgoing` is an outbound call made by an agent. */
+    channel: "voice" | "chat" | "email" | "message" | "callback" | "outgoing"
+    priority: number
+    put_in_by: string
+    queue: string
+    site: string
+  } | {
+    queue: string
+  } | {
+    agent: string
+    queue: string
+    site: string
+  } | {
+    agent: string
+    how: string
+  } | {
+    agent: string
+  } | {
+    agent: string
+    waited_ms: number
+  } | {
+    agent: string
+    from: string
+    to: string
+  } | {
+    from: string
+    to: string
+  } | {
+    disposition?: string | null
+    resolved?: boolean | null
+  } | {
+    recording: string
+  } | {
+    csat: number
+  } | Record | {
+    site: string
+  } | {
+    /** An RFC 3339 timestamp. */
+    from: string
+    /** An RFC 3339 timestamp. */
+    to: string
+  } | Record<string, any>
+  datacontenttype: string
+  /** Event ID, identical across gateways and redeliveries. */
+  id: string
+  /** The cluster that emitted the event. */
+  source: string
+  specversion: string
+  /** ID of the contact, agent or webhook. */
+  subject: string
+  /** An RFC 3339 timestamp. */
+  time: string | null
+  type: "quorumcall.agent.logged-in" | "quorumcall.agent.logged-out" | "quorumcall.agent.not-ready" | "quorumcall.agent.offline" | "quorumcall.agent.ready" | "quorumcall.agent.unreachable" | "quorumcall.contact.accepted" | "quorumcall.contact.became-callback" | "quorumcall.contact.closed" | "quorumcall.contact.connected" | "quorumcall.contact.csat-received" | "quorumcall.contact.disposition-set" | "quorumcall.contact.enqueued" | "quorumcall.contact.held" | "quorumcall.contact.offer-ended" | "quorumcall.contact.offered" | "quorumcall.contact.overflowed" | "quorumcall.contact.queued" | "quorumcall.contact.recording-set" | "quorumcall.contact.retrieved" | "quorumcall.contact.transferred" | "quorumcall.contact.wrap-up-started" | "quorumcall.webhook.events-missed" | "quorumcall.webhook.test"
+}
+
+/** The change to one configuration object. */
+export type ConfigChange = {
+  /** `added`, `changed` or `removed`. */
+  change: string
+  fields: ConfigFieldChange[]
+  id: string
+  kind: string
+}
+
+/** The creation, replacement or removal of one configuration object. */
+export type ConfigEdit = {
+  /** The object's whole table in `centre.toml`, or null to remove the object. */
+  entry: Record<string, any> | null
+  id: string
+  /** `skill`, `calendar`, `queue`, `agent`, `break`, `disposition` or `principal`. */
+  kind: string
+  /** The revision on which the edit is based, or 0 for a new object. */
+  revision: number
+}
+
+/** Edits of the configuration. */
+export type ConfigEdits = {
+  edits: ConfigEdit[]
+  /** Reason for the audit log. */
+  reason?: string | null
+}
+
+/** The change to one field, with values as in `centre.toml`. */
+export type ConfigFieldChange = {
+  after: string | null
+  before: string | null
+  /** The field's name, dotted for nested tables. Each holiday is a change of its own. */
+  field: string
+}
+
+/** A configuration object. */
+export type ConfigObject = {
+  /** The object's table in `centre.toml`. An absent field has its default value. */
+  entry: Record<string, any>
+  /** The revision to send with an edit. */
+  revision: number
+}
+
+/** The changes that edits make, and their immediate effects. */
+export type ConfigPlan = {
+  /** The queues whose treatment of new contacts changes. */
+  arrivals: ({
+    queue: string
+    /** Where new contacts go. Names the queue itself if it admits them. */
+    treatment: "reject" | "callback" | {
+      queue: string
+    }
+  })[]
+  /** One change for each object that differs. */
+  changes: ConfigChange[]
+  /** The queues whose number of logged-in agents changes. */
+  staffing: {
+    after: number
+    before: number
+    queue: string
+  }[]
+}
+
+/** The running configuration. Each list is sorted by ID. */
+export type Configuration = {
+  agents: ConfigObject[]
+  breaks: ConfigObject[]
+  calendars: ConfigObject[]
+  dispositions: ConfigObject[]
+  feature_level: number
+  /** For each kind that the web app can edit, its owner: `file` or `web`. */
+  owners: Record<string, string>
+  principals: ConfigObject[]
+  /** Unlike other entries, these include default values. */
+  queues: ConfigObject[]
+  sites: ConfigObject[]
+  skills: ConfigObject[]
+  /** The time zone of reporting days, if one is set. */
+  time_zone: string | null
+}
+
+/** A live or closed contact. */
+export type Contact = {
+  /** Agent assigned to the contact. */
+  agent: string | null
+  /** Number of contacts ahead in the queue. Omitted from lists. */
+  ahead?: number | null
+  /** An RFC 3339 timestamp. */
+  answered_at?: string | null
+  /** An RFC 3339 timestamp. */
+  arrived_at: string | null
+  /** Custom data attached to the contact. Lists include only `name`, `callback` and `from` (or `to` for an outbound call). */
+  attributes?: Record<string, string>
+  /** Channel of a contact. `callback` is a call back to the customer; `outgoing` is an outbound call made by an agent. */
+  channel: "voice" | "chat" | "email" | "message" | "callback" | "outgoing"
+  /** An RFC 3339 timestamp. */
+  closed_at?: string | null
+  contact: string
+  disposition?: string | null
+  hold_ms?: number
+  /** Agents' notes. Omitted from events and lists. */
+  notes?: string | null
+  /** Outcome: handled, abandoned, waited-too-long, turned-away-closed, … */
+  outcome?: string
+  /** Priority, from 0 to 9. */
+  priority?: number
+  /** Ingress or client that enqueued the contact. */
+  put_in_by: string
+  /** The contact's current queue. */
+  queue?: string
+  recording?: string | null
+  resolved?: boolean | null
+  /** Site that carries the contact's media. */
+  site?: string
+  /** Contact state: queued, offered, accepted, connected, held, wrap-up, scheduled, stranded or closed. */
+  state: string
+  talk_ms?: number
+  /** Number of transfers by agents. */
+  transfers?: number
+  /** Channel on which the contact waits, if different from its own: a callback whose customer is on the line waits as `voice`. */
+  waits_as?: string | null
+  /** The contact's history in chronological order. Empty if it only waited in one queue until it closed. Omitted from events. */
+  way?: {
+    /** Time since the contact arrived, in ms. */
+    after_ms: number
+    /** Agent who received the offer, or who finished wrap-up after a transfer. */
+    agent?: string
+    /** Reason for the move to another queue, or for the unsuccessful offer. */
+    cause?: string
+    /** Contact id of the consultation. */
+    consult?: string
+    /** Id of the other contact, for `redial-of` and `redialled`. */
+    contact?: string
+    /** Number of omitted events, for `left-out` (and `shortened` in older records). */
+    count?: number
+    /** Hold time within the omitted events, for `shortened`. */
+    hold_ms?: number
+    /** Queue that the contact entered. */
+    queue?: string
+    /** Site where the agent was working. */
+    site?: string
+    /** Event type: enqueued, overflowed, transferred, offered, offer-ended, connected, held, retrieved, consulted, conferred, became-callback, hung-up, ended, wrap-up, wrapped-up, … */
+    what: string
+  }[]
+  wrap_up_ms?: number
+}
+
+/** Contact counters and derived ratios. */
+export type Counters = {
+  /** (Abandoned − short abandons) / offered. */
+  abandon_rate: number | null
+  /** Contacts abandoned before being answered. */
+  abandoned: number
+  /** Contacts abandoned within the service level threshold. */
+  abandoned_in_target: number
+  /** Average handling time. */
+  aht_ms: number | null
+  /** Contacts answered. */
+  answered: number
+  /** Contacts answered within the queue's service level threshold. */
+  answered_in_target: number
+  /** Average speed of answer. */
+  asa_ms: number | null
+  /** Contacts converted to callbacks. */
+  callbacks: number
+  /** Contacts rejected or overflowed because the queue was closed. Excluded from service levels. */
+  closed: number
+  /** Offers declined by an agent. */
+  declined: number
+  /** Contacts handled to completion. */
+  handled: number
+  /** Total hold time. */
+  hold_ms: number
+  /** Contacts dropped because their ingress was lost, or because they were removed or withdrawn. */
+  lost: number
+  /** Contacts offered, counted when their wait ends. */
+  offered: number
+  /** Contacts that overflowed to another queue or to a callback. */
+  overflowed: number
+  /** Contacts rejected. */
+  rejected: number
+  /** Offers missed by an agent (ring on no answer). */
+  rona: number
+  /** The four standard service level variants, to four decimal places; null if there is no data. */
+  service_level: {
+    /** Answered in target / answered. */
+    answered: number | null
+    /** Answered in target / (offered − abandoned in target). */
+    ignore: number | null
+    /** Answered in target / offered. */
+    negative: number | null
+    /** (Answered + abandoned) in target / offered. */
+    positive: number | null
+  }
+  /** Short abandons: contacts abandoned so early that they count as misdialled. */
+  short_abandons: number
+  /** Total talk time, excluding hold. */
+  talk_ms: number
+  /** Contacts transferred by an agent. */
+  transferred: number
+  /** Histogram of answered contacts' wait times: up to 5, 10, 15, 20, 30, 45, 60, 120, 300, 600, 1,800 s, and longer. */
+  wait_histogram: number[]
+  /** Longest wait time. */
+  wait_max_ms: number
+  /** Total wait time of answered contacts. */
+  wait_ms: number
+  /** Total wrap-up time. */
+  wrap_up_ms: number
+}
+
+/** A created API key. */
+export type CreatedApiKey = {
+  /** The secret. It is shown only once; null on a retry. */
+  key: string | null
+}
+
+/** An invitation, valid for three days. */
+export type CreatedInvitation = {
+  /** An RFC 3339 timestamp. */
+  expires_at: string | null
+  /** The link, relative to the web app's address. It is shown only once; null on a retry. */
+  link: string | null
+}
+
+/** An agent on the dashboard. */
+export type DashboardAgent = {
+  agent: string
+  contacts: {
+    contact: string
+    queue: string
+    state: string
+  }[]
+  /** Contacts handled today; null unless the agent is wholly within the caller's scope. */
+  handled: number | null
+  /** The agent's home site. */
+  home_site: string
+  /** The time from which the current activity counts as unusually long; null if it never does. */
+  long_from: string | null
+  /** Temporary move to other queues; null if there is none. */
+  moved: {
+    home_site: string
+    queues: Record<string, number>
+    /** An RFC 3339 timestamp. */
+    until: string | null
+  } | null
+  /** Display name. */
+  name: string
+  /** The agent's usual queues, ignoring any temporary move. */
+  queues: string[]
+  /** Not-ready reason given by the agent or a supervisor. */
+  reason: string | null
+  /** Source of the not-ready reason (rona: the agent missed a call); null if the agent is ready or absent. */
+  reason_kind: "logged-in" | "rona" | "said" | "supervisor" | "phone-off" | "other-call" | "other" | null
+  /** Revision, incremented on each change to the agent. Omitted from lists. */
+  revision?: number
+  /** Principal who set the agent to ready or not ready; null if set by the agent or automatically. */
+  set_by: string | null
+  /** An RFC 3339 timestamp. */
+  since: string | null
+  /** Site where the agent is currently working; null if none. */
+  site: string | null
+  /** Agent state: talking, writing, connecting, ringing, on-hold, wrap-up, ready, not-ready, unreachable or offline. */
+  state: string
+  /** The agent's teams. */
+  teams: string[]
+  /** The agent's usual queues with their grades, ignoring any temporary move. Omitted from lists. */
+  usual_queues?: Record<string, number>
+}
+
+/** Changes to the list of agents. */
+export type DashboardAgents = {
+  /** New and changed agents. */
+  changed: DashboardAgent[]
+  /** The IDs of agents who were deleted or have left the caller's scope. */
+  removed: string[]
+  /** Whether to discard all agents first. Set in a stream's first event. */
+  reset: boolean
+}
+
+/** The data of an `agents` or a `snapshot` event. */
+export type DashboardEvent = DashboardAgents | DashboardSnapshot
+
+/** A node of the cluster. */
+export type DashboardNode = {
+  leader: boolean
+  site: string
+  /** Whether the responding node or the leader can reach the node. */
+  up: boolean
+  voter: boolean
+}
+
+/** A queue on the dashboard. */
+export type DashboardQueue = {
+  /** Agents who serve the queue, by state. */
+  agents: AgentCounts
+  channels: ("voice" | "chat" | "email" | "message" | "callback" | "outgoing")[]
+  /** End of a closure by a supervisor or operator; null if there is none. */
+  closed_until: string | null
+  expected_wait_ms: number | null
+  /** Service level over the last 15 minutes, as in the console; null if it has not been evaluated yet. */
+  judged_by: LevelNow | null
+  longest_wait_ms: number | null
+  /** Display name. */
+  name: string
+  /** Number of contacts that are ringing at an agent or being connected. */
+  offered: number
+  /** Whether the queue currently accepts contacts. */
+  open: boolean
+  queue: string
+  /** Revision number, incremented on every change to the queue. */
+  revision: number
+  /** Answered within target / offered, over the last 15 minutes; null if no wait ended in them. */
+  service_level: number | null
+  /** Number of contacts whose ingress is disconnected. They keep their queue positions. */
+  stranded: number
+  /** Service-level target: the share of contacts to answer within a threshold. */
+  target: {
+    /** Percentage of contacts to answer within the threshold. */
+    percent: number
+    /** Service level threshold, in ms. */
+    within_ms: number
+  } | null
+  /** The counters of the reporting day. */
+  today: Counters
+  /** Number of waiting calls, chats and due callbacks that no agent on duty can take now or within a minute. */
+  unserved: number
+  /** Number of waiting contacts. */
+  waiting: number
+  /** Handling of contacts that arrive while the queue is closed: rejection, callback or overflow to another queue. */
+  when_closed: "reject" | "callback" | {
+    queue: string
+  }
+  with_agents: number
+}
+
+/** The queues, sites and alarms within the caller's scope. */
+export type DashboardSnapshot = {
+  /** Active alarms, excluding shelved ones. */
+  alarms: ({
+    /** User who last acknowledged the alarm; null if unacknowledged. */
+    acknowledged_by: string | null
+    /** Time of the acknowledgement; null if unacknowledged, or acknowledged before the cluster recorded such times. */
+    acknowledged_since_ms: number | null
+    /** Suggested first command, without the `quorumcall` prefix. An ellipsis marks a part to fill in. */
+    command: string
+    /** Suggested command if none of the queue's agents is on a break; null for other kinds of alarm. */
+    command_without_breaks: string | null
+    /** Whether the alarm needs immediate attention. */
+    critical: boolean
+    /** Alarm type and subject, such as `site-lost:lviv`. */
+    id: string
+    /** What the alarm means, and when it clears. */
+    meaning: string
+    /** Translations, keyed by language code. */
+    meanings: Record<string, string>
+    /** Handover note for the next shift. */
+    note: string | null
+    /** Time until which the alarm is shelved; null if it is not shelved. */
+    shelved_until_ms: number | null
+    /** Time when the alarm was raised, in ms since the Unix epoch. */
+    since_ms: number
+    /** Description of the problem, in English. */
+    text: string
+    /** Translations, keyed by language code. */
+    texts: Record<string, string>
+  })[]
+  /** The time at which this data was current. It stops while there is no quorum. */
+  as_of: string | null
+  /** Today's agent time spent available. */
+  available_ms: number
+  /** Today's agent time with at least one contact. */
+  handling_ms: number
+  /** The site in island mode that this data covers; null if it covers the whole centre. */
+  island: string | null
+  nodes: DashboardNode[]
+  queues: DashboardQueue[]
+  sites: Site[]
+  /** The centre's time zone, such as Europe/Kyiv; empty for UTC. */
+  time_zone: string
+}
+
+/** The handled contacts of one queue, agent or site that have one disposition. */
+export type DispositionCount = {
+  contacts: number
+  /** The last disposition that an agent set; null for contacts without one. */
+  disposition: string | null
+  /** ID of the queue, agent or site. */
+  id: string
+  /** The subset of `contacts` that an agent marked as resolved. */
+  resolved: number
+}
+
+/** The customers erased so far. */
+export type ErasureList = {
+  count: number
+  /** The contents of the file for `quorumcall node restore --erased`. */
+  file: string
+}
+
+/** The data that an erasure would remove. */
+export type ErasurePlan = {
+  /** Number of closed contacts. */
+  contacts: number
+  /** Whether there may be further records. The erasure removes those too. */
+  incomplete: boolean
+  /** An RFC 3339 timestamp. */
+  last_contact_at: string | null
+  /** Number of live contacts. Pending callbacks are cancelled; the others are stored anonymously. */
+  live: number
+  /** Number of closed contacts with a recording. */
+  recordings: number
+  /** If the customer has no contacts: recent numbers that end with the same digits. */
+  similar: string[]
+}
+
+/** A customer whose erasure is planned. */
+export type ErasureQuery = {
+  /** Phone number with its country code, or the customer ID that the ingress assigned. */
+  customer: string
+}
+
+/** An outage or a sustained service-level breach. */
+export type Incident = {
+  /** The duration, so far if the incident is open. */
+  duration_ms: number
+  /** Null while the incident is open. */
+  ended_at: string | null
+  /** The sequential id. Null for a provisional incident. */
+  id: number | null
+  /** The most severe condition: `service-level`, `site-loss`, `island` or `quorum-loss`. */
+  kind: string
+  /** The queues that were below their service level target. */
+  queues: string[]
+  /** `critical` for an outage, and `warning` for a service-level breach. */
+  severity: string
+  /** The sites that were lost or in island mode. */
+  sites: string[]
+  /** An RFC 3339 timestamp. */
+  started_at: string | null
+  /** `open`, `resolved`, or `provisional` if only the responding node knows the incident. */
+  state: string
+}
+
+/** The likely cause and the figures of an incident. They cover the whole centre for an outage, and otherwise the incident's queues. */
+export type IncidentAnalysis = {
+  /** Up to 30 minutes before the onset. Null if there are no dashboard snapshots. */
+  baseline: IncidentFigures | null
+  /** `volume`, `handle-time`, `staffing`, `change`, `drain`, `drill`, `site`, `partition`, `quorum` or `undetermined`. */
+  cause: string
+  /** The sites that the cause refers to. */
+  cause_sites: string[]
+  /** The affected contacts. Null if there are no dashboard snapshots. */
+  impact: IncidentImpact | null
+  /** The period of an outage, or up to 10 minutes on each side of a breach's start. */
+  onset: IncidentFigures | null
+  /** The service level target. Null if the queues have different targets. */
+  target_percent: number | null
+}
+
+/** One action of an operator, which may consist of several commands. */
+export type IncidentChange = {
+  /** An RFC 3339 timestamp. */
+  at: string | null
+  /** The name of the first command, such as `agent move`. */
+  command: string
+  /** The number of commands. */
+  commands: number
+  /** Whether this change is the incident's likely cause. */
+  is_cause: boolean
+  principal: string
+  reason: string | null
+  /** The id of the first command's target. Empty if it has none. */
+  subject: string
+}
+
+/** An event in an incident's timeline. */
+export type IncidentEvent = {
+  /** An RFC 3339 timestamp. */
+  at: string | null
+  /** The number of contacts merged from an island. */
+  contacts: number | null
+  /** The length of the period without a leader or a quorum. */
+  duration_ms: number | null
+  /** Such as `site-lost`, `leader-elected`, `quorum-restored` or `breach-started`. */
+  kind: string
+  node: number | null
+  /** The site or queue; for an event of a node, its site. */
+  subject: string | null
+  /** The sites that the node could not reach. */
+  unreachable_sites: string[]
+}
+
+/** Traffic and staffing in a period. */
+export type IncidentFigures = {
+  /** The mean number of busy and available agents. */
+  agents: number
+  /** The average handling time. Null if no handling ended. */
+  aht_ms: number | null
+  /** The arrival rate. Null if the period is empty. */
+  arrivals_per_minute: number | null
+  /** The length of the period. */
+  duration_ms: number
+  /** Answered in target / offered. Null if no wait ended. */
+  service_level: number | null
+}
+
+/** The contacts that an incident affected, from dashboard snapshots. */
+export type IncidentImpact = {
+  /** Contacts abandoned, excluding short abandons. */
+  abandoned: number
+  /** The largest sampled number of agents of lost sites who had reconnected at other sites. */
+  agents_failed_over: number
+  /** The largest sampled number of agents of lost sites who were unreachable. */
+  agents_unreachable: number
+  /** Contacts answered within the service level threshold. */
+  answered_in_target: number
+  /** The longest sampled wait. */
+  longest_wait_ms: number
+  /** Contacts dropped because their ingress was lost, or because they were removed. */
+  lost: number
+  /** The lowest rolling service level. Null if no wait ended. */
+  lowest_service_level: number | null
+  /** Contacts whose wait ended during the incident. */
+  offered: number
+  /** The largest sampled number of waiting contacts. */
+  peak_waiting: number
+}
+
+/** A note on an incident. */
+export type IncidentNote = {
+  /** An RFC 3339 timestamp. */
+  at: string | null
+  author: string
+  /** Plain text. Escape it before inserting it into HTML. */
+  text: string
+}
+
+/** A point of an incident's time series. */
+export type IncidentPoint = {
+  /** Busy and available agents. */
+  agents: number
+  /** The arrival rate since the previous point. */
+  arrivals_per_minute: number
+  /** An RFC 3339 timestamp. */
+  at: string | null
+  /** The service level over the rolling window. Null if no wait ended in it. */
+  service_level: number | null
+  /** Waiting contacts. */
+  waiting: number
+}
+
+/** An incident with everything that its post-mortem needs. */
+export type IncidentReport = {
+  /** Null for a provisional incident, and if it covers queues outside the caller's scope. */
+  analysis: IncidentAnalysis | null
+  /** The actions from 30 minutes before the incident to its end. Empty unless the caller may read the audit log. */
+  changes: IncidentChange[]
+  /** The duration, so far if the incident is open. */
+  duration_ms: number
+  /** Null while the incident is open. */
+  ended_at: string | null
+  /** The sequential id. Null for a provisional incident. */
+  id: number | null
+  /** Whether the responding node lacks records that may hold further changes or notes. */
+  incomplete: boolean
+  /** The most severe condition: `service-level`, `site-loss`, `island` or `quorum-loss`. */
+  kind: string
+  /** Oldest first. Empty unless the caller may read the audit log. */
+  notes: IncidentNote[]
+  /** The queues that were below their service level target. */
+  queues: string[]
+  /** Up to 60 points from before the incident to after it. */
+  series: IncidentPoint[]
+  /** `critical` for an outage, and `warning` for a service-level breach. */
+  severity: string
+  /** The sites that were lost or in island mode. */
+  sites: string[]
+  /** An RFC 3339 timestamp. */
+  started_at: string | null
+  /** `open`, `resolved`, or `provisional` if only the responding node knows the incident. */
+  state: string
+  /** Oldest first. */
+  timeline: IncidentEvent[]
+  /** Whether events, changes or notes were omitted because there are too many. */
+  truncated: boolean
+}
+
+/** The location of an error in a request. */
+export type InputError = {
+  /** The field at fault, dotted for nested tables. */
+  field: string | null
+  /** The ID of the configuration object at fault. */
+  id: string | null
+  /** The kind of the configuration object at fault. */
+  kind: string | null
+  message: string
+  /** The one-based row of an imported file. */
+  row: number | null
+}
+
+/** An API key to revoke. */
+export type KeyRevocation = {
+  id: string
+  /** The reason for a change, which the audit log records: 1 to 200 bytes. */
+  reason: string
+}
+
+/** Current service level of a queue. */
+export type LevelNow = {
+  /** Start of the measured period, in ms since the Unix epoch. */
+  from_ms: number
+  /** Answered within target / offered over the rolling 15-minute window; null if no contacts were counted. */
+  service_level: number | null
+}
+
+/** An announcement to post. */
+export type NewAnnouncement = {
+  audience: Audience
+  /** Time until the announcement expires. The default is 8 hours. */
+  for_ms?: number | null
+  /** Announcement ID: lower-case letters, digits, `.`, `_` and `-`. Generated by default. */
+  id?: string | null
+  /** Reason for the audit log. */
+  reason?: string | null
+  /** One line of plain text. */
+  text: string
+}
+
+/** An API key to create. */
+export type NewApiKey = {
+  /** Validity in days. By default, the key is valid until revoked. */
+  days?: number | null
+  /** The key's purpose: 1 to 200 bytes. */
+  name: string
+  /** The reason for a change, which the audit log records: 1 to 200 bytes. */
+  reason: string
+}
+
+/** A new contact submitted by a client. */
+export type NewContact = {
+  /** Custom data attached to the contact, at most 4,096 bytes in total. `from` and `customer` link it to the customer's earlier contacts. */
+  attributes?: Record<string, string>
+  /** Channel of the contact. Voice calls arrive through the PBX instead. */
+  channel: "chat" | "email" | "message"
+  /** Agent for whom the contact waits first. */
+  preferred_agent?: string | null
+  priority?: number
+  /** Queue to place the contact in. */
+  queue: string
+  /** Site of the contact. Defaults to the site of the API key's principal. */
+  site?: string | null
+  /** Required agent skills: names, or names with levels from 1 to 10. */
+  skills?: string[] | Record<string, number>
+}
+
+/** A customer to erase. */
+export type NewErasure = {
+  /** Phone number with its country code, or the customer ID that the ingress assigned. */
+  customer: string
+  /** The reason for a change, which the audit log records: 1 to 200 bytes. */
+  reason: string
+}
+
+/** A note to append. */
+export type NewIncidentNote = {
+  /** Plain text of up to 2,000 bytes. Do not name customers. */
+  text: string
+}
+
+/** A request for a link with which a user sets a password. */
+export type NewInvitation = {
+  /** The reason for a change, which the audit log records: 1 to 200 bytes. */
+  reason: string
+  /** Also delete the current password and earlier invitations, and end their sessions. */
+  reset?: boolean
+}
+
+/** A change of ownership. */
+export type NewOwner = {
+  /** A kind of object, as in an edit. */
+  kind: string
+  /** `file` or `web`. */
+  owner: string
+  /** Reason for the audit log. */
+  reason?: string | null
+}
+
+/** The desired configuration of a webhook. */
+export type NewWebhook = {
+  /** Private network addresses to which events may be delivered. All other private addresses are blocked. */
+  addresses?: string[]
+  /** Events to deliver: `contact`, `agent`, or types such as `contact.closed`. Empty means all. */
+  events?: string[]
+  /** Rotate the secret of an existing webhook. */
+  new_secret?: boolean
+  /** Limits contact events to contacts that are or were in one of these queues. Empty means all. */
+  queues?: string[]
+  /** Reason for the audit log. */
+  reason?: string | null
+  /** The webhook's current revision, or 0 if it must not exist yet. Not checked by default. */
+  revision?: number | null
+  /** Delivery URL. Plain `http` is allowed only for addresses listed in `addresses`. */
+  url: string
+}
+
+/** An offer of a contact to an agent. */
+export type Offer = {
+  agent: string
+  /** Channel of a contact. `callback` is a call back to the customer; `outgoing` is an outbound call made by an agent. */
+  channel: "voice" | "chat" | "email" | "message" | "callback" | "outgoing"
+  contact: string
+  /** An RFC 3339 timestamp. */
+  offered_at: string | null
+  queue: string
+  /** Site at which the agent works. */
+  site: string
+}
+
+/** Outbound calls made by agents. Not included in `contacts`. */
+export type OutgoingCounters = {
+  /** Number of calls made. */
+  calls: number
+  /** Total talk, hold and wrap-up time, up to any transfer. */
+  handling_ms: number
+  /** Number of calls that the customer answered. */
+  reached: number
+  /** Total talk time, excluding hold. */
+  talk_ms: number
+}
+
+/** The edits that would import a file of people. */
+export type PeopleEdits = {
+  /** The edits to plan and apply. People whom the file does not change have none. */
+  edits: ConfigEdit[]
+  /** The headings that were not recognised. */
+  ignored_columns: string[]
+  /** The number of people in the file. */
+  people: number
+}
+
+/** A CSV file of people. */
+export type PeopleFile = {
+  /** The file's bytes in base64. The encoding and the separator are detected. */
+  file: string
+}
+
+/** The arguments of one agent's `move` or `move-back`. */
+export type PlannedMove = {
+  agent: string
+  /** All queues that the agent will serve, each with a grade; null for a return. */
+  queues: Record<string, number> | null
+  revision: number | null
+}
+
+/** Problem details (RFC 9457). */
+export type Problem = {
+  code: string
+  detail: string
+  /** The invalid parts of the request, where they are known. */
+  errors?: InputError[]
+  status: number
+  /** URL of a page that explains the error and its remedy. */
+  type: string
+  /** Values mentioned in a rejection's detail, keyed by the names on its code's page. */
+  values?: Record<string, string>
+}
+
+/** Result of enqueuing a contact. */
+export type PutIn = {
+  /** An RFC 3339 timestamp. */
+  arrived_at?: string | null
+  contact: string
+  /** Whether the request repeats one whose contact has since closed, so that nothing was enqueued. */
+  over?: boolean
+  /** Why the queue rejected the contact: closed or full. */
+  queue_is?: string
+  state?: "queued" | "turned-away" | "closed"
+}
+
+/** Current state of a queue. */
+export type Queue = {
+  /** Agents who serve the queue, by state. */
+  agents: AgentCounts
+  channels: ("voice" | "chat" | "email" | "message" | "callback" | "outgoing")[]
+  /** End of a closure by a supervisor or operator; null if there is none. */
+  closed_until: string | null
+  expected_wait_ms: number | null
+  /** Service level over the last 15 minutes, as in the console; null if it has not been evaluated yet. */
+  judged_by: LevelNow | null
+  longest_wait_ms: number | null
+  /** Display name. */
+  name: string
+  /** Number of contacts that are ringing at an agent or being connected. */
+  offered: number
+  /** Whether the queue currently accepts contacts. */
+  open: boolean
+  queue: string
+  /** Revision number, incremented on every change to the queue. */
+  revision: number
+  /** Answered within target / offered, over the last 15 minutes; null if no wait ended in them. */
+  service_level: number | null
+  /** Number of contacts whose ingress is disconnected. They keep their queue positions. */
+  stranded: number
+  /** Service-level target: the share of contacts to answer within a threshold. */
+  target: {
+    /** Percentage of contacts to answer within the threshold. */
+    percent: number
+    /** Service level threshold, in ms. */
+    within_ms: number
+  } | null
+  /** Number of waiting calls, chats and due callbacks that no agent on duty can take now or within a minute. */
+  unserved: number
+  /** Number of waiting contacts. */
+  waiting: number
+  /** Handling of contacts that arrive while the queue is closed: rejection, callback or overflow to another queue. */
+  when_closed: "reject" | "callback" | {
+    queue: string
+  }
+  with_agents: number
+}
+
+/** A queue's demand and capacity. */
+export type QueueBalance = {
+  /** The average handle time, including ringing. */
+  aht_ms: number
+  /** The queue's share of the agents on duty. */
+  allocated: number
+  /** The current arrival rate. */
+  arrivals_per_minute: number
+  /** The service level of the contacts that arrived within the last horizon. Null if there were none. */
+  measured: number | null
+  /** The predicted service level without any action. Null if no contacts are expected. */
+  predicted: number | null
+  /** The queue. */
+  queue: string
+  /** The agents who are needed to meet the target (Erlang A). */
+  required: number
+  /** Ordered by site. */
+  sites: SiteBalance[]
+  /** The service level target. */
+  target: number
+}
+
+/** An action's predicted effect on one queue. */
+export type QueueEffect = {
+  /** The service level with the action. Null if no contacts are expected. */
+  after: number | null
+  /** The agents on duty who would serve the queue. */
+  agents_after: number
+  /** The agents on duty who serve the queue now. */
+  agents_before: number
+  /** The service level without the action. Null if no contacts are expected. */
+  before: number | null
+  /** The queue. */
+  queue: string
+}
+
+/** A way to give a queue more capacity. */
+export type RebalancingAction = {
+  action: "move" | "return" | "widen" | "overflow"
+  /** The agents of a move or a return, at most 500. */
+  agents?: string[]
+  /** For an overflow, the queue whose agents help. */
+  helper?: string | null
+  /** The queue that gains capacity. */
+  queue: string
+}
+
+/** An action with its predicted outcome. */
+export type RebalancingOption = {
+  /** `move`, `return`, `widen` or `overflow`. */
+  action: string
+  /** The agents who are moved or returned. */
+  agents: string[]
+  /** The action's own queue, followed by the other affected queues, worst first. */
+  effects: QueueEffect[]
+  /** For an overflow, the queue whose agents help. */
+  helper: string | null
+  /** The queue that gains capacity. */
+  queue: string
+  /** Whether the action is worth taking. */
+  recommended: boolean
+  /** `meets-target`, `helps`, `ineffective` or `harms-donor`. */
+  verdict: string
+}
+
+/** An action's predicted outcome, and the changes that apply it. */
+export type RebalancingPreview = {
+  /** The period from now that the prediction covers. */
+  horizon_ms: number
+  /** One entry per agent of a move or a return. */
+  moves: PlannedMove[]
+  option: RebalancingOption
+}
+
+/** The record of a closed contact. */
+export type Record = {
+  agent: string | null
+  /** An RFC 3339 timestamp. */
+  answered_at: string | null
+  /** An RFC 3339 timestamp. */
+  arrived_at: string | null
+  /** Custom data attached to the contact, at most 4,096 bytes in total. `from` and `customer` link it to the customer's earlier contacts. */
+  attributes: Record<string, string>
+  /** Channel of a contact. `callback` is a call back to the customer; `outgoing` is an outbound call made by an agent. */
+  channel: "voice" | "chat" | "email" | "message" | "callback" | "outgoing"
+  /** An RFC 3339 timestamp. */
+  closed_at: string | null
+  contact: string
+  disposition: string | null
+  hold_ms: number
+  /** Agents' notes. Omitted from events. */
+  notes?: string | null
+  /** Outcome: handled, abandoned, waited-too-long, turned-away-closed, … */
+  outcome: string
+  priority: number
+  put_in_by: string
+  /** The contact's last queue. */
+  queue: string
+  recording: string | null
+  resolved: boolean | null
+  site: string
+  talk_ms: number
+  /** Number of transfers by agents. */
+  transfers: number
+  /** The contact's history in chronological order. Empty if it only waited in one queue until it closed. Omitted from events. */
+  way?: {
+    /** Time since the contact arrived, in ms. */
+    after_ms: number
+    /** Agent who received the offer, or who finished wrap-up after a transfer. */
+    agent?: string
+    /** Reason for the move to another queue, or for the unsuccessful offer. */
+    cause?: string
+    /** Contact id of the consultation. */
+    consult?: string
+    /** Id of the other contact, for `redial-of` and `redialled`. */
+    contact?: string
+    /** Number of omitted events, for `left-out` (and `shortened` in older records). */
+    count?: number
+    /** Hold time within the omitted events, for `shortened`. */
+    hold_ms?: number
+    /** Queue that the contact entered. */
+    queue?: string
+    /** Site where the agent was working. */
+    site?: string
+    /** Event type: enqueued, overflowed, transferred, offered, offer-ended, connected, held, retrieved, consulted, conferred, became-callback, hung-up, ended, wrap-up, wrapped-up, … */
+    what: string
+  }[]
+  wrap_up_ms: number
+}
+
+/** A created or updated webhook. */
+export type Registered = {
+  /** Revision number, incremented on every change. */
+  revision: number | null
+  /** Signing secret, as in Standard Webhooks. It is shown only once, not even on a retry; null if the secret is unchanged. */
+  secret: string | null
+  webhook: string
+}
+
+/** Repeat contacts in a queue. Customers are identified by the `customer` attribute, or else by number or address. */
+export type RepeatCounters = {
+  /** Resolved / first contacts. */
+  first_contact_resolution: number | null
+  /** Answered contacts with no answered contact in the preceding repeat window, and whose own window has closed. */
+  first_contacts: number
+  /** Contacts from customers who were already answered in this queue within the repeat window. */
+  repeats: number
+  /** First contacts with no repeat within the window. */
+  resolved: number
+  /** First contacts whose repeat window is still open. */
+  undecided: number
+  /** Answered contacts whose customer could not be identified. */
+  unknown: number
+}
+
+export type Report = {
+  /** An RFC 3339 timestamp. */
+  as_of: string | null
+  /** Whether the responding node may lack records for the period, so that counts may be too low. */
+  incomplete: boolean
+  /** Rows sorted by interval, then by ID. Rows without activity are omitted. */
+  rows: ReportRow[]
+}
+
+/** Statistics for one queue, agent or site in one interval. */
+export type ReportRow = {
+  /** Contacts that entered the queue in this interval. Null before feature level 5. */
+  arrived: number | null
+  /** Time that agents spent available (ready, with no contact). */
+  available_ms: number
+  /** Contact counters. */
+  contacts: Counters
+  /** The same statistics for the comparison period, with this row's `from_ms`; null if that period had no activity or `compare_days` was not requested. */
+  earlier: ReportRow | null
+  /** Start of the interval, in ms since the Unix epoch. */
+  from_ms: number
+  /** Time that agents spent handling at least one contact. */
+  handling_ms: number
+  /** Id of the queue, agent or site. */
+  id: string
+  /** Time that agents spent not ready, by reason. */
+  not_ready_ms: Record<string, number>
+  /** Handling / (handling + available). */
+  occupancy: number | null
+  /** Outbound calls made by agents. */
+  outgoing: OutgoingCounters
+  /** Time that agents spent ready. */
+  ready_ms: number
+  /** Repeat contact counters; null unless `repeat_days` was requested. */
+  repeats: RepeatCounters | null
+  /** Total wait of the contacts that were not answered. Null before feature level 5. */
+  unanswered_wait_ms: number | null
+  /** Time that agents spent unreachable after losing their session. */
+  unreachable_ms: number
+}
+
+/** Current state of a site. */
+export type Site = {
+  agents: AgentCounts
+  /** Time at which the site was lost; null if it is not lost. */
+  lost_since: string | null
+  /** Display name. */
+  name: string
+  site: string
+  /** Service state of the site. */
+  state: "active" | "suspect" | "lost" | "returning" | "draining" | "drained" | "unknown"
+  /** Number of waiting contacts whose media is at this site. */
+  waiting: number
+  with_agents: number
+}
+
+/** A queue's demand and capacity at one site. */
+export type SiteBalance = {
+  /** The queue's agents on duty at the site. */
+  agents: number
+  /** The subset of `agents` without a contact. */
+  available: number
+  /** The site. */
+  site: string
+  /** The waiting contacts that entered at the site. */
+  waiting: number
+}
+
+/** The forecast and the staffing of one day. */
+export type StaffingPlan = {
+  date: string
+  /** The number of earlier days behind the forecast; 0 if it extrapolates the current rate. */
+  history_days: number
+  /** Whether the responding node lacks records, and so may underestimate the demand. */
+  incomplete: boolean
+  /** The share of scheduled time in which agents are expected to be ready; null if unknown. */
+  presence: number | null
+  /** Ordered by time and queue. Half-hours without contacts and agents are omitted. */
+  rows: StaffingRow[]
+  /** The source of the scheduled agents: `schedule`, `actual`, `last-week` or `logged-in`. */
+  shifts: string
+}
+
+/** One queue in one half-hour. */
+export type StaffingRow = {
+  /** The expected arrivals. */
+  contacts: number
+  /** The start of the half-hour, in ms since the Unix epoch. */
+  from_ms: number
+  /** The part of `scheduled` that is likely to be ready. */
+  present: number
+  queue: string
+  /** The agents who are needed to meet the target (Erlang A). */
+  required: number
+  /** The queue's share of the scheduled agents. */
+  scheduled: number
+  /** The expected service level; null if no contacts are expected. */
+  service_level: number | null
+  /** The service level target. */
+  target: number
+}
+
+/** The commands that would undo an action. */
+export type UndoPlan = {
+  steps: UndoStep[]
+}
+
+/** A request to undo an action. */
+export type UndoRequest = {
+  /** The time of one of the action's entries. */
+  at: string
+  /** The reason for a change, which the audit log records: 1 to 200 bytes. */
+  reason: string
+  /** The number of steps that the plan did not skip. The request is rejected if it has changed. */
+  steps: number
+}
+
+/** The outcome of an undo. */
+export type UndoResult = {
+  /** The messages of the rejected steps. */
+  rejections: string[]
+  /** Number of applied steps. */
+  undone: number
+}
+
+/** The undo of one command. */
+export type UndoStep = {
+  /** The principal that has since changed the same object. If set, the step is skipped. */
+  changed_by: string | null
+  changes: AuditChange[]
+  /** The name of the command that would be sent, such as `queue reopen`. */
+  command: string
+  subject: string
+}
+
+/** A webhook and its delivery status. */
+export type Webhook = {
+  /** Private network addresses to which events may be delivered. All other private addresses are blocked. */
+  addresses: string[]
+  /** Position up to which all events have been delivered. Pass it to `/v1/events` as `Last-Event-ID` to continue from there. */
+  cursor: string
+  /** Time of the event at `cursor`. */
+  delivered_until: string | null
+  /** Events to deliver: `contact`, `agent`, or types such as `contact.closed`. Empty means all. */
+  events: string[]
+  /** Reason why the last delivery failed; null if it succeeded. */
+  failure: string | null
+  /** Whether the receiver returned HTTP 410, which suspends delivery until the webhook is updated. */
+  gone: boolean
+  /** Period whose events could not be delivered in time; null if there was none recently. */
+  missed: {
+    /** An RFC 3339 timestamp. */
+    from: string
+    /** An RFC 3339 timestamp. */
+    to: string
+  } | null
+  /** Limits contact events to contacts that are or were in one of these queues. Empty means all. */
+  queues: string[]
+  /** Revision number, incremented on every change. */
+  revision: number
+  /** Gateway that delivers the events; null if there is none. */
+  sent_by: string | null
+  /** Why delivery of the test event failed; null if it succeeded. */
+  test_failure: string | null
+  /** Whether a test event has been sent since the last change. */
+  tested: boolean
+  /** Delivery URL. Plain `http` is allowed only for addresses listed in `addresses`. */
+  url: string
+  /** Number of events read but not yet delivered. */
+  waiting: number
+  webhook: string
+}
+
+/** A request to remove a webhook. */
+export type WebhookRemoval = {
+  /** The reason for a change, which the audit log records: 1 to 200 bytes. */
+  reason: string
+  /** The webhook's current revision. */
+  revision: number
+}
+
+/** A change to a simulated day. */
+export type WhatIfChange = {
+  /** For `agents`, `train` and `skill`: the number of agents. `agents` removes agents if it is negative. */
+  agents?: number
+  /** For `volume` and `handle-time`: a factor from 0 to 10. For `skill`: the share of contacts that need the new skill. */
+  factor?: number | null
+  /** For `agents` and `lose-site`: the start, in minutes after local midnight. */
+  from_minute?: number
+  kind: "agents" | "lose-site" | "merge" | "train" | "skill" | "volume" | "handle-time"
+  /** Two or more for `merge`, one for `train` and `skill`, and otherwise one or none for all. */
+  queues?: string[]
+  /** For `agents` and `lose-site`. */
+  site?: string | null
+  /** For `agents` and `lose-site`: the end; null for the end of the day. */
+  to_minute?: number | null
+}
+
+/** The means of several simulation runs. */
+export type WhatIfFigures = {
+  /** The share of contacts that abandoned. */
+  abandoned: number
+  /** Average speed of answer. */
+  asa_ms: number
+  contacts: number
+  service_level: number
+}
+
+/** A day without and with the changes. */
+export type WhatIfResult = {
+  /** Whether the responding node lacks records, and so may underestimate the demand. */
+  incomplete: boolean
+  /** All contacts, then each queue, then each hour. */
+  rows: WhatIfRow[]
+  /** The number of pairs of simulation runs. */
+  runs: number
+  /** The source of the shifts: `schedule`, `actual`, `last-week` or `logged-in`. */
+  shifts: string
+}
+
+/** The figures of a group of contacts. */
+export type WhatIfRow = {
+  /** What really happened; null for a forecast day. */
+  actual: WhatIfFigures | null
+  after: WhatIfFigures
+  before: WhatIfFigures
+  /** The start of the hour in ms since the Unix epoch, if the group is an hour. */
+  from_ms: number | null
+  /** Half the width of the 95 % confidence interval of the change in service level. */
+  margin: number
+  /** The queue, if the group is a queue. */
+  queue: string | null
+}
+
+/** A day to simulate. */
+export type WhatIfScenario = {
+  /** At most 16, applied in order. */
+  changes?: WhatIfChange[]
+  /** A day in the centre's calendar. A past day is replayed from its records; today and later days are drawn from the forecast. */
+  date: string
+  /** The start of the simulated period, in minutes after local midnight. */
+  from_minute?: number
+  /** The end of the simulated period; null for the end of the day. */
+  to_minute?: number | null
+}
