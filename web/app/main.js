@@ -24,6 +24,12 @@ async function awaitSession() {
   return session
 }
 
+function markStarted() {
+  document.documentElement.dataset.started = 'true'
+  // Without a service worker, the application only loses reloading during an outage.
+  setTimeout(() => navigator.serviceWorker?.register('/sw.js').catch(() => {}), SERVICE_WORKER_DELAY_MS)
+}
+
 async function start() {
   const initial = routeOf(location.pathname)
   // The router loads these again, and reports a failure.
@@ -37,21 +43,18 @@ async function start() {
     if (!isSupported) pages.showUnsupportedBrowser()
     else if (invitation) pages.showInvitation(invitation)
     else pages.showSignIn(ssoError)
-    return
+    return markStarted()
   }
   // `/` is everyone's entry point, but only agents have a workspace.
   const home = route?.path === '/' && !canOpen(route) && routes.find(canOpen)
   if (home) return location.replace(home.path)
   startShortcuts()
   await startRouter(route?.layout === 'bare' ? createBareFrame() : createShell(user, route?.layout === 'rail'), user)
+  markStarted()
 }
 
 applyTheme()
 document.documentElement.lang = language()
 // Another tab has changed the theme.
 addEventListener('storage', applyTheme)
-start().then(() => {
-  document.documentElement.dataset.started = 'true'
-  // Without a service worker, the application only loses reloading during an outage.
-  setTimeout(() => navigator.serviceWorker?.register('/sw.js').catch(() => {}), SERVICE_WORKER_DELAY_MS)
-})
+start()

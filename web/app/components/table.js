@@ -91,6 +91,14 @@ export class DataTable extends HTMLElement {
     this.#render()
   }
 
+  /** All rows in their displayed order, including those not rendered yet. */
+  get sortedRows() {
+    const sortBy = this.options.columns.find(({id}) => id === this.sort?.id)?.sortBy
+    const rows = [...this.#rows]
+    if (sortBy) rows.sort((one, other) => compare(sortBy(one), sortBy(other), this.sort?.descending))
+    return rows
+  }
+
   /** @param {number} limit */
   #renderUpTo(limit) {
     this.#limit = limit
@@ -104,9 +112,7 @@ export class DataTable extends HTMLElement {
 
   #render() {
     const {columns} = this.options
-    const sortBy = columns.find(({id}) => id === this.sort?.id)?.sortBy
-    const rows = [...this.#rows]
-    if (sortBy) rows.sort((one, other) => compare(sortBy(one), sortBy(other), this.sort?.descending))
+    const rows = this.sortedRows
     const footers =
       columns.some(column => column.footer) && columns.map(column => this.#cell(column, column.footer?.()))
     const body = rows.slice(0, this.#limit).map(row => this.#row(row))

@@ -158,6 +158,8 @@ impl BrowserInbox {
                 let _ = reply_sender.send(message);
             } else if message["method"] == "Runtime.exceptionThrown"
                 || message["method"] == "Log.entryAdded"
+                || (message["method"] == "Runtime.consoleAPICalled"
+                    && message["params"]["type"] == "error")
             {
                 lock(&self.errors).push(message.to_string());
             }

@@ -392,24 +392,27 @@ impl WebFixture {
         while page.shows("the cluster is unavailable") {
             page.press("Enter");
         }
-        page.wait_for_all(&[&format!("you sign in with the name {person}")]);
+        page.wait_for_all(&[&format!("sign in with the user name {person}")]);
         page.press("Enter");
+        page.wait_for_script(
+            "'started' in document.documentElement.dataset && !document.querySelector('.sign-in')",
+        );
         page
     }
 
     /// Signs in a user who has already accepted an invitation.
     pub fn sign_in(&self, page: &Page<'_>, user: &str) {
-        page.fill("textbox", "Name", user);
+        page.fill("textbox", "User name", user);
         page.fill("textbox", "Password", PASSWORD);
         page.press("Enter");
     }
 
-    /// Invites an agent and makes them ready.
+    /// Invites an agent and makes them available.
     pub fn start_agent(&self, agent: &str, gateway: &Gateway) -> Page<'_> {
         self.start_agent_in(self.browser(), agent, gateway)
     }
 
-    /// Invites an agent and makes them ready, using `browser`.
+    /// Invites an agent and makes them available, using `browser`.
     pub fn start_agent_in<'a>(
         &self,
         browser: &'a Browser,
@@ -419,7 +422,7 @@ impl WebFixture {
         let page = self.onboard_in(browser, agent, gateway);
         page.find("heading", "Not ready");
         page.press("Alt+R");
-        page.find("heading", "Ready");
+        page.find("heading", "Available");
         page
     }
 

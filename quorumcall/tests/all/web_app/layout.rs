@@ -1,39 +1,16 @@
 //! Checks that a page's controls can be reached and read on small and large screens.
 
-use serde_json::json;
-
-use super::axe;
 use super::page::Page;
+use super::{axe, controls};
 
 /// Phone and laptop viewports: width, height and device pixel ratio.
 const VIEWPORTS: [(u32, u32, u32); 2] = [(390, 844, 2), (1366, 768, 1)];
-/// Script that lists the controls that are covered, off the screen or too small for their text. An
-/// open dialog or menu covers the rest of the page, and a toast covers it only briefly.
-const UNUSABLE_CONTROLS: &str = "(() => {
-    const menu = [...document.querySelectorAll('.menu')].find(one => one.checkVisibility())
-    const scope = document.querySelector('dialog[open]') ?? menu ?? document.querySelector('.frame')
-    const defect = control => {
-        control.scrollIntoView({block: 'center', inline: 'center'})
-        const {left, right, top, bottom} = control.getBoundingClientRect()
-        const [x, y] = [(left + right) / 2, (top + bottom) / 2]
-        for (const point of [[x, y], [left + 2, y], [right - 2, y], [x, top + 2], [x, bottom - 2]]) {
-            const hit = document.elementsFromPoint(...point).find(one => !one.closest('.toast'))
-            if (!hit) return 'is off the screen'
-            if (!control.contains(hit)) return `is behind ${hit.cloneNode().outerHTML}`
-        }
-        const overflows = control.scrollWidth > control.clientWidth + 1 || control.scrollHeight > control.clientHeight + 1
-        return overflows ? 'is too small for its text' : ''
-    }
-    return [...scope.querySelectorAll('button, a.btn, label.choice')]
-        .filter(control => control.checkVisibility() && !control.closest('[inert]') && defect(control))
-        .map(control => `${control.textContent || control.ariaLabel} ${defect(control)}`)
-})()";
 
 /// Asserts that every visible control is usable on each screen, and that axe-core finds nothing.
 pub fn assert_usable(page: &Page<'_>) {
     for (width, height, scale) in VIEWPORTS {
         page.resize(width, height, scale);
-        assert_eq!(page.evaluate(UNUSABLE_CONTROLS), json!([]), "at {width}×{height}");
+        controls::assert_reachable(page, &format!("at {width}×{height}"));
     }
     axe::assert_accessible(page);
 }

@@ -1,21 +1,43 @@
-//! Translations of the web app's strings.
+//! Translations of the web app's messages.
 
-use i18n::{Language, text_key};
+use std::collections::HashMap;
+use std::fs;
 
-const IN_UKRAINIAN: &str = include_str!("../../../../crates/i18n/texts/uk/pages.ftl");
-const IN_RUSSIAN: &str = include_str!("../../../../crates/i18n/texts/ru/pages.ftl");
+use i18n::Language;
+use serde_json::Value;
 
-/// Translates an English UI string. Strings without a translation, such as names and user text, are
-/// returned unchanged.
-pub fn translate(language: Language, english: &str) -> String {
-    let texts = match language {
-        Language::English => return english.to_owned(),
-        Language::Ukrainian => IN_UKRAINIAN,
-        Language::Russian => IN_RUSSIAN,
-    };
-    let id = text_key(english);
-    let translation = texts.lines().find_map(|line| line.strip_prefix(&*id)?.strip_prefix(" = "));
-    translation.unwrap_or(english).to_owned()
+fn read(path: &str) -> String {
+    let path = format!("{}/../web/{path}", env!("CARGO_MANIFEST_DIR"));
+    fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"))
+}
+
+/// Returns the ids and texts of a Fluent file's one-line messages.
+fn messages(source: &str) -> impl Iterator<Item = (&str, &str)> {
+    source.lines().filter_map(|line| line.split_once(" = "))
+}
+
+/// Returns the messages in `language` by their English text. Where several have the same English
+/// text, the first one of the screen at `path` is used.
+pub fn load(language: Language, path: &str) -> HashMap<String, String> {
+    let mut routes: Vec<Value> = serde_json::from_str(&read("app/routes.json")).expect("JSON");
+    let screen = format!("/{}", path.split('/').nth(1).unwrap_or_default());
+    routes.sort_by_key(|route| route["path"] != screen);
+    let files = routes.iter().flat_map(|route| {
+        let names = route["messages"].as_array().expect("a list");
+        names.iter().filter_map(Value::as_str).chain(["core"])
+    });
+    let mut translations = HashMap::new();
+    for file in files {
+        let [english, translated] =
+            ["en", language.code()].map(|code| read(&format!("locales/{code}/{file}.ftl")));
+        let translated: HashMap<_, _> = messages(&translated).collect();
+        for (id, text) in messages(&english) {
+            if let Some(&translation) = translated.get(id) {
+                translations.entry(text.to_owned()).or_insert_with(|| translation.to_owned());
+            }
+        }
+    }
+    translations
 }
 
 /// Returns the language's native name.
