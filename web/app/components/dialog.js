@@ -38,21 +38,27 @@ const header = ({kind, id, title, subtitle, lead, onClose}) =>
  * @param {Child} [options.subtitle]
  * @param {Child} options.body
  * @param {string | false} [options.submitLabel] Without it, there is no submit button.
+ * @param {string} [options.cancelLabel]
+ * @param {Child} [options.note] Precedes the buttons.
  * @param {boolean} [options.danger]
  * @param {(form: HTMLFormElement) => unknown} [options.onSubmit]
  * @param {AbortSignal} [options.signal] Closes the dialog.
  * @returns {Promise<boolean>} Whether the form was submitted.
  */
-export function openDialog({title, subtitle, body, submitLabel, danger, onSubmit, signal}) {
+export function openDialog({title, subtitle, body, submitLabel, cancelLabel, note, danger, onSubmit, signal}) {
   if (signal?.aborted) return Promise.resolve(false)
   const id = uniqueId()
   const close = () => dialog.close()
   const failure = h('p', {class: 'dialog__error', role: 'alert'})
   const content = h('div', {class: 'dialog__body'}, body)
-  const cancel = button(t(submitLabel ? 'action-cancel' : 'action-done'), {class: 'push', onclick: close})
+  const cancel = button(cancelLabel ?? t(submitLabel ? 'action-cancel' : 'action-done'), {
+    class: 'push',
+    onclick: close,
+  })
   const submit = submitLabel && button(submitLabel, {type: 'submit', kind: danger ? 'danger' : 'primary'})
   const head = header({kind: 'dialog', id, title, subtitle, onClose: close})
-  const form = h('form', {novalidate: true}, head, content, failure, h('div', {class: 'dialog__foot'}, cancel, submit))
+  const foot = h('div', {class: 'dialog__foot'}, note, cancel, submit)
+  const form = h('form', {novalidate: true}, head, content, failure, foot)
   const dialog = h('dialog', {class: 'dialog', 'aria-labelledby': id}, form)
 
   /** The submission in progress. @type {Promise<boolean> | undefined} */
@@ -79,7 +85,10 @@ export function openDialog({title, subtitle, body, submitLabel, danger, onSubmit
 
   document.body.append(dialog)
   dialog.showModal()
-  if (content.scrollHeight > content.clientHeight) content.tabIndex = 0
+  // Keyboard users can scroll only what they can focus.
+  new ResizeObserver(() => {
+    if (content.scrollHeight > content.clientHeight) content.tabIndex = 0
+  }).observe(content)
   const fields = content.querySelectorAll(/** @type {'input'} */ (':is(input, select, textarea):enabled'))
   const first = content.querySelector('[autofocus]') ?? [...fields].find(field => field.getClientRects().length)
   const initial = first instanceof HTMLElement ? first : (!danger && submit) || cancel

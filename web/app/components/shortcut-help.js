@@ -5,10 +5,13 @@ import {areShortcutsEnabled, describeKeys, listShortcuts, setShortcutsEnabled} f
 import {openDialog} from './dialog.js'
 
 export function showShortcutHelp() {
-  const unique = new Map(listShortcuts().map(shortcut => [shortcut.keys + shortcut.label, shortcut]))
-  const items = [...unique.values()].map(({keys, label}) =>
-    h('li', null, h('span', {class: 'grow'}, label), h('kbd', null, describeKeys(keys))),
-  )
+  /** @type {Map<string, Set<string>>} */
+  const keysByLabel = new Map()
+  for (const {keys, label} of listShortcuts()) keysByLabel.set(label, new Set(keysByLabel.get(label)).add(keys))
+  const items = [...keysByLabel].map(([label, keys]) => {
+    const hints = [...keys].map(name => h('kbd', null, describeKeys(name)))
+    return h('li', null, h('span', {class: 'grow'}, label), h('span', {class: 'row row--wrap shortcut-keys'}, hints))
+  })
   const toggle = h('input', {type: 'checkbox', class: 'switch', role: 'switch', checked: areShortcutsEnabled()})
   toggle.onchange = () => setShortcutsEnabled(toggle.checked)
   return openDialog({

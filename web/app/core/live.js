@@ -122,7 +122,10 @@ export function stream(path, handlers, signal) {
       },
       lost: lose,
       missed: lose,
-      slept: lose,
+      slept() {
+        health.report('stale')
+        lose()
+      },
       refused: refreshUser,
     })
   if (!sources.size) begin()

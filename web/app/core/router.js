@@ -3,9 +3,11 @@ import {emptyState, errorState, loadingState} from '../components/widgets.js'
 import {loadStyles} from './assets.js'
 import {loadMessages, t} from './i18n.js'
 import {hasRole, store} from './store.js'
+import {isUpgraded} from './upgrade.js'
 
 /**
- * @typedef {{href: string, label: string, icon: string, roles?: string[]}} NavEntry `label` is a message id.
+ * @typedef {{href: string, label: string, icon: string, roles?: string[], secondary?: boolean}} NavEntry
+ *   `label` is a message id. Secondary entries follow all the others.
  * @typedef {object} Route An entry of `routes.json`.
  * @property {string} path
  * @property {string} screen The directory in `app/screens`.
@@ -139,7 +141,7 @@ async function mount(route, frame, user) {
   } catch (error) {
     if (signal.aborted) return
     // After an upgrade, the gateway no longer has this version's files.
-    if (!screen && !isFirst) return location.reload()
+    if (!screen && !isFirst && (await isUpgraded())) return location.reload()
     console.error(error)
     root.replaceChildren(errorState(error, () => location.reload()))
     if (!screen) throw error

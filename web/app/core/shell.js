@@ -2,7 +2,7 @@
 import {endsSoon} from '../../signed-in.js'
 import {menu} from '../components/menu.js'
 import {toastError} from '../components/toast.js'
-import {avatar, banner} from '../components/widgets.js'
+import {avatar, banner, button} from '../components/widgets.js'
 import {now} from './api.js'
 import {h, icon, patch, setText} from './dom.js'
 import {formatNumber, formatTime} from './format.js'
@@ -12,6 +12,7 @@ import {signOut} from './session.js'
 import {addShortcut} from './shortcuts.js'
 import {store} from './store.js'
 import {setTheme, THEMES, theme} from './theme.js'
+import {watchForUpgrade} from './upgrade.js'
 
 /**
  * @typedef {import('../components/menu.js').MenuItem} MenuItem
@@ -38,7 +39,8 @@ export function addAccountItems(items, signal) {
 /** Returns the user's destinations, the standalone ones last. @returns {Destination[]} */
 function destinations() {
   const all = routes.filter(canOpen).flatMap(({nav, standalone}) => nav.map(entry => ({...entry, standalone})))
-  return all.filter(canOpen).sort((one, other) => Number(one.standalone ?? 0) - Number(other.standalone ?? 0))
+  const rank = (/** @type {Destination} */ {standalone, secondary}) => (standalone ? 2 : Number(secondary ?? 0))
+  return all.filter(canOpen).sort((one, other) => rank(one) - rank(other))
 }
 
 /** Returns the most specific navigation entry of the current URL. */
@@ -128,11 +130,12 @@ function sidebarContent(user) {
       ),
       menu({
         label: t('nav-more'),
-        class: 'nav__item nav__more',
+        class: `nav__item nav__more${overflow.some(({href}) => href === currentEntry()?.href) ? ' nav__more--current' : ''}`,
         trigger: itemContent('more', t('nav-more')),
         items: () => [...overflow, overflow.length > 0 && '-', ...accountMenu(user)],
       }),
     ),
+    user.notice && h('small', {class: 'sidebar__notice'}, user.notice),
     menu({
       label: t('account-menu', {name: user.name}),
       class: 'account hide-sm',
@@ -150,9 +153,9 @@ function sidebarContent(user) {
   ]
 }
 
-/** Returns the banners about the connection and the session. */
+/** Returns the banners about the connection, the session and upgrades. */
 export function statusBanners() {
-  const {connection, island, user} = store.state
+  const {connection, island, user, isUpgraded} = store.state
   const expiry = endsSoon(user ?? undefined, now())
   const isWorkspace = location.pathname === '/'
   const offlineDetail = t(isWorkspace ? 'status-offline-workspace' : 'status-offline-detail')
@@ -167,6 +170,12 @@ export function statusBanners() {
         tone: 'warn',
         title: t('status-island', {site: island}),
         detail: t('status-island-detail'),
+      }),
+    isUpgraded &&
+      banner({
+        key: 'upgrade',
+        title: t('status-upgraded'),
+        actions: button(t('action-reload'), {onclick: () => location.reload()}),
       }),
     expiry &&
       banner({
@@ -196,6 +205,7 @@ export function createShell(user, hasRail) {
   const banners = h('section', {class: 'frame__banners', 'aria-label': t('status-region')})
   let [root, toolbar] = [h('main'), h('div')]
   const frame = h('div', {class: 'frame'}, h('header', {class: 'topbar'}, heading, toolbar), banners, root)
+  if (user.notice) frame.append(h('footer', {class: 'frame__notice'}, user.notice))
   document.body.append(h('div', {class: ['shell', hasRail && 'shell--rail']}, sidebar, frame))
 
   /** @type {import('./router.js').NavEntry | undefined} */
@@ -209,6 +219,7 @@ export function createShell(user, hasRail) {
     patch(banners, statusBanners())
   }
   store.watch(render)
+  watchForUpgrade()
   addShortcut({keys: '?', label: t('shortcuts-show'), run: showHelp})
   return {
     setTitle,

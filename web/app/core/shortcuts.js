@@ -43,7 +43,10 @@ export function setShortcutsEnabled(isEnabled) {
 
 /** Returns the keys as this platform names them. @param {string} keys */
 export const describeKeys = keys =>
-  (IS_MAC ? keys.replace('Ctrl+', '⌘').replace('Alt+', '⌃⌥') : keys).replace(/\+(?=.)/g, ' ')
+  (IS_MAC ? keys.replace('Ctrl+', '⌘').replace('Alt+', '⌃⌥') : keys)
+    .replace(/\+(?=.)/g, ' ')
+    .replace('ArrowUp', '↑')
+    .replace('ArrowDown', '↓')
 
 /** Builds a control's visual hint. It is not part of the control's accessible name. @param {string} keys */
 export const keyHint = keys => h('kbd', {class: 'key-hint', 'aria-hidden': 'true'}, describeKeys(keys))

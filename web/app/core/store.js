@@ -15,10 +15,11 @@
  * @property {boolean} renewed Whether the identity provider keeps renewing the sign-in.
  * @property {boolean} [island] Whether the gateway's site is in island mode.
  * @property {string | null} [time_zone]
+ * @property {string | null} [notice] The gateway's label for all screens, such as "Test system".
  * @property {string} [now] The gateway's clock.
  *
  * @typedef {'online' | 'stale' | 'offline'} Connection
- * @typedef {{user: User | null, connection: Connection, island: string | null, alarms: number}} AppState
+ * @typedef {{user: User | null, connection: Connection, island: string | null, alarms: number, isUpgraded?: boolean}} AppState
  */
 
 /** @template {object} State */

@@ -1,8 +1,9 @@
 nav-main = Главная
-nav-dashboard = Мониторинг
+nav-dashboard = Дашборд
 nav-agents = Операторы
 nav-workforce = Планирование
 nav-incidents = Инциденты
+nav-announcements = Объявления
 nav-contacts = Обращения
 nav-reports = Отчёты
 nav-admin = Администрирование
@@ -42,6 +43,7 @@ status-stale = Данные неактуальны
 status-stale-detail = На доступных площадках нет более новых данных. Возможно, кластер потерял кворум.
 status-island = Автономный режим: { $site }
 status-island-detail = Связи с другими площадками нет. Звонки обслуживаются, их можно переводить в пределах площадки.
+status-upgraded = Доступна новая версия Quorumcall
 status-expiry = Сеанс завершится в { $time }. Потребуется войти снова.
 status-expiry-workspace = Текущий разговор не будет прерван.
 
@@ -49,6 +51,7 @@ action-cancel = Отмена
 action-close = Закрыть
 action-done = Готово
 action-dismiss = Скрыть
+action-reload = Обновить страницу
 action-retry = Повторить
 state-loading = Загрузка…
 state-empty = Нет данных

@@ -1,8 +1,9 @@
 nav-main = Головна
-nav-dashboard = Моніторинг
+nav-dashboard = Дашборд
 nav-agents = Оператори
 nav-workforce = Планування
 nav-incidents = Інциденти
+nav-announcements = Оголошення
 nav-contacts = Звернення
 nav-reports = Звіти
 nav-admin = Адміністрування
@@ -30,7 +31,7 @@ shortcuts-title = Гарячі клавіші
 shortcuts-show = Показати гарячі клавіші
 shortcuts-enabled = Використовувати гарячі клавіші
 
-wallboard-create = Зробити цей екран таблом
+wallboard-create = Використати екран як табло
 wallboard-create-detail = Ви вийдете із системи. Цей браузер отримає власний ключ, який відкриває лише табло й діє, доки адміністратор його не відкличе.
 wallboard-create-submit = Вийти й показати табло
 
@@ -42,6 +43,7 @@ status-stale = Дані неактуальні
 status-stale-detail = Доступні майданчики не мають новіших даних. Можливо, кластер утратив кворум.
 status-island = Автономний режим: { $site }
 status-island-detail = Зв’язку з іншими майданчиками немає. Дзвінки обслуговуються, їх можна переводити в межах майданчика.
+status-upgraded = Доступна нова версія Quorumcall
 status-expiry = Сеанс завершиться о { $time }. Потрібно буде ввійти знову.
 status-expiry-workspace = Поточну розмову не буде перервано.
 
@@ -49,6 +51,7 @@ action-cancel = Скасувати
 action-close = Закрити
 action-done = Готово
 action-dismiss = Приховати
+action-reload = Оновити сторінку
 action-retry = Повторити
 state-loading = Завантаження…
 state-empty = Немає даних
