@@ -1,7 +1,7 @@
 //! Lookup keys of English texts. Shared with the build script.
 
 /// Returns the lookup key of an English text, made by joining its words with hyphens:
-/// `{count} agents wait.` becomes `count-agents-wait`. The web app uses these keys as message ids.
+/// `{count} agents wait.` becomes `count-agents-wait`.
 pub fn text_key(english: &str) -> String {
     let words = english.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
     let key = words.collect::<Vec<_>>().join("-");

@@ -22,8 +22,8 @@
 //! In those files, a `.released` attribute holds a wording that a release stored or still sends,
 //! or that is part of the replicated state. It is displayed in the current wording, in English too.
 //!
-//! The web app reads only `pages.ftl`, whose ids come from [`text_key`]. `quorumcall explain`
-//! prints `errors.md`, and [`Advice`] explains alarms.
+//! The web app has its own messages, in `web/locales`. `quorumcall explain` prints `errors.md`,
+//! and [`Advice`] explains alarms.
 //!
 //! The crate also handles user input consistently at every entry point: [`fold`] and
 //! [`CollationKey`] compare and sort text, [`numbers`] completes telephone numbers, and

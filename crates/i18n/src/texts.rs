@@ -2,8 +2,8 @@
 
 use crate::Language;
 
-/// Returns the contents of a language's Fluent files, except the web app's `pages.ftl`. The list is
-/// empty for English, which the build script compiles instead.
+/// Returns the contents of a language's Fluent files. The list is empty for English, which the
+/// build script compiles instead.
 pub fn messages(language: Language) -> &'static [&'static str] {
     match language {
         Language::English => &[],
@@ -44,7 +44,7 @@ mod tests {
         for language in [Language::Ukrainian, Language::Russian] {
             let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("texts").join(language.code());
             let files = fs::read_dir(dir).expect("a folder").count();
-            let others = ["pages.ftl", "errors.md"].len();
+            let others = ["errors.md"].len();
             assert_eq!(messages(language).len() + others, files, "{language:?}");
         }
     }

@@ -186,8 +186,7 @@ impl Preview {
     }
 }
 
-/// Describes the treatment of new contacts. The supervisor web app uses the same wording
-/// (`web/closing.js`).
+/// Describes the treatment of new contacts.
 pub(crate) fn describe_arrivals(effect: Option<&Overflow>) -> String {
     match effect {
         Some(Overflow::Queue(queue)) => {

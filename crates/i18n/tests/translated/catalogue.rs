@@ -7,15 +7,12 @@ use fluent_syntax::ast::Entry;
 
 use crate::workspace_root;
 
-/// The name of the Fluent file with the web app's messages, which only the web app reads.
-pub const WEB_APP_FILE: &str = "pages.ftl";
-
-/// Returns the names of the variables in `text`, each of which is introduced by `prefix`.
-pub fn variable_names(text: &str, prefix: &str) -> BTreeSet<String> {
+/// Returns the names of the variables in `text`, a Fluent message.
+fn variable_names(text: &str) -> BTreeSet<String> {
     let name = |part: &str| {
         part.split(|c: char| !c.is_alphanumeric() && c != '_').next().map(str::to_owned)
     };
-    text.split(prefix).skip(1).filter_map(name).filter(|name| !name.is_empty()).collect()
+    text.split('$').skip(1).filter_map(name).filter(|name| !name.is_empty()).collect()
 }
 
 /// Reads one Fluent file of `language` and returns the source of each message, by id.
@@ -36,12 +33,12 @@ pub fn messages(language: &str, file: &str) -> BTreeMap<String, String> {
     messages
 }
 
-/// Returns the names of a language's Fluent files, except the web app's.
+/// Returns the names of a language's Fluent files.
 pub fn message_files(language: &str) -> BTreeSet<String> {
     let entries = fs::read_dir(workspace_root().join("crates/i18n/texts").join(language))
         .expect("a directory");
     let names = entries.map(|entry| entry.expect("an entry").file_name().into_string().unwrap());
-    names.filter(|name| name.ends_with(".ftl") && name != WEB_APP_FILE).collect()
+    names.filter(|name| name.ends_with(".ftl")).collect()
 }
 
 #[test]
@@ -55,11 +52,7 @@ fn all_languages_have_the_same_messages_and_variables() {
             assert!(missing.is_empty(), "{language}/{file} lacks {missing:#?}");
             for (id, text) in &translated {
                 let english = english.get(id).unwrap_or_else(|| panic!("en/{file} lacks {id}"));
-                assert_eq!(
-                    variable_names(text, "$"),
-                    variable_names(english, "$"),
-                    "{language}: {id}"
-                );
+                assert_eq!(variable_names(text), variable_names(english), "{language}: {id}");
             }
         }
     }

@@ -3,7 +3,6 @@
 mod catalogue;
 mod lexer;
 mod sources;
-mod web_app;
 
 use std::path::{Path, PathBuf};
 

@@ -228,8 +228,7 @@ impl ContactPlan {
     }
 }
 
-/// Describes where a moved contact will wait. The supervisor web app uses the same wording
-/// (`web/waiting.js`).
+/// Describes where a moved contact will wait.
 fn describe_move(effect: &Fate, to: &Destination) -> Vec<String> {
     let Destination { id, waiting, agents, .. } = to;
     let mut all = vec![
