@@ -431,6 +431,7 @@ stored_commands! {
     IdentityCommand in identity_command {
         Issue { principal, serial, instead, expected; expires as expires_ms }
         Revoke { principal, serial, expected }
+        Reactivate { principal, expected }
         PutSshKey { principal, key, name; expires as expires_ms }
         DeleteSshKey { key }
         Invite { principal, invitation; expires as expires_ms }

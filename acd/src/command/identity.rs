@@ -50,6 +50,13 @@ pub enum IdentityCommand {
         /// registered or revoked.
         expected: Option<Revision>,
     },
+    /// Allows new credentials for a revoked principal. Earlier credentials stay revoked.
+    Reactivate {
+        /// The user or machine to reactivate.
+        principal: PrincipalId,
+        /// The expected revision of the principal's certificates.
+        expected: Option<Revision>,
+    },
     /// Registers a user's SSH key or an integration's API key. If the key is already registered,
     /// its owner, name and expiry are replaced.
     PutSshKey {

@@ -558,6 +558,10 @@ fn certificate_metadata(command: &IdentityCommand) -> CommandMetadata<'_> {
                 .nodes_only("certificates are renewed by GatewayCertificates.Renew")
                 .with_subject(principal)
         }
+        I::Reactivate { principal, .. } => {
+            centre_wide_metadata("identity reactivate", level::REACTIVATION, &[Admin])
+                .with_subject(principal)
+        }
         I::Revoke { principal, .. } => by_admin("identity revoke").with_subject(principal),
         I::PutSshKey { .. }
         | I::DeleteSshKey { .. }

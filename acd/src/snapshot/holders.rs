@@ -10,7 +10,7 @@ use crate::limits;
 use crate::rejection::Rejection;
 
 stored_messages! {
-    Holder { id, certificates => limited_certificates, unlisted, revision; since as since_ms => decode_unbounded_time }
+    Holder { id, certificates => limited_certificates, unlisted, reactivated, revision; since as since_ms => decode_unbounded_time }
     Certificate { serial; issued as issued_ms => decode_unbounded_time, expires as expires_ms => decode_unbounded_time }
     Unlisted { revoked => limited_serials, barred }
 }

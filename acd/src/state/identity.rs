@@ -62,6 +62,8 @@ pub struct CertificateSubject {
     /// revoked, or 0 if never. Certificates signed earlier are invalid unless they are registered
     /// in the state.
     pub since: LogTime,
+    /// Whether the principal may have passwords and keys although all its certificates are revoked.
+    pub reactivated: bool,
     /// The revision of this principal's certificate entry, incremented on each change.
     pub revision: Revision,
 }
@@ -99,9 +101,9 @@ impl CertificateSubject {
         self.unlisted.as_ref().map(|_| self.since).filter(|since| *since < ANY_SIGNING_TIME)
     }
 
-    /// Returns whether all of this principal's certificates are revoked.
+    /// Returns whether all of this principal's certificates are revoked, without a reactivation.
     pub fn is_revoked(&self) -> bool {
-        self.certificates.is_empty() && self.unlisted.is_none()
+        self.certificates.is_empty() && self.unlisted.is_none() && !self.reactivated
     }
 
     /// Returns whether this principal was removed while revoked, so that its name cannot be used
@@ -134,7 +136,7 @@ impl Entity for CertificateSubject {
     }
 
     fn digest(&self, (): (), out: &mut Digest) {
-        let Self { id, certificates, unlisted, since, revision } = self;
+        let Self { id, certificates, unlisted, since, reactivated, revision } = self;
         out.str(id.as_str()).u64(revision.0);
         out.list(certificates.iter(), |out, certificate| {
             let Certificate { serial, issued, expires } = certificate;
@@ -149,6 +151,9 @@ impl Entity for CertificateSubject {
         // Omitted when unset, for hash compatibility with older states.
         if *since > LogTime(0) || barred {
             out.u64(since.0).u8(u8::from(barred));
+        }
+        if *reactivated {
+            out.u8(1);
         }
     }
 }

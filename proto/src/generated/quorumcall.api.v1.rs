@@ -10408,6 +10408,9 @@ pub struct IdentityRow {
     /// certificates signed before this time are invalid.
     #[prost(uint64, tag = "12")]
     pub unlisted_since_ms: u64,
+    /// Whether the principal is active although all its certificates are revoked.
+    #[prost(bool, tag = "13")]
+    pub reactivated: bool,
 }
 /// A sign-in session, for example over SSH.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -4559,6 +4559,9 @@ pub struct Holder {
     /// means never; the maximum value invalidates all unregistered certificates.
     #[prost(uint64, tag = "5")]
     pub since_ms: u64,
+    /// Whether the principal is active although all its certificates are revoked. Since feature level 5.
+    #[prost(bool, tag = "6")]
+    pub reactivated: bool,
 }
 /// A valid certificate.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -6266,11 +6269,21 @@ pub struct Announcement {
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct IdentityCommand {
     /// Required.
-    #[prost(oneof = "identity_command::Command", tags = "1, 2, 3, 4, 5, 6, 7, 8")]
+    #[prost(oneof = "identity_command::Command", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9")]
     pub command: ::core::option::Option<identity_command::Command>,
 }
 /// Nested message and enum types in `IdentityCommand`.
 pub mod identity_command {
+    /// Allows new credentials for a revoked principal. Earlier credentials stay revoked. Since feature level 5.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Reactivate {
+        /// The principal.
+        #[prost(string, tag = "1")]
+        pub principal: ::prost::alloc::string::String,
+        /// The expected revision of the principal's certificates. If absent, the revision is not checked.
+        #[prost(uint64, optional, tag = "2")]
+        pub expected: ::core::option::Option<u64>,
+    }
     /// Extends a listed certificate. Written by the node that signs the renewal. Since feature level 5.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Renew {
@@ -6397,6 +6410,8 @@ pub mod identity_command {
         Vouch(Vouch),
         #[prost(message, tag = "8")]
         Renew(Renew),
+        #[prost(message, tag = "9")]
+        Reactivate(Reactivate),
     }
 }
 /// A command that concerns an incident. Users send `note`; nodes send the others.

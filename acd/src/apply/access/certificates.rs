@@ -35,6 +35,10 @@ impl Centre {
                 check_not_node(&principal)?;
                 self.revoke(&principal, serial, expected)
             }
+            IdentityCommand::Reactivate { principal, expected } => {
+                check_not_node(&principal)?;
+                self.reactivate(&principal, expected)
+            }
             IdentityCommand::PutSshKey { .. }
             | IdentityCommand::DeleteSshKey { .. }
             | IdentityCommand::Invite { .. }
@@ -68,6 +72,7 @@ impl Centre {
             return Err(Rejection::OutOfRange { what: "end of a certificate", value, min, max });
         }
         let mut subject = self.subject_or_new(principal);
+        subject.reactivated = false;
         subject.certificates.retain(|existing| {
             // Allow for clock skew: a certificate that has just expired may still be in use.
             existing.expires.plus(limits::CERTIFICATE_KEPT) > now
@@ -123,6 +128,7 @@ impl Centre {
                     subject.since = self.signing_time_bound();
                 }
                 (subject.certificates, subject.unlisted) = (Vec::new(), None);
+                subject.reactivated = false;
             }
             Some(serial) => {
                 let listed = subject.certificates.len();
@@ -159,6 +165,21 @@ impl Centre {
             dispatch::on_revocation(self, principal);
         }
         Ok(revised)
+    }
+
+    fn reactivate(&mut self, principal: &PrincipalId, expected: Option<Revision>) -> Outcome {
+        if self.permanent_roles(principal).is_empty() {
+            return Err(unknown_object("principal", principal.as_str()));
+        }
+        let existing = self.subject(principal).map(|subject| subject.revision);
+        check_revision(principal.as_str(), expected, existing)?;
+        let mut subject = self.subject_or_new(principal);
+        if subject.is_revoked() {
+            subject.reactivated = true;
+            // Revoking the last certificate by its serial number only suspends passwords and keys.
+            dispatch::on_revocation(self, principal);
+        }
+        self.put_subject(subject)
     }
 
     /// Invalidates the credentials of a principal that has no roles left, because the name may be
@@ -200,8 +221,13 @@ impl Centre {
         let barred = before.is_revoked();
         let since = self.signing_time_bound();
         let unlisted = Some(Unlisted { revoked: Vec::new(), barred });
-        let after =
-            CertificateSubject { certificates: Vec::new(), unlisted, since, ..before.clone() };
+        let after = CertificateSubject {
+            certificates: Vec::new(),
+            unlisted,
+            since,
+            reactivated: false,
+            ..before.clone()
+        };
         let were_any = invalidates_certificate(&before, &after);
         if after != before {
             // Fails only if there are more certificate subjects than there can be users.
@@ -216,6 +242,7 @@ impl Centre {
             certificates: Vec::new(),
             unlisted: Some(Unlisted::default()),
             since: LogTime(0),
+            reactivated: false,
             revision: Revision(0),
         })
     }
@@ -297,7 +324,7 @@ impl Centre {
 }
 
 /// Returns whether changing a certificate subject from `before` to `after` invalidates a previously
-/// valid certificate.
+/// valid certificate, or ends a reactivation.
 fn invalidates_certificate(before: &CertificateSubject, after: &CertificateSubject) -> bool {
     let others = match (&before.unlisted, &after.unlisted) {
         (Some(except), Some(now_but)) => {
@@ -307,7 +334,10 @@ fn invalidates_certificate(before: &CertificateSubject, after: &CertificateSubje
         (Some(_), None) => true,
         (None, _) => false,
     };
-    others || before.certificates.iter().any(|certificate| !after.admits(certificate.serial))
+    let is_deactivation = before.reactivated && after.is_revoked();
+    is_deactivation
+        || others
+        || before.certificates.iter().any(|certificate| !after.admits(certificate.serial))
 }
 
 /// Rejects a credential command for a node's principal (`node-…`), because node certificates are

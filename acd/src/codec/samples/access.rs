@@ -31,6 +31,7 @@ pub(super) fn identities() -> Vec<IdentityCommand> {
                 serial: set.then_some(u128::MAX),
                 expected: set.then_some(Revision(0)),
             },
+            I::Reactivate { principal: principal(), expected: set.then_some(Revision(5)) },
             I::Renew { principal: principal(), serial: 7, expires: TIMESTAMP },
         ]);
     }

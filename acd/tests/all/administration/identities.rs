@@ -278,6 +278,25 @@ fn last_admin_cannot_be_revoked() {
 }
 
 #[test]
+fn reactivated_admin_has_no_certificate_and_does_not_count() {
+    let mut s = Scene::new();
+    let petro = principal("petro");
+    let at = |revision| IdentityCommand::Reactivate {
+        principal: principal("petro"),
+        expected: Some(Revision(revision)),
+    };
+    s.grant("petro", &[Role::Admin], None);
+    s.apply_ok("olena", revoke("petro", None));
+    assert_eq!(s.refused("olena", at(0)).code(), "stale-revision");
+    s.apply_ok("olena", at(1));
+    assert!(!s.centre.is_revoked(&petro));
+    assert_eq!(valid_serials(&s, "petro"), []);
+    assert_eq!(s.refused("olena", revoke("olena", None)), Rejection::LastAdmin);
+    s.apply_ok("olena", revoke("petro", None));
+    assert!(s.centre.is_revoked(&petro));
+}
+
+#[test]
 fn admin_with_expired_certificates_does_not_count() {
     let mut s = Scene::new();
     s.grant("petro", &[Role::Admin], None);

@@ -389,6 +389,8 @@ table! {
     } => [Node];
     C::Identity(I::Renew { .. }) =>
         I::Renew { principal: principal("desk"), serial: 1, expires: at(9_999) } => [Node];
+    C::Identity(I::Reactivate { .. }) =>
+        I::Reactivate { principal: principal("desk"), expected: None } => [Admin];
     C::Identity(I::Revoke { .. }) =>
         I::Revoke { principal: principal("desk"), serial: None, expected: None } => [Admin];
     C::Config(G::PutPrincipal { .. }) => G::PutPrincipal {

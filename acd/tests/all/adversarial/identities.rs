@@ -76,6 +76,9 @@ pub fn credential_command(world: &Driver, rng: &mut TestRng) -> Submission {
         let renew = IdentityCommand::Renew { principal: who, serial, expires: LogTime(expires) };
         return by(&leader_principal(world), renew);
     }
+    if expires.is_multiple_of(7) && world.model.is_revoked(&who) {
+        return by(OPERATOR, IdentityCommand::Reactivate { principal: who, expected: None });
+    }
     let issue = IdentityCommand::Issue {
         principal: who.clone(),
         serial,

@@ -44,6 +44,7 @@ impl Model {
             IdentityCommand::Issue { principal, .. }
             | IdentityCommand::Revoke { principal, .. }
             | IdentityCommand::Renew { principal, .. }
+            | IdentityCommand::Reactivate { principal, .. }
             | IdentityCommand::PutSshKey { principal, .. }
             | IdentityCommand::Invite { principal, .. }
             | IdentityCommand::DeletePassword { principal }
@@ -107,6 +108,18 @@ impl Model {
                     None => return Err(unknown_object("certificate", &format!("{serial:x}"))),
                 }
                 after
+            }
+            IdentityCommand::Reactivate { expected, .. } => {
+                if self.manual_roles_of(&principal) == Roles::NONE {
+                    return Err(unknown_object("principal", principal.as_str()));
+                }
+                let revision = existing.as_ref().map(|subject| subject.revision.0);
+                check_revision(principal.as_str(), expected, revision)?;
+                if !is_revoked(&before, false) {
+                    return Ok(Reply::Revised { revision: before.revision });
+                }
+                self.drop_credentials(&principal);
+                CertificateSubject { reactivated: true, ..before.clone() }
             }
             IdentityCommand::Revoke { serial, expected, .. } => {
                 if existing.is_none() && self.roles_of(&principal) == Roles::NONE {
@@ -245,6 +258,7 @@ impl Model {
             certificates: Vec::new(),
             unlisted: Some(Unlisted { revoked: Vec::new(), barred }),
             since: self.signed_until_now(),
+            reactivated: false,
             ..before.clone()
         };
         if after != before {
@@ -273,6 +287,7 @@ impl Model {
             certificates: Vec::new(),
             unlisted: Some(Unlisted::default()),
             since: LogTime(0),
+            reactivated: false,
             revision: Revision(0),
         })
     }
@@ -300,6 +315,7 @@ impl Model {
             let (value, max) = (expires.0, limits::STAMP_MAX);
             return Err(Rejection::OutOfRange { what: "end", value, min: 0, max });
         }
+        subject.reactivated = false;
         subject.certificates.retain(|c| !is_over(c.expires.plus(limits::CERTIFICATE_KEPT)));
         if instead {
             subject.unlisted = None;
@@ -325,6 +341,7 @@ impl Model {
         if self.feature_level >= 4 && serial.is_none() && !is_revoked(&subject, false) {
             subject.since = self.signed_until_now();
         }
+        subject.reactivated &= serial.is_some();
         let is_this = |c: &Certificate| Some(c.serial) == serial;
         let was_listed = subject.certificates.iter().any(is_this);
         subject.certificates.retain(|c| serial.is_some() && !is_this(c));
@@ -359,12 +376,13 @@ fn invalidates_any(before: &CertificateSubject, after: &CertificateSubject) -> b
         times.any(|at| before.admits_signed(serial, at) && !after.admits_signed(serial, at))
     };
     // The last serial number represents all unknown ones.
-    (0..50).chain([u128::MAX]).any(is_lost)
+    (0..50).chain([u128::MAX]).any(is_lost) || before.reactivated && is_revoked(after, false)
 }
 
 /// Returns whether `subject` has no valid certificate. `has_no_role` means that it has no
 /// explicitly granted role.
 fn is_revoked(subject: &CertificateSubject, has_no_role: bool) -> bool {
     subject.certificates.is_empty()
+        && !subject.reactivated
         && subject.unlisted.as_ref().is_none_or(|unlisted| unlisted.barred && has_no_role)
 }

@@ -267,6 +267,7 @@ impl<RT: AsyncRuntime> IdentitiesService<RT> {
                 scope: centre
                     .limit_of(name, GroupRoles::grantable())
                     .map(|scope| scope_to_stored(&scope)),
+                reactivated: subject.is_some_and(|subject| subject.reactivated),
                 unlisted_since_ms: subject
                     .and_then(CertificateSubject::good_since)
                     .map_or(0, |since| since.0),

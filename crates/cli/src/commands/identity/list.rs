@@ -100,7 +100,7 @@ impl PrincipalRow {
             certificates: row.certificates.iter().map(ListedCertificate::of).collect(),
             unlisted: row.unlisted,
             unlisted_since_ms: Some(row.unlisted_since_ms).filter(|since| *since > 0),
-            revoked: row.certificates.is_empty() && !row.unlisted,
+            revoked: row.certificates.is_empty() && !row.unlisted && !row.reactivated,
             revoked_serials: row.revoked.iter().map(|serial| serial_text(serial)).collect(),
             revision: row.revision,
             sessions: row.sessions.iter().map(Session::of).collect(),
