@@ -431,6 +431,7 @@ impl AuditRecord {
             Command::Config(
                 C::Put(_)
                     | C::PutPrincipal { .. }
+                    | C::PutQueue { .. }
                     | C::MoveAgent { duration: None, .. }
                     | C::DeleteSkill { .. }
                     | C::DeleteCalendar { .. }

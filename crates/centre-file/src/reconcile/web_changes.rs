@@ -122,8 +122,11 @@ fn subject(record: &AuditRecord) -> Option<Object> {
 }
 
 fn is_deletion(record: &AuditRecord) -> bool {
-    use C::{MoveAgent, Put, PutPrincipal};
-    !matches!(record.command, Command::Config(Put(_) | PutPrincipal { .. } | MoveAgent { .. }))
+    use C::{MoveAgent, Put, PutPrincipal, PutQueue};
+    !matches!(
+        record.command,
+        Command::Config(Put(_) | PutPrincipal { .. } | PutQueue { .. } | MoveAgent { .. })
+    )
 }
 
 /// Returns the fields that an entry changed, named as in a plan.
