@@ -201,7 +201,6 @@ impl Problem {
         self.status
     }
 
-    #[cfg(test)]
     pub fn code(&self) -> &str {
         &self.code
     }

@@ -35,7 +35,7 @@ impl<'a> Session<'a> {
         Some(Self { centre, cookie: cookie.to_owned() })
     }
 
-    fn send(&self, request: &str, headers: &str, body: &Value) -> HttpResponse {
+    pub(super) fn send(&self, request: &str, headers: &str, body: &Value) -> HttpResponse {
         let (gateway, cookie) = (&self.centre.gateway, &self.cookie);
         let origin = &gateway.web_app_url;
         let headers = format!(
@@ -63,11 +63,15 @@ impl<'a> Session<'a> {
         self.expect(status, &format!("POST {path}"), body)
     }
 
+    fn revision(&self, principal: &str) -> Value {
+        self.get(&format!("/v1/admin/accounts/{principal}"))["revision"].take()
+    }
+
     fn audit(&self, query: &str) -> Vec<Value> {
         self.get(&format!("/v1/admin/audit?{query}"))["entries"].as_array().expect("a list").clone()
     }
 
-    fn is_signed_in(&self) -> bool {
+    pub(super) fn is_signed_in(&self) -> bool {
         // A linearizable read shows a revocation at once.
         self.send("GET /v1/admin/accounts", "", &Value::Null).status != 401
     }
@@ -83,7 +87,8 @@ fn account_is_invited_reset_deactivated_and_reactivated() {
     let centre = WebFixture::isolated("admin-accounts");
     let admin = Session::of(&centre, "zinaida");
     let invite = |reset: bool, status| {
-        admin.post(status, &format!("{ANNA}/invite"), &json!({ "reset": reset, "reason": "new" }))
+        let body = json!({ "reset": reset, "revision": admin.revision("anna"), "reason": "new" });
+        admin.post(status, &format!("{ANNA}/invite"), &body)
     };
     let first = invite(false, 201);
     assert!(admin.get(ANNA)["invited_until"].is_string());
@@ -95,26 +100,27 @@ fn account_is_invited_reset_deactivated_and_reactivated() {
     assert!(!anna.is_signed_in() && admin.get(ANNA)["password_set_at"].is_null());
     let anna = Session::accept(&centre, text(&second["link"])).expect("valid");
 
-    let at = |revision: u64| json!({ "revision": revision, "reason": "on leave" });
-    admin.post(400, &format!("{ANNA}/reactivate"), &at(0));
-    admin.post(409, &format!("{ANNA}/deactivate"), &at(7));
+    let stale = json!({ "revision": account["revision"], "reason": "on leave" });
+    let current = || json!({ "revision": admin.revision("anna"), "reason": "on leave" });
+    for action in ["invite", "deactivate", "reactivate"] {
+        assert_eq!(admin.post(409, &format!("{ANNA}/{action}"), &stale)["code"], "stale-revision");
+    }
     assert!(anna.is_signed_in());
-    admin.post(200, &format!("{ANNA}/deactivate"), &at(0));
+    admin.post(200, &format!("{ANNA}/deactivate"), &current());
     assert!(!anna.is_signed_in());
     assert_eq!(admin.get(ANNA)["deactivated"], true);
     assert!(text(&invite(false, 403)["detail"]).contains("revoked"));
 
-    admin.post(409, &format!("{ANNA}/reactivate"), &at(0));
-    admin.post(200, &format!("{ANNA}/reactivate"), &at(1));
+    admin.post(200, &format!("{ANNA}/reactivate"), &current());
+    let account = admin.get(ANNA);
+    assert_eq!((&account["deactivated"], &account["certificates"]), (&json!(false), &json!(0)));
     assert!(Session::accept(&centre, text(&second["link"])).is_none(), "old links stay invalid");
     assert!(Session::accept(&centre, text(&invite(false, 201)["link"])).is_some());
 
-    admin.post(400, "/v1/admin/accounts/zinaida/deactivate", &at(0));
-    admin.post(400, &format!("{ANNA}/invite"), &json!({ "reason": " " }));
-    admin.post(404, "/v1/admin/accounts/nobody/invite", &json!({ "reason": "typo" }));
+    admin.post(400, "/v1/admin/accounts/zinaida/deactivate", &stale);
+    admin.post(400, &format!("{ANNA}/invite"), &json!({ "revision": "", "reason": " " }));
+    admin.post(404, "/v1/admin/accounts/nobody/invite", &stale);
     let revocations = admin.audit("subject=anna&text=revoke");
-    let outcomes: Vec<_> = revocations.iter().map(|it| it["rejection"].is_null()).collect();
-    assert_eq!(outcomes, [true, false], "newest first: {revocations:?}");
     assert_eq!(revocations[0]["principal"], "zinaida");
     assert_eq!(revocations[0]["reason"], "on leave");
 
@@ -128,20 +134,25 @@ fn account_is_invited_reset_deactivated_and_reactivated() {
 fn nodes_reject_administration_by_other_roles() {
     let _turn = ClusterPermit::acquire_idle();
     let centre = WebFixture::isolated("admin-roles");
-    let key = &Session::of(&centre, "zinaida").get("/v1/admin/accounts/crm")["api_keys"][0]["id"];
-    let reason = json!({ "reason": "test" });
-    let revision = json!({ "revision": 0, "reason": "test" });
-    let named = json!({ "name": "test", "reason": "test" });
+    let admin = Session::of(&centre, "zinaida");
+    let crm = admin.get("/v1/admin/accounts/crm");
+    let (key, revision) = (&crm["api_keys"][0]["id"], &crm["revision"]);
+    let change = json!({ "revision": revision, "reason": "test" });
+    centre.world.must_run(&["config", "owner", "web", "--all", "--yes"]);
+    let url = format!("http://{}/hook", start_receiver().0);
+    let hook = json!({ "url": url, "addresses": ["127.0.0.1"], "reason": "test" });
+    let entry = json!({ "id": "extra", "roles": ["admin"] });
+    let edit = json!({ "kind": "principal", "id": "extra", "revision": 0, "entry": entry });
     let requests = [
-        ("accounts/ihor/invite", &reason),
-        ("accounts/ihor/deactivate", &revision),
-        ("accounts/ihor/reactivate", &json!({ "revision": 1, "reason": "test" })),
-        ("accounts/zinaida/keys", &named),
-        ("accounts/crm/revoke-key", &json!({ "id": key, "reason": "test" })),
-        ("wallboard-keys", &named),
-        ("webhooks/crm", &json!({ "url": "https://crm.example/hook", "reason": "test" })),
-        ("webhooks/crm/remove", &revision),
-        ("erasures", &json!({ "customer": "+380441234567", "reason": "test" })),
+        ("accounts/crm/invite", &change),
+        ("accounts/crm/deactivate", &change),
+        ("accounts/crm/reactivate", &change),
+        ("accounts/crm/keys", &json!({ "name": "test", "revision": revision, "reason": "test" })),
+        ("accounts/crm/revoke-key", &json!({ "id": key, "revision": revision, "reason": "test" })),
+        ("wallboard-keys", &json!({ "name": "test", "reason": "test" })),
+        ("webhooks/crm", &hook),
+        ("webhooks/crm/remove", &json!({ "revision": 0, "reason": "test" })),
+        ("erasures", &json!({ "customer": "+380441234567", "revision": 0, "reason": "test" })),
     ];
     // A supervisor, an operator, a viewer and an agent.
     for user in ["olena", "bohdan", "halyna", "anna"] {
@@ -151,7 +162,11 @@ fn nodes_reject_administration_by_other_roles() {
         }
         session.expect(403, "GET /v1/admin/erasures", &Value::Null);
         let status = if user == "anna" { 403 } else { 200 };
-        session.expect(status, "GET /v1/admin/audit", &Value::Null);
+        for path in ["admin/audit", "config", "config/export"] {
+            session.expect(status, &format!("GET /v1/{path}"), &Value::Null);
+        }
+        session.post(403, "/v1/config/apply", &json!({ "edits": [edit] }));
+        session.post(403, "/v1/config/owner", &json!({ "kind": "queue", "owner": "file" }));
     }
 }
 
@@ -163,22 +178,27 @@ fn keys_and_webhook_secrets_are_shown_once() {
     let status_with = |key: &Value, path| {
         centre.gateway.request(text(key), &format!("GET {path}"), "", "").status
     };
-    let new = json!({ "name": "<b>import</b>", "days": 30, "reason": "CRM" });
+    let revision = || admin.revision("board");
+    let new =
+        json!({ "name": "<b>import</b>", "days": 30, "revision": revision(), "reason": "CRM" });
     let create =
         || admin.send("POST /v1/admin/accounts/board/keys", "Idempotency-Key: 1\r\n", &new).json();
     let key = create()["key"].clone();
     assert_eq!(status_with(&key, "/v1/contacts"), 200);
     assert_eq!(create(), json!({ "key": null }), "a retry creates no second key");
+    admin.post(409, "/v1/admin/accounts/board/keys", &new);
     let listed = admin.get("/v1/admin/accounts/board")["api_keys"].clone();
     assert_eq!(listed.as_array().map(Vec::len), Some(1));
     assert!(listed[0]["expires_at"].is_string() && !listed.to_string().contains(text(&key)));
-    let revoke = json!({ "id": listed[0]["id"], "reason": "leaked" });
-    admin.post(200, "/v1/admin/accounts/board/revoke-key", &revoke);
+    let revoke = || json!({ "id": listed[0]["id"], "revision": revision(), "reason": "leaked" });
+    admin.post(200, "/v1/admin/accounts/board/revoke-key", &revoke());
     assert_eq!(status_with(&key, "/v1/contacts"), 401);
-    admin.post(404, "/v1/admin/accounts/board/revoke-key", &revoke);
-    let forever = json!({ "name": "x", "days": u64::MAX, "reason": "test" });
+    admin.post(404, "/v1/admin/accounts/board/revoke-key", &revoke());
+    let forever =
+        json!({ "name": "x", "days": u64::MAX, "revision": revision(), "reason": "test" });
     admin.post(422, "/v1/admin/accounts/board/keys", &forever);
 
+    let new = json!({ "name": "Lobby", "reason": "new screen" });
     let wall = admin.post(201, "/v1/admin/wallboard-keys", &new)["key"].clone();
     assert_eq!((status_with(&wall, "/v1/queues"), status_with(&wall, "/v1/contacts")), (200, 403));
 
@@ -226,7 +246,8 @@ fn audit_log_pages_backwards_and_undo_keeps_later_changes() {
         assert_eq!(done, json!({ "undone": 2, "rejections": [] }));
     }
     lead.post(409, &path, &undo(2));
-    let moved = ["anna", "ihor", "borys"].map(|agent| centre.agent_state(agent)["moved"].clone());
+    let moved = ["anna", "ihor", "borys"]
+        .map(|agent| lead.get(&format!("/v1/agents/{agent}"))["moved"].take());
     assert!(moved[0].is_null() && moved[1].is_null(), "{moved:?}");
     assert!(moved[2]["queues"].get("tours").is_some(), "{moved:?}");
     let undone = lead.audit("principal=olena&text=mistake");
@@ -271,7 +292,13 @@ fn erasure_removes_records_and_is_audited_without_the_number() {
     assert_eq!(preview("(044) 123-45-67")["similar"], json!([NUMBER]));
     admin.post(400, "/v1/admin/erasures/preview", &json!({ "customer": "9".repeat(129) }));
 
-    admin.post(200, "/v1/admin/erasures", &json!({ "customer": NUMBER, "reason": "request 17" }));
+    let erase = |status, plan: &Value| {
+        let body = json!({ "customer": NUMBER, "revision": plan["revision"], "reason": "request" });
+        admin.post(status, "/v1/admin/erasures", &body)
+    };
+    centre.enqueue_email("later", "letters", &json!({ "from": NUMBER }));
+    erase(409, &plan);
+    erase(200, &preview(NUMBER));
     assert_eq!(preview(NUMBER)["contacts"], 0);
     let list = admin.get("/v1/admin/erasures");
     assert_eq!(list["count"], 1);

@@ -1,7 +1,9 @@
 //! The configuration endpoints together with `config export`, `config owner` and `apply`.
 
-use std::fs;
+use std::{fs, thread};
 
+use data_encoding::BASE64;
+use rustix::process::Signal;
 use serde_json::{Value, json};
 use test_support::ClusterPermit;
 
@@ -54,4 +56,46 @@ fn web_edits_and_the_file_agree() {
     assert!(plan.contains("holiday removed: 1 January 2099"), "{plan}");
     run(&["config", "export", "-f", file]);
     assert!(diff().starts_with("no changes"), "{}", diff());
+
+    // Rerouting is an operational action, so it is allowed although the file owns queues.
+    run(&["config", "owner", "file", "--all", "--yes"]);
+    assert!(diff().starts_with("no changes"), "{}", diff());
+    let revision = centre.get("queues/letters")["revision"].take();
+    let overflow = json!({ "helper": "billing", "revision": revision, "reason": "backlog" });
+    user.post(200, "/v1/queues/letters/reroute", &overflow);
+    assert!(diff().contains("! undoes the web change by editor"), "{}", diff());
+}
+
+#[test]
+fn interrupted_import_reports_its_changes_and_a_retry_completes_it() {
+    const PEOPLE: usize = 1_000;
+    let _turn = ClusterPermit::acquire_loaded();
+    let centre = WebFixture::isolated("config-import");
+    centre.world.must_run(&["config", "owner", "web", "agent", "--yes"]);
+    let user = Session::of(&centre, "olena");
+    let rows: Vec<_> = (0..PEOPLE).map(|n| format!("new-{n},Agent {n},Kyiv")).collect();
+    let csv = format!("login,name,site\n{}", rows.join("\n"));
+    let file = json!({ "file": BASE64.encode(csv.as_bytes()) });
+    let remaining = || user.post(200, "/v1/config/import", &file)["edits"].take();
+    let import = json!({ "edits": remaining(), "reason": "new team" });
+
+    let response = thread::scope(|scope| {
+        let request = scope.spawn(|| user.send("POST /v1/config/apply", "", &import));
+        // This agent is not in the first batch, which has therefore been confirmed.
+        centre.wait_for_resource("agents/new-150", |agent| agent["name"] == "Agent 150");
+        centre.world.signal("kyiv", Signal::STOP);
+        request.join().expect("a response")
+    });
+    centre.world.signal("kyiv", Signal::CONT);
+    let (status, outcome) = (response.status, response.json());
+    let confirmed = outcome["changes"].as_array().unwrap_or_else(|| panic!("{outcome}"));
+    println!("{} of {PEOPLE} changes were confirmed", confirmed.len());
+    // On a busy machine, the import may finish before the node stops.
+    assert_eq!(status, if confirmed.len() < PEOPLE { 207 } else { 200 });
+    let rest = remaining();
+    let rest = rest.as_array().expect("a list");
+    assert!(confirmed.iter().all(|change| rest.iter().all(|edit| edit["id"] != change["id"])));
+
+    user.post(200, "/v1/config/apply", &import);
+    assert_eq!(remaining(), json!([]));
 }

@@ -1,18 +1,23 @@
 //! The credentials of users and integrations: invitations, password resets and deactivation.
 
+use std::collections::BTreeSet;
+
 use acd::limits::INVITATION_FOR;
-use acd::time::Millis;
 use client::{ClientError, Invitation};
+use data_encoding::HEXLOWER;
 use hyper::{Response, StatusCode};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use proto::stored::v1::any_command::Command as Group;
-use proto::stored::v1::identity_command::{Command, DeletePassword, Invite, Issue, Revoke};
+use proto::stored::v1::identity_command::{Command, DeletePassword, Invite, Reactivate, Revoke};
+use ring::digest::{SHA256, digest};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use serde_json::json;
 
 use super::keys::{ApiKeyView, api_keys};
-use super::{ADMIN_ROLES, Reason};
+use super::{ADMIN_ROLES, Reason, stale_revision};
+use crate::cluster::administration::Idempotency;
 use crate::cluster::request_context::RequestContext;
 use crate::protocol::problem::Problem;
 use crate::protocol::query::{Parameter, Query};
@@ -21,9 +26,8 @@ use crate::routing::docs::{LIMIT, LIVE_STATUSES};
 use crate::routing::{Access, Change, ResourceId, Route};
 use crate::views::{self, AsOf, Time, format_time, word};
 
-/// The validity of the placeholder certificate that reactivates an account: the longest that a
-/// certificate may have, so that it raises no expiry alarm.
-const PLACEHOLDER_VALIDITY: Millis = Millis::days(3_650);
+/// The part of a reset's idempotency key that deletes the password.
+const RESET_PART: u64 = 1;
 
 /// A page of accounts.
 #[derive(Debug, Serialize, JsonSchema)]
@@ -43,8 +47,8 @@ struct Account {
     roles: Vec<String>,
     /// Whether all credentials are revoked, so that the principal cannot sign in.
     deactivated: bool,
-    /// The revision that deactivation and reactivation must name.
-    revision: u64,
+    /// An opaque value that changes with the roles and credentials. Each change must name it.
+    revision: String,
     /// Null if there is no password.
     password_set_at: Option<Time>,
     /// Expiry of the latest unused invitation; null if there is none.
@@ -66,7 +70,7 @@ impl From<api::IdentityRow> for Account {
         Self {
             roles: row.roles().map(|role| word(role.as_str_name(), "ROLE")).collect(),
             deactivated: is_deactivated(&row),
-            revision: row.revision,
+            revision: revision_of(&row),
             password_set_at: row.password_ms.and_then(format_time),
             invited_until: row.invited_until_ms.and_then(format_time),
             sessions: row.sessions.len(),
@@ -86,6 +90,8 @@ struct NewInvitation {
     /// Also delete the current password and earlier invitations, and end their sessions.
     #[serde(default)]
     reset: bool,
+    /// The account's current `revision`.
+    revision: String,
     reason: Reason,
 }
 
@@ -102,7 +108,7 @@ struct CreatedInvitation {
 #[serde(deny_unknown_fields)]
 struct AccountChange {
     /// The account's current `revision`.
-    revision: u64,
+    revision: String,
     reason: Reason,
 }
 
@@ -162,13 +168,16 @@ async fn get(
 async fn invite(
     context: RequestContext,
     ResourceId(principal): ResourceId,
-    Change(idempotency, NewInvitation { reset, reason }): Change<NewInvitation>,
+    Change(idempotency, NewInvitation { reset, revision, reason }): Change<NewInvitation>,
 ) -> Result<Response<Body>, Problem> {
-    let (_, now_ms) = read_account(&context, &principal).await?;
+    let (_, now_ms) = read_unchanged(&context, &idempotency, &principal, &revision).await?;
     if reset {
         reject_own_account(&context, &principal).await?;
         let delete = Command::DeletePassword(DeletePassword { principal: principal.clone() });
-        match context.commit(&idempotency.part(1), reason.clone().into(), wrap(delete)).await {
+        match context
+            .commit(&idempotency.part(RESET_PART), reason.clone().into(), wrap(delete))
+            .await
+        {
             // There was neither a password nor an invitation.
             Err(ClientError::Refused { code, .. }) if code == "unknown" => {}
             deleted => drop(deleted?),
@@ -190,34 +199,45 @@ async fn deactivate(
     Change(idempotency, AccountChange { revision, reason }): Change<AccountChange>,
 ) -> Result<Response<Body>, Problem> {
     reject_own_account(&context, &principal).await?;
-    let command = Command::Revoke(Revoke { principal, serial: None, expected: Some(revision) });
+    let (row, _) = read_unchanged(&context, &idempotency, &principal, &revision).await?;
+    let command = Command::Revoke(Revoke { principal, serial: None, expected: Some(row.revision) });
     context.submit_change(&idempotency, reason.into(), wrap(command)).await
 }
 
-/// Reactivates an account. The cluster treats a principal as revoked until a certificate is
-/// registered for it, so this registers a random serial number for which none is ever signed.
 async fn reactivate(
     context: RequestContext,
     ResourceId(principal): ResourceId,
     Change(idempotency, AccountChange { revision, reason }): Change<AccountChange>,
 ) -> Result<Response<Body>, Problem> {
-    let (row, now_ms) = read_account(&context, &principal).await?;
-    // With another revision, the request is either stale or a retry, and the node tells which.
-    if row.revision == revision && !is_deactivated(&row) {
-        return Err(Problem::bad_request("this account is not deactivated"));
-    }
-    let command = Command::Issue(Issue {
-        principal,
-        serial: rand::random::<u128>().to_be_bytes().to_vec().into(),
-        expires_ms: now_ms + PLACEHOLDER_VALIDITY.0,
-        instead: false,
-        expected: Some(revision),
-    });
+    let (row, _) = read_unchanged(&context, &idempotency, &principal, &revision).await?;
+    let command = Command::Reactivate(Reactivate { principal, expected: Some(row.revision) });
     context.submit_change(&idempotency, reason.into(), wrap(command)).await
 }
 
 fn is_deactivated(row: &api::IdentityRow) -> bool {
-    !row.unlisted && row.certificates.is_empty()
+    !row.unlisted && row.certificates.is_empty() && !row.reactivated
+}
+
+/// Hashes an account's roles and credentials. The cluster's revision covers only certificates.
+fn revision_of(row: &api::IdentityRow) -> String {
+    let keys: BTreeSet<_> = row.ssh_keys.iter().map(|key| &key.key).collect();
+    let state = json!([row.revision, row.roles, row.password_ms, row.invited_until_ms, keys]);
+    HEXLOWER.encode(&digest(&SHA256, state.to_string().as_bytes()).as_ref()[..8])
+}
+
+/// Like [`read_account`], but fails if the account has changed since `revision`, unless an earlier
+/// attempt at the same request has changed it.
+pub(super) async fn read_unchanged(
+    context: &RequestContext,
+    idempotency: &Idempotency,
+    principal: &str,
+    revision: &str,
+) -> Result<(api::IdentityRow, u64), Problem> {
+    let (row, now_ms) = read_account(context, principal).await?;
+    let is_current = revision_of(&row) == revision
+        || context.first_outcome(idempotency).await?.is_some()
+        || context.first_outcome(&idempotency.part(RESET_PART)).await?.is_some();
+    if is_current { Ok((row, now_ms)) } else { Err(stale_revision("the account")) }
 }
 
 /// Rejects a change that would end the caller's own session before the response arrives.

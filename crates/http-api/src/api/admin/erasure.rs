@@ -15,7 +15,7 @@ use proto::stored::v1::amendment::What;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{ADMIN_ROLES, Reason};
+use super::{ADMIN_ROLES, Reason, stale_revision};
 use crate::cluster::request_context::RequestContext;
 use crate::protocol::problem::Problem;
 use crate::protocol::responses::{Body, DONE, ok};
@@ -46,12 +46,16 @@ struct NewErasure {
     /// Phone number with its country code, or the customer ID that the ingress assigned.
     #[schemars(length(min = 1, max = CUSTOMER_BYTES_MAX))]
     customer: String,
+    /// The `revision` of the plan.
+    revision: usize,
     reason: Reason,
 }
 
 /// The data that an erasure would remove.
 #[derive(Debug, Serialize, JsonSchema)]
 struct ErasurePlan {
+    /// Changes when the customer gains or loses a contact. The erasure must name it.
+    revision: usize,
     /// Number of closed contacts.
     contacts: usize,
     /// Number of closed contacts with a recording.
@@ -79,6 +83,12 @@ struct Found {
     closed: Vec<api::RecordedContact>,
     live: usize,
     incomplete: bool,
+}
+
+impl Found {
+    fn revision(&self) -> usize {
+        self.closed.len() + self.live
+    }
 }
 
 pub(super) fn routes() -> Vec<Route> {
@@ -135,18 +145,16 @@ async fn preview(
     Json(ErasureQuery { customer }): Json<ErasureQuery>,
 ) -> Result<Response<Body>, Problem> {
     let customer = parse_customer(&customer)?;
-    let request = api::ListRecordsRequest {
-        customer: Some(customer.to_owned()),
-        live: true,
-        ..api::ListRecordsRequest::default()
-    };
-    let Found { closed, live, incomplete } = search(&context, request).await?;
+    let found = find_contacts(&context, customer).await?;
+    let revision = found.revision();
+    let Found { closed, live, incomplete } = found;
     let similar = match closed.is_empty() && live == 0 {
         true => similar_numbers(&context, customer).await?,
         false => BTreeSet::new(),
     };
     let times = closed.iter().filter_map(|contact| Some(contact.record.as_ref()?.arrived_ms));
     Ok(ok(&ErasurePlan {
+        revision,
         contacts: closed.len(),
         recordings: closed.iter().filter(|contact| has_recording(contact)).count(),
         live,
@@ -158,9 +166,14 @@ async fn preview(
 
 async fn erase(
     context: RequestContext,
-    Change(idempotency, NewErasure { customer, reason }): Change<NewErasure>,
+    Change(idempotency, NewErasure { customer, revision, reason }): Change<NewErasure>,
 ) -> Result<Response<Body>, Problem> {
     let customer = parse_customer(&customer)?;
+    if find_contacts(&context, customer).await?.revision() != revision
+        && context.first_outcome(&idempotency).await?.is_none()
+    {
+        return Err(stale_revision("the customer's history"));
+    }
     let send = |channel, request| {
         let request = context.key.request(api::EraseCustomerRequest {
             request: Some(request),
@@ -180,6 +193,11 @@ fn parse_customer(text: &str) -> Result<&str, Problem> {
         return Err(Problem::bad_request(why));
     }
     Ok(text)
+}
+
+async fn find_contacts(context: &RequestContext, customer: &str) -> Result<Found, Problem> {
+    let customer = Some(customer.to_owned());
+    search(context, api::ListRecordsRequest { customer, live: true, ..Default::default() }).await
 }
 
 async fn search(

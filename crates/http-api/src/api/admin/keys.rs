@@ -11,7 +11,7 @@ use proto::stored::v1::identity_command::{Command, DeleteSshKey, PutSshKey};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::accounts::{read_account, wrap};
+use super::accounts::{read_account, read_unchanged, wrap};
 use super::{ADMIN_ROLES, Reason};
 use crate::cluster::administration::Idempotency;
 use crate::cluster::request_context::RequestContext;
@@ -55,6 +55,8 @@ struct NewApiKey {
     /// Validity in days. By default, the key is valid until revoked.
     #[schemars(range(min = 1, max = VALIDITY_DAYS_MAX))]
     days: Option<u64>,
+    /// The account's current `revision`. Required except for a wallboard key, whose role is fixed.
+    revision: Option<String>,
     reason: Reason,
 }
 
@@ -70,6 +72,8 @@ struct CreatedApiKey {
 #[serde(deny_unknown_fields)]
 struct KeyRevocation {
     id: String,
+    /// The account's current `revision`.
+    revision: String,
     reason: Reason,
 }
 
@@ -98,6 +102,9 @@ async fn create(
     ResourceId(principal): ResourceId,
     Change(idempotency, new): Change<NewApiKey>,
 ) -> Result<Response<Body>, Problem> {
+    if new.revision.is_none() {
+        return Err(Problem::bad_request("missing field `revision`"));
+    }
     register(&context, &idempotency, &principal, new).await
 }
 
@@ -113,13 +120,16 @@ async fn register(
     context: &RequestContext,
     idempotency: &Idempotency,
     principal: &str,
-    NewApiKey { name, days, reason }: NewApiKey,
+    NewApiKey { name, days, revision, reason }: NewApiKey,
 ) -> Result<Response<Body>, Problem> {
     if let Some(value) = days.filter(|days| !(1..=VALIDITY_DAYS_MAX).contains(days)) {
         let (min, max) = (1, VALIDITY_DAYS_MAX);
         return Err(Rejection::OutOfRange { what: "days", value, min, max }.into());
     }
-    let (row, now_ms) = read_account(context, principal).await?;
+    let (row, now_ms) = match revision {
+        Some(revision) => read_unchanged(context, idempotency, principal, &revision).await?,
+        None => read_account(context, principal).await?,
+    };
     let key = ApiKey::draw();
     let command = Command::PutSshKey(PutSshKey {
         principal: row.principal,
@@ -136,13 +146,13 @@ async fn register(
 async fn revoke(
     context: RequestContext,
     ResourceId(principal): ResourceId,
-    Change(idempotency, KeyRevocation { id, reason }): Change<KeyRevocation>,
+    Change(idempotency, KeyRevocation { id, revision, reason }): Change<KeyRevocation>,
 ) -> Result<Response<Body>, Problem> {
+    let (row, _) = read_unchanged(&context, &idempotency, &principal, &revision).await?;
     // A retry no longer finds the key.
     if context.first_outcome(&idempotency).await?.is_some() {
         return Ok(ok(&DONE));
     }
-    let (row, _) = read_account(&context, &principal).await?;
     let key = api_keys(&row).find(|key| key_id(&key.key) == id).map(|key| key.key.clone());
     let key = key.ok_or_else(|| Problem::not_found(format!("key {id:?} not found")))?;
     let command = Command::DeleteSshKey(DeleteSshKey { key });

@@ -9,9 +9,11 @@ mod audit;
 mod erasure;
 mod keys;
 
+use hyper::StatusCode;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
+use crate::protocol::problem::Problem;
 use crate::routing::Route;
 
 pub(super) const ADMIN_ROLES: &str =
@@ -38,6 +40,12 @@ impl From<Reason> for Option<String> {
     fn from(reason: Reason) -> Self {
         Some(reason.0)
     }
+}
+
+/// Creates the error for a request that is based on an outdated view of `what`.
+fn stale_revision(what: &str) -> Problem {
+    let why = format!("{what} has changed since this revision: read it again");
+    Problem::new(StatusCode::CONFLICT, "stale-revision", why)
 }
 
 pub(super) fn routes() -> Vec<Route> {

@@ -11,7 +11,7 @@ use centre_file::reconcile::{
     Outcome, Owner, Plan, RETRIES_MAX, commands, is_stale, send,
 };
 use client::counters::AgentCounts;
-use hyper::Response;
+use hyper::{Response, StatusCode};
 use i18n::{Language, format_rejection, tr};
 use proto::api::v1 as api;
 use proto::api::v1::answer::Answer;
@@ -24,7 +24,7 @@ use super::{compute, node_failed};
 use crate::cluster::request_context::RequestContext;
 use crate::protocol::parse::{parse_json, read_body_within};
 use crate::protocol::problem::Problem;
-use crate::protocol::responses::{Body, DONE, Done, ok};
+use crate::protocol::responses::{Body, DONE, Done, json_with_status, ok};
 use crate::routing::{Access, Route};
 use crate::server::language_of;
 use crate::views::WhenClosed;
@@ -97,6 +97,16 @@ struct ConfigPlan {
     arrivals: Vec<ArrivalChange>,
 }
 
+/// The outcome of applying edits.
+#[derive(Serialize, JsonSchema)]
+struct AppliedChanges {
+    /// The changes that this request made and the cluster confirmed.
+    changes: Vec<ConfigChange>,
+    /// The code of the error that stopped the remaining edits; null if all are in effect. Edits
+    /// that were in flight may still take effect: plan the same edits again to see what remains.
+    interrupted_by: Option<String>,
+}
+
 /// The change to one configuration object.
 #[derive(Serialize, JsonSchema)]
 struct ConfigChange {
@@ -161,7 +171,10 @@ pub(super) fn routes() -> Vec<Route> {
             .calls("Administration/Configure")
             .with_docs("applyConfiguration", "Apply edits of the configuration", EDITOR_ROLES)
             .with_body::<ConfigEdits>()
-            .with_response::<ConfigPlan>(&[(200, "The changes that this request made.")]),
+            .with_response::<AppliedChanges>(&[
+                (200, "All edits are in effect."),
+                (207, "Only some edits were applied. Repeat the request to apply the rest."),
+            ]),
         Route::post("/v1/config/owner", Access::Session, set_owner)
             .calls("Administration/Configure")
             .with_docs(
@@ -256,28 +269,41 @@ impl Editor {
         problem.with_errors(vec![error])
     }
 
-    /// Sends a plan, and returns the first change that failed, with its error.
+    /// Sends a plan. Returns the confirmed changes, and the first change that failed with its error.
     async fn send(
         &self,
         Plan { changes, waves, .. }: Plan,
         feature_level: u32,
         reason: Option<&Label>,
-    ) -> Option<(Object, client::ClientError)> {
+    ) -> (Vec<ConfigChange>, Option<(Object, client::ClientError)>) {
         let cluster = self.context.config_cluster();
         let outcomes = send(&cluster, &changes, feature_level, waves, reason, |_, _| {}).await;
-        outcomes.into_iter().zip(changes).find_map(|(outcome, change)| match outcome {
-            Outcome::Failed { error, .. } => Some((change.object, error)),
-            _ => None,
-        })
+        let (mut applied, mut failure) = (Vec::new(), None);
+        for (outcome, change) in outcomes.into_iter().zip(changes) {
+            match outcome {
+                Outcome::Applied { .. } => applied.push(ConfigChange::from(&change)),
+                Outcome::Failed { error, .. } => failure = failure.or(Some((change.object, error))),
+                Outcome::Partial { .. } | Outcome::Skipped => {}
+            }
+        }
+        (applied, failure)
     }
 
-    async fn apply(self, edits: Arc<[Edit]>, reason: Option<Label>) -> Result<ConfigPlan, Problem> {
+    /// Applies `edits`, and appends each confirmed change to `applied`, also if a later one fails.
+    async fn apply(
+        &self,
+        edits: Arc<[Edit]>,
+        reason: Option<Label>,
+        applied: &mut Vec<ConfigChange>,
+    ) -> Result<(), Problem> {
         let mut retries = 0..RETRIES_MAX;
         loop {
             let (plan, feature_level) = self.plan(edits.clone()).await?;
-            let preview = self.preview(&plan, feature_level).await?;
-            match self.send(plan, feature_level, reason.as_ref()).await {
-                None => return Ok(preview),
+            self.preview(&plan, feature_level).await?;
+            let (confirmed, failure) = self.send(plan, feature_level, reason.as_ref()).await;
+            applied.extend(confirmed);
+            match failure {
+                None => return Ok(()),
                 // Another gateway may be applying the same request. A new plan distinguishes that
                 // from a conflict.
                 Some((_, error)) if is_stale(&error) && retries.next().is_some() => {}
@@ -297,8 +323,16 @@ async fn apply(context: RequestContext, request: Request) -> Result<Response<Bod
     let (editor, ConfigEdits { edits, reason }) = Editor::admit(context, request).await?;
     let (edits, reason) = (editor.parse_edits(edits)?, editor.parse_reason(reason)?);
     // A task of its own completes the plan even if the browser disconnects.
-    let applied = tokio::spawn(editor.apply(edits, reason)).await;
-    Ok(ok(&applied.map_err(|error| node_failed(&error.to_string()))??))
+    let task = tokio::spawn(async move {
+        let mut changes = Vec::new();
+        let (status, interrupted_by) = match editor.apply(edits, reason, &mut changes).await {
+            Ok(()) => (StatusCode::OK, None),
+            Err(problem) if changes.is_empty() => return Err(problem),
+            Err(problem) => (StatusCode::MULTI_STATUS, Some(problem.code().to_owned())),
+        };
+        Ok(json_with_status(status, &AppliedChanges { changes, interrupted_by }))
+    });
+    task.await.map_err(|error| node_failed(&error.to_string()))?
 }
 
 async fn set_owner(context: RequestContext, request: Request) -> Result<Response<Body>, Problem> {
@@ -308,7 +342,7 @@ async fn set_owner(context: RequestContext, request: Request) -> Result<Response
     let kind = kind.editable().ok_or_else(file_owned)?;
     let running = editor.context.read_configuration().await?;
     let plan = Plan::for_ownership(&[kind], owner, &running, &editor.principal)?;
-    match editor.send(plan, running.feature_level, reason.as_ref()).await {
+    match editor.send(plan, running.feature_level, reason.as_ref()).await.1 {
         None => Ok(ok(&DONE)),
         Some((_, error)) => Err(error.into()),
     }

@@ -100,6 +100,12 @@ const EXPECTED_ACCESS: &str = "
 const USERS: [&str; 7] =
     ["viewer", "supervisor", "operator", "admin", "agent", "listener", "nobody"];
 
+/// Returns whether the mock node can serve `path`. The end-to-end tests in `web_app/admin_api.rs`
+/// check the roles of the other routes against a real node.
+fn is_mocked(path: &str) -> bool {
+    !path.starts_with("/v1/admin/") && !path.starts_with("/v1/config")
+}
+
 #[tokio::test]
 async fn every_route_allows_exactly_its_intended_roles() {
     let gateway = Gateway::start().await;
@@ -111,6 +117,7 @@ async fn every_route_allows_exactly_its_intended_roles() {
         })
         .collect();
     let routes = all_routes().into_iter().map(|route| (route.method, route.path));
+    let routes = routes.filter(|(_, path)| is_mocked(path));
     let files = ["/", "/wall", "/floor", "/sw.js"].map(|path| ("GET", path, path));
     let all: Vec<_> = routes.map(|(method, path)| (method, path, path)).chain(files).collect();
     // `/seat/events` opens the session that the agent's later actions need.
@@ -164,8 +171,8 @@ async fn lists_match_openapi_fields() {
     let gateway = Gateway::start().await;
     let document: Value = serde_json::from_str(openapi()).expect("JSON");
     let mut lists = 0;
-    for path in api_routes().into_iter().map(|route| route.path).filter(|path| !path.contains('{'))
-    {
+    let paths = api_routes().into_iter().map(|route| route.path);
+    for path in paths.filter(|path| is_mocked(path) && !path.contains('{')) {
         let answer = &document["paths"][path]["get"]["responses"]["200"]["content"];
         let schema = &answer["application/json"]["schema"];
         let named = schema["$ref"].as_str().and_then(|name| document.pointer(&name[1..]));
