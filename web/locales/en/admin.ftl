@@ -3,6 +3,7 @@
 admin-sections = Administration
 admin-section-people = People
 admin-section-queues = Queues
+admin-section-skills = Skills
 admin-section-hours = Hours and holidays
 admin-section-codes = Codes
 admin-section-keys = Keys
@@ -11,6 +12,7 @@ admin-section-audit = Audit log
 admin-section-erasure = Erasure
 admin-section-configuration = Configuration
 admin-export = Export configuration
+admin-last-change = Last change: { $time } · { $user }
 
 ## Shared
 
@@ -100,6 +102,7 @@ admin-tab-access = Access
 admin-tab-history = Change history
 admin-signed-in = Signed in { $time }
 admin-display-name = Display name
+admin-home-site = Home site
 admin-login = Login
 admin-login-hint = Cannot be changed later.
 admin-login-invalid = Use lower-case Latin letters, digits, dots, hyphens and underscores. Begin with a letter or digit.
@@ -123,7 +126,7 @@ admin-unsaved = { $count ->
     [one] { $count } unsaved change
    *[other] { $count } unsaved changes
 }
-admin-applies-from-next-contact = Routing changes apply from the next contact. Contacts in progress are not affected.
+admin-applies-from-next-contact = Applies from the next contact. Contacts in progress are not affected.
 admin-no-history = No changes in the last { $days } days
 admin-open-in-audit = Open in the audit log
 admin-bulk-actions = Actions
@@ -153,6 +156,7 @@ admin-reset = Reset password
 admin-reset-effect = The current password stops working and its sessions end. You get a link with which to set a new password.
 admin-deactivate = Deactivate
 admin-deactivate-effect = Sessions end at once, and passwords, keys and certificates are revoked. Queues, roles and history are kept.
+admin-deactivate-phone = A desk phone logs in through the PBX, without these credentials. To stop its calls, remove the person’s queues too.
 admin-deactivate-done = Accounts deactivated: { $count }
 admin-reactivate = Reactivate
 admin-reactivate-effect = Single sign-on works again. Revoked credentials stay revoked: create an invitation for a new password.
@@ -316,11 +320,13 @@ admin-command-site-cancel-drain = Cancel drain
 admin-command-identity-invite = Create invitation
 admin-command-identity-delete-password = Delete password
 admin-command-identity-revoke = Revoke credentials
-admin-command-identity-issue = Issue certificate or reactivate
+admin-command-identity-issue = Issue certificate
+admin-command-identity-reactivate = Reactivate account
 admin-command-identity-key-add = Create key
 admin-command-identity-key-revoke = Revoke key
 admin-command-choose-a-password = Set password
 admin-command-sign-in = Sign in
+admin-command-elevate = Get write access
 admin-command-sign-out = Sign out
 admin-command-webhook-add = Save webhook
 admin-command-webhook-remove = Remove webhook

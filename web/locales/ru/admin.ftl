@@ -3,6 +3,7 @@
 admin-sections = Администрирование
 admin-section-people = Люди
 admin-section-queues = Очереди
+admin-section-skills = Навыки
 admin-section-hours = Графики и праздники
 admin-section-codes = Коды
 admin-section-keys = Ключи
@@ -11,6 +12,7 @@ admin-section-audit = Журнал аудита
 admin-section-erasure = Удаление данных
 admin-section-configuration = Конфигурация
 admin-export = Экспортировать конфигурацию
+admin-last-change = Последнее изменение: { $time } · { $user }
 
 ## Shared
 
@@ -101,6 +103,7 @@ admin-tab-access = Доступ
 admin-tab-history = История изменений
 admin-signed-in = Вход: { $time }
 admin-display-name = Имя и фамилия
+admin-home-site = Основная площадка
 admin-login = Логин
 admin-login-hint = Позже изменить нельзя.
 admin-login-invalid = Используйте строчные латинские буквы, цифры, точки, дефисы и подчёркивания. Начните с буквы или цифры.
@@ -155,6 +158,7 @@ admin-reset = Сбросить пароль
 admin-reset-effect = Текущий пароль перестанет действовать, а его сеансы завершатся. Вы получите ссылку для нового пароля.
 admin-deactivate = Отключить
 admin-deactivate-effect = Сеансы сразу завершатся, а пароли, ключи и сертификаты будут отозваны. Очереди, роли и история сохранятся.
+admin-deactivate-phone = Настольный телефон входит через АТС без этих учётных данных. Чтобы прекратить звонки на него, уберите также очереди человека.
 admin-deactivate-done = Отключено учётных записей: { $count }
 admin-reactivate = Включить снова
 admin-reactivate-effect = Единый вход снова заработает. Отозванные учётные данные не восстанавливаются: создайте приглашение для нового пароля.
@@ -320,11 +324,13 @@ admin-command-site-cancel-drain = Отмена вывода
 admin-command-identity-invite = Создание приглашения
 admin-command-identity-delete-password = Удаление пароля
 admin-command-identity-revoke = Отзыв учётных данных
-admin-command-identity-issue = Выдача сертификата или включение
+admin-command-identity-issue = Выдача сертификата
+admin-command-identity-reactivate = Восстановление учётной записи
 admin-command-identity-key-add = Создание ключа
 admin-command-identity-key-revoke = Отзыв ключа
 admin-command-choose-a-password = Установка пароля
 admin-command-sign-in = Вход
+admin-command-elevate = Получение доступа на запись
 admin-command-sign-out = Выход
 admin-command-webhook-add = Сохранение вебхука
 admin-command-webhook-remove = Удаление вебхука

@@ -3,6 +3,7 @@
 admin-sections = Адміністрування
 admin-section-people = Люди
 admin-section-queues = Черги
+admin-section-skills = Навички
 admin-section-hours = Графіки та свята
 admin-section-codes = Коди
 admin-section-keys = Ключі
@@ -11,6 +12,7 @@ admin-section-audit = Журнал аудиту
 admin-section-erasure = Видалення даних
 admin-section-configuration = Конфігурація
 admin-export = Експортувати конфігурацію
+admin-last-change = Остання зміна: { $time } · { $user }
 
 ## Shared
 
@@ -101,6 +103,7 @@ admin-tab-access = Доступ
 admin-tab-history = Історія змін
 admin-signed-in = Вхід: { $time }
 admin-display-name = Ім’я та прізвище
+admin-home-site = Основний майданчик
 admin-login = Логін
 admin-login-hint = Згодом змінити не можна.
 admin-login-invalid = Використовуйте малі латинські літери, цифри, крапки, дефіси й підкреслення. Почніть із літери або цифри.
@@ -155,6 +158,7 @@ admin-reset = Скинути пароль
 admin-reset-effect = Поточний пароль перестане діяти, а його сеанси завершаться. Ви отримаєте посилання для нового пароля.
 admin-deactivate = Деактивувати
 admin-deactivate-effect = Сеанси одразу завершаться, а паролі, ключі й сертифікати буде відкликано. Черги, ролі та історія збережуться.
+admin-deactivate-phone = Настільний телефон входить через АТС без цих облікових даних. Щоб припинити дзвінки на нього, приберіть також черги людини.
 admin-deactivate-done = Деактивовано облікових записів: { $count }
 admin-reactivate = Активувати знову
 admin-reactivate-effect = Єдиний вхід знову працюватиме. Відкликані облікові дані не відновлюються: створіть запрошення для нового пароля.
@@ -320,11 +324,13 @@ admin-command-site-cancel-drain = Скасування виведення
 admin-command-identity-invite = Створення запрошення
 admin-command-identity-delete-password = Видалення пароля
 admin-command-identity-revoke = Відкликання облікових даних
-admin-command-identity-issue = Видача сертифіката або активація
+admin-command-identity-issue = Видача сертифіката
+admin-command-identity-reactivate = Відновлення облікового запису
 admin-command-identity-key-add = Створення ключа
 admin-command-identity-key-revoke = Відкликання ключа
 admin-command-choose-a-password = Встановлення пароля
 admin-command-sign-in = Вхід
+admin-command-elevate = Отримання доступу на запис
 admin-command-sign-out = Вихід
 admin-command-webhook-add = Збереження вебхука
 admin-command-webhook-remove = Видалення вебхука

@@ -30,10 +30,7 @@ test('typed hours are normalised or rejected', () => {
 
 test('a week is summarised by runs of equal days', () => {
   const day = ['09:00-18:00']
-  assert.deepEqual(summariseWeek({mon: day, tue: day, thu: day}), [
-    'Mon–Tue 09:00–18:00',
-    'Thu 09:00–18:00',
-  ])
+  assert.deepEqual(summariseWeek({mon: day, tue: day, thu: day}), ['Mon–Tue 09:00–18:00', 'Thu 09:00–18:00'])
 })
 
 test('changes are described as they were entered', () => {

@@ -7,8 +7,11 @@ import {get} from '../../core/api.js'
 /** @param {string} principal */
 export const accountPath = principal => `/v1/admin/accounts/${encodeURIComponent(principal)}`
 
+/** @param {string} principal @returns {Promise<Account>} */
+export const loadAccount = principal => get(accountPath(principal))
+
 /**
- * Reads all accounts.
+ * Reads all accounts, except those of agents who have no credentials.
  * @returns {Promise<Account[]>}
  */
 export async function loadAccounts() {

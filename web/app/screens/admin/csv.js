@@ -6,7 +6,6 @@
  * @param {string[][]} rows
  */
 export function toCsv(rows) {
-  const cell = (/** @type {string} */ text) =>
-    `"${text.replace(/^(?=\s*[=+\-@]|[\t\r])/, "'").replaceAll('"', '""')}"`
+  const cell = (/** @type {string} */ text) => `"${text.replace(/^(?=\s*[=+\-@]|[\t\r])/, "'").replaceAll('"', '""')}"`
   return `\ufeff${rows.map(row => `${row.map(cell).join(',')}\r\n`).join('')}`
 }

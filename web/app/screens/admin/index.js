@@ -1,10 +1,12 @@
 // The administration frame: tabs, and one section that loads on demand.
 
-import {errorState, loadingState, tabs} from '../../components/widgets.js'
-import {h, icon, patch} from '../../core/dom.js'
+import {button, errorState, loadingState, tabs} from '../../components/widgets.js'
+import {h, patch} from '../../core/dom.js'
 import {t} from '../../core/i18n.js'
 import {navigate} from '../../core/router.js'
 import {hasRole} from '../../core/store.js'
+import {lastChangeLink} from './audit/last-change.js'
+import {downloadConfig} from './config/export.js'
 
 /** @typedef {import('./section.js').SectionContext} SectionContext */
 /** @typedef {import('./section.js').SectionLocation} SectionLocation */
@@ -15,6 +17,7 @@ import {hasRole} from '../../core/store.js'
 const SECTIONS = [
   {id: 'people', load: () => import('./people/index.js')},
   {id: 'queues', load: () => import('./queues/index.js')},
+  {id: 'skills', load: () => import('./skills/index.js')},
   {id: 'hours', load: () => import('./hours/index.js')},
   {id: 'codes', load: () => import('./codes/index.js')},
   {id: 'keys', load: () => import('./keys/index.js'), adminOnly: true},
@@ -27,11 +30,12 @@ const SECTIONS = [
 /** @param {import('../../core/router.js').ScreenContext} context */
 export function mount({root, toolbar, signal, user, onLocation}) {
   const sections = SECTIONS.filter(section => !section.adminOnly || hasRole('admin'))
-  const bar = h('div', {class: 'subbar'})
+  const bar = h('div', {class: 'subbar admin-tabs'})
   root.append(bar)
   toolbar.append(
+    lastChangeLink(signal),
     h('span', {class: 'grow'}),
-    h('a', {class: 'btn hide-sm', href: '/admin/configuration'}, icon('download'), t('admin-export')),
+    button(t('admin-export'), {icon: 'download', class: 'hide-sm', onclick: downloadConfig}),
   )
 
   /** @type {{section: Section, stop: AbortController, listeners: Set<(location: SectionLocation) => void>} | undefined} */

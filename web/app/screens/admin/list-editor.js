@@ -5,7 +5,7 @@ import {field, select} from '../../components/field.js'
 import {button} from '../../components/widgets.js'
 import {h, patch} from '../../core/dom.js'
 import {t} from '../../core/i18n.js'
-import {editBadge, valueOf} from './section.js'
+import {editBadge, inputValue} from './section.js'
 
 /** @typedef {{value: string, label: string}} Option */
 
@@ -31,8 +31,7 @@ export const LEVELS = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]
 export function findOption(options, text) {
   const wanted = text.toLowerCase()
   return (
-    options.find(option => option.value === wanted) ??
-    options.find(option => option.label.toLowerCase() === wanted)
+    options.find(option => option.value === wanted) ?? options.find(option => option.label.toLowerCase() === wanted)
   )
 }
 
@@ -54,13 +53,8 @@ export function suggestingField({options, ...attributes}) {
 export function listEditor(list) {
   const {kind, options, values, saved, levels, create} = list
   const rows = h('div', {class: ['assign', !levels && 'assign--plain']})
-  const labelOf = (/** @type {string} */ id) =>
-    options.find(option => option.value === id)?.label ?? id
-  const addButton = h(
-    'button',
-    {type: 'button', class: 'link push', onclick: add},
-    t(`admin-add-${kind}`),
-  )
+  const labelOf = (/** @type {string} */ id) => options.find(option => option.value === id)?.label ?? id
+  const addButton = h('button', {type: 'button', class: 'link push', onclick: add}, t(`admin-add-${kind}`))
 
   function changed() {
     render()
@@ -113,7 +107,7 @@ export function listEditor(list) {
         : field({...common, type: 'select', required: true}),
       submitLabel: t('admin-add'),
       onSubmit(form) {
-        const text = valueOf(form, 'item')
+        const text = inputValue(form, 'item')
         const id = findOption(options, text)?.value ?? create?.(text)
         if (!id) throw new FieldError('item', t('admin-name-unusable'))
         if (Object.hasOwn(values, id)) throw new FieldError('item', t('admin-already-listed'))

@@ -1,11 +1,15 @@
 // Dialogs for secrets, which the server returns only once.
 
+import {gateways} from '../../../link.js'
 import {openDialog} from '../../components/dialog.js'
 import {announce} from '../../components/toast.js'
 import {button} from '../../components/widgets.js'
 import {h, setText} from '../../core/dom.js'
 import {t} from '../../core/i18n.js'
 import {callout} from './section.js'
+
+/** Returns the URL of `path` at the gateway in use, since the page's own site may be down. @param {string} path */
+export const shareableUrl = path => gateways()[0] + path
 
 /**
  * Builds a read-only field with a button that copies its value.

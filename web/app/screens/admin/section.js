@@ -1,8 +1,8 @@
 // What the administration frame gives to a section, and the parts that sections share.
 
-import {icon, h} from '../../core/dom.js'
-import {t} from '../../core/i18n.js'
 import {badge} from '../../components/widgets.js'
+import {h, icon} from '../../core/dom.js'
+import {t} from '../../core/i18n.js'
 
 /**
  * @typedef {object} SectionContext
@@ -20,9 +20,7 @@ import {badge} from '../../components/widgets.js'
  * @param {[string, Node | string | null | undefined][]} pairs
  */
 export function facts(pairs) {
-  const rows = pairs.flatMap(([term, value]) =>
-    value ? [h('dt', null, term), h('dd', null, value)] : [],
-  )
+  const rows = pairs.flatMap(([term, value]) => (value ? [h('dt', null, term), h('dd', null, value)] : []))
   return h('dl', {class: 'facts facts--wide'}, ...rows)
 }
 
@@ -91,7 +89,7 @@ export function editBadge(isAdded) {
  * @param {HTMLFormElement} form
  * @param {string} name
  */
-export function valueOf(form, name) {
+export function inputValue(form, name) {
   return String(new FormData(form).get(name) ?? '').trim()
 }
 

@@ -17,7 +17,7 @@ const NAMED = new Set(
   identity-key-revoke choose-a-password sign-in sign-out webhook-add webhook-remove contact-show
   contact-move contact-remove contact-export customer-show customer-export customer-erase
   report-contacts recording-play alarm-acknowledge announcement-post announcement-withdraw
-  snapshot-save drill-run`.split(/\s+/),
+  snapshot-save drill-run identity-reactivate elevate`.split(/\s+/),
 )
 
 /** @param {string} command A command's name, such as `agent put`. */

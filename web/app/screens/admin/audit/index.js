@@ -1,9 +1,9 @@
 // The audit log: search, details and export.
 
+import {field} from '../../../components/field.js'
 import {dataTable} from '../../../components/table.js'
 import {toast, toastError} from '../../../components/toast.js'
 import {button, emptyState, errorState, loadingState, searchBox} from '../../../components/widgets.js'
-import {field} from '../../../components/field.js'
 import {now} from '../../../core/api.js'
 import {h, patch} from '../../../core/dom.js'
 import {addDays, dayOf, instantOf, joinParts, timeZone} from '../../../core/format.js'
@@ -76,8 +76,7 @@ function filterControls(query) {
       timer = window.setTimeout(() => control.isConnected && set(name, control.value), TYPING_MS)
     },
   })
-  const date = (/** @type {string} */ name) =>
-    field({label: t(`admin-${name}`), name, type: 'date', ...input(name)})
+  const date = (/** @type {string} */ name) => field({label: t(`admin-${name}`), name, type: 'date', ...input(name)})
   const period = query.get('period') ?? PERIOD_DEFAULT
   const dates = h('div', {class: 'row admin-dates', hidden: period !== 'custom'}, date('from'), date('to'))
   const periods = PERIODS.map(value => ({value, label: t(`admin-period-${value}`)}))
@@ -138,6 +137,7 @@ export function mount({page, signal, onLocation}) {
     label: t('admin-section-audit'),
     class: 'table--roomy',
     keyOf: (/** @type {AuditEntry} */ entry) => entry.id,
+    onActivate: showDetails,
     rowAttributes: entry => ({'aria-current': entry.id === openId ? 'true' : null}),
     empty: emptyState({icon: 'shield', title: t('admin-no-entries'), detail: t('admin-change-filters')}),
     columns: [

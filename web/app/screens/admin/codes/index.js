@@ -9,7 +9,7 @@ import {formSection, notifyInput, switchField, toOptions} from '../config/form.j
 import {nameIn} from '../config/model.js'
 import {mountObjectLists} from '../config/object-list.js'
 import {listEditor, toValues} from '../list-editor.js'
-import {valueOf} from '../section.js'
+import {inputValue} from '../section.js'
 
 /** @typedef {import('../config/object-list.js').Column} Column */
 /** @typedef {import('../config/editor.js').KindForm} KindForm */
@@ -63,9 +63,9 @@ function codeForm(entry, control, readControl) {
   return {
     content: [key, control, formSection(t('config-translations'), {hint}, ...names)],
     read(form) {
-      const typed = languages.map(code => [code, valueOf(form, `names.${code}`)])
+      const typed = languages.map(code => [code, inputValue(form, `names.${code}`)])
       const names = Object.fromEntries(typed.filter(([, name]) => name))
-      return {key: valueOf(form, 'key') || undefined, names, ...readControl(form)}
+      return {key: inputValue(form, 'key') || undefined, names, ...readControl(form)}
     },
   }
 }
@@ -110,7 +110,6 @@ const DISPOSITIONS = {
     /** @type {Element} */
     const list = listEditor({
       kind: 'queue',
-      name: 'queues',
       options: toOptions(config.queues),
       values,
       saved: {...values},

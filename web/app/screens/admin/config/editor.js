@@ -6,7 +6,7 @@ import {toastError} from '../../../components/toast.js'
 import {button} from '../../../components/widgets.js'
 import {h, patch} from '../../../core/dom.js'
 import {t} from '../../../core/i18n.js'
-import {valueOf} from '../section.js'
+import {inputValue} from '../section.js'
 import {fieldPair} from './form.js'
 import {isEqual} from './merge.js'
 import {canEdit, suggestId} from './model.js'
@@ -43,9 +43,7 @@ function identityFields(entry) {
   const name = field({label: t('config-field-name'), name: 'name', value: entry?.name, ...common})
   if (entry) return name
   const id = field({label: t('config-field-id'), name: 'id', hint: t('config-id-hint'), ...common})
-  const [nameInput, idInput] = [name, id].map(
-    it => /** @type {HTMLInputElement} */ (it.querySelector('input')),
-  )
+  const [nameInput, idInput] = [name, id].map(it => /** @type {HTMLInputElement} */ (it.querySelector('input')))
   let suggestion = ''
   nameInput.addEventListener('input', () => {
     if (idInput.value !== suggestion) return
@@ -78,7 +76,7 @@ export function createEditor({kind, entry, buildForm, config, user, signal, onDi
     return {form, footer, isDirty: () => false}
   }
 
-  const readAll = () => ({name: valueOf(form, 'name'), ...read(form)})
+  const readAll = () => ({name: inputValue(form, 'name'), ...read(form)})
   const initial = readAll()
   let isBusy = false
 
@@ -105,8 +103,7 @@ export function createEditor({kind, entry, buildForm, config, user, signal, onDi
   async function review(edit) {
     if (isBusy) return
     isBusy = true
-    const fieldName = (/** @type {{field: string | null}} */ error) =>
-      controlOf?.(error.field ?? '')
+    const fieldName = (/** @type {{field: string | null}} */ error) => controlOf?.(error.field ?? '')
     const subtitle = edit.entry?.name ?? entry?.name
     try {
       if (await reviewChanges({config, edits: [edit], subtitle, form, fieldName, signal})) {
@@ -128,7 +125,7 @@ export function createEditor({kind, entry, buildForm, config, user, signal, onDi
     event.preventDefault()
     clearFieldErrors(form)
     if (!validate(form)) return
-    const id = entry?.id ?? valueOf(form, 'id')
+    const id = entry?.id ?? inputValue(form, 'id')
     try {
       // Untouched fields keep their exact form, so that they never count as edits in a merge.
       const edited = Object.entries(readAll()).filter(

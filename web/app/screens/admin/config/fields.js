@@ -140,8 +140,10 @@ function describeValue(field, toml, config) {
 export function changeRows(kind, fields, config) {
   return fields.map(({field, before, after}) => {
     const isDay = kind === 'calendar' && field.startsWith('weekly.')
+    const isAssignment = kind === 'agent' && /^(queues|skills)\./.test(field)
+    const absent = isDay ? formatHours() : isAssignment ? t('config-not-assigned') : null
     const describe = (/** @type {string | null | undefined} */ toml) =>
-      toml ? describeValue(field, toml, config) : isDay ? formatHours() : null
+      toml ? describeValue(field, toml, config) : absent
     const change = !before ? 'added' : !after ? 'removed' : 'changed'
     return {label: labelOf(field, config), before: describe(before), after: describe(after), change}
   })

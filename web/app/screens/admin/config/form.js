@@ -9,17 +9,11 @@ import {h} from '../../../core/dom.js'
  */
 export function formSection(title, {hint, action}, ...children) {
   const head = [h('h3', null, title), hint ? h('small', null, hint) : null, action ?? null]
-  return h(
-    'section',
-    {class: 'form-section'},
-    h('div', {class: 'row row--baseline'}, ...head),
-    ...children,
-  )
+  return h('section', {class: 'form-section'}, h('div', {class: 'row row--baseline'}, ...head), ...children)
 }
 
 /** Builds a button that looks like a link, for a section's heading. @param {string} label @param {() => void} onclick */
-export const sectionAction = (label, onclick) =>
-  h('button', {type: 'button', class: 'link push', onclick}, label)
+export const sectionAction = (label, onclick) => h('button', {type: 'button', class: 'link push', onclick}, label)
 
 /** @param {...Node} fields */
 export const fieldPair = (...fields) => h('div', {class: 'field-pair'}, ...fields)

@@ -1,7 +1,7 @@
 // A section that lists configuration objects and edits one in a drawer: `?KIND=ID` or `?new=KIND`.
 
 import {openDrawer} from '../../../components/dialog.js'
-import {dataTable} from '../../../components/table.js'
+import {DataTable, dataTable} from '../../../components/table.js'
 import {button, card, emptyState, searchBox} from '../../../components/widgets.js'
 import {h} from '../../../core/dom.js'
 import {t} from '../../../core/i18n.js'
@@ -24,7 +24,7 @@ import {canEdit, findObject, loadConfig, readOnlyNotice} from './model.js'
 
 /**
  * @typedef {object} KindView
- * @property {'queue' | 'calendar' | 'break' | 'disposition'} kind
+ * @property {'queue' | 'skill' | 'calendar' | 'break' | 'disposition'} kind
  * @property {string} icon
  * @property {(config: Config) => Column[]} columns The columns after the name.
  * @property {import('./editor.js').EditorOptions['buildForm']} buildForm
@@ -61,6 +61,7 @@ function objectCard({kind, icon, columns}, config, user, select) {
     keyOf: (/** @type {Entry} */ entry) => entry.id,
     sort: {id: 'name', descending: false},
     onActivate: (/** @type {Entry} */ entry) => select({[kind]: entry.id}),
+    rowAttributes: entry => ({'aria-current': new URLSearchParams(location.search).get(kind) === entry.id}),
     empty: t('config-no-matches'),
   })
   table.rows = entries
@@ -144,6 +145,8 @@ export async function mountObjectLists({page, signal, user, onLocation}, views) 
   showLists()
   onLocation(location => {
     query = location.query
+    // Rendering the rows again moves the mark of the open object.
+    for (const table of lists.querySelectorAll('qc-table')) if (table instanceof DataTable) table.rows = [...table.rows]
     showDrawer()
   })
 }

@@ -59,8 +59,7 @@ function objectRows({kind, id, change, fields}, config, hasHeading) {
   return h(
     'tbody',
     null,
-    hasHeading &&
-      h('tr', {class: 'config-object'}, h('th', {scope: 'rowgroup', colspan: 5}, heading)),
+    hasHeading && h('tr', {class: 'config-object'}, h('th', {scope: 'rowgroup', colspan: 5}, heading)),
     ...changeRows(kind, fields, config).map(row => fieldRow(row, !hasHeading)),
   )
 }

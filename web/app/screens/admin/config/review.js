@@ -4,10 +4,10 @@ import {FieldError, openDialog} from '../../../components/dialog.js'
 import {clearFieldErrors, field, setFieldError} from '../../../components/field.js'
 import {toast} from '../../../components/toast.js'
 import {ApiError, post} from '../../../core/api.js'
-import {h} from '../../../core/dom.js'
+import {h, icon, patch} from '../../../core/dom.js'
 import {joinParts} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
-import {callout, valueOf} from '../section.js'
+import {callout, inputValue} from '../section.js'
 import {changeRows} from './fields.js'
 import {isEqual, merge} from './merge.js'
 import {loadConfig, nameIn} from './model.js'
@@ -64,7 +64,6 @@ class ChangeSet {
   /**
    * @param {'plan' | 'apply'} action
    * @param {string} [reason]
-   * @returns {Promise<Plan>}
    */
   send(action, reason) {
     const find = indexOf(this.config)
@@ -76,7 +75,7 @@ class ChangeSet {
     return post(`/v1/config/${action}`, {edits, reason}, {slow: true})
   }
 
-  /** Plans the edits, first merging any concurrent changes into them. */
+  /** Plans the edits, first merging any concurrent changes into them. @returns {Promise<Plan>} */
   async plan() {
     for (let retries = 0; ; retries += 1) {
       try {
@@ -171,38 +170,58 @@ export async function reviewChanges(options) {
 
   const warning = h('div', {class: 'config-warning', role: 'alert'})
   const view = h('div', {class: 'stack'})
-  function render() {
-    if (changes.isMerged) warning.replaceChildren(callout(t('config-merged'), 'warn'))
+  const verdict = h('small', {class: 'row hide-sm config-verdict'}, icon('check-circle'), t('config-no-conflicts'))
+  const submitLabel = () => t('config-apply', {count: countChanges(plan)})
+  /** The number of objects that interrupted attempts have changed. */
+  let done = 0
+
+  /** @param {string | false} problem */
+  function render(problem) {
+    patch(warning, problem && callout(problem, 'warn'))
+    verdict.hidden = Boolean(problem)
     view.replaceChildren(...planView(plan, changes.withNewObjects()))
+    view.closest('form')?.querySelector('[type=submit]')?.replaceChildren(submitLabel())
+  }
+
+  /** Reduces the plan to what an interrupted attempt has left. @param {Plan['changes']} confirmed */
+  function showRemainder(confirmed) {
+    const applied = new Set(confirmed.map(({kind, id}) => `${kind} ${id}`))
+    const rest = plan.changes.filter(({kind, id}) => !applied.has(`${kind} ${id}`))
+    if (rest.length === 0) return true
+    done += plan.changes.length - rest.length
+    plan = {...plan, changes: rest}
+    render(t('config-interrupted', {done, count: done + rest.length}))
+    return false
   }
 
   /** @param {HTMLFormElement} dialogForm */
   async function apply(dialogForm) {
-    const reason = valueOf(dialogForm, 'reason').replace(/\s+/g, ' ')
+    const reason = inputValue(dialogForm, 'reason').replace(/\s+/g, ' ')
     if (!reason) throw new FieldError('reason', t('config-reason-missing'))
     try {
-      await changes.send('apply', reason)
-      return true
+      /** @type {{changes: Plan['changes'], interrupted_by: string | null}} */
+      const outcome = await changes.send('apply', reason)
+      return !outcome.interrupted_by || showRemainder(outcome.changes)
     } catch (error) {
       const atReason = inputErrors(error).find(it => it.field === 'reason')
       if (atReason) throw new FieldError('reason', atReason.message)
+      if (error instanceof ApiError && error.status > 500) return showRemainder([])
       if (!isConflict(error)) throw error
     }
     const latest = await changes.plan()
     if (latest.changes.length === 0) return true
     plan = latest
-    render()
-    warning.replaceChildren(callout(t('config-merged'), 'warn'))
+    render(t('config-merged'))
     return false
   }
 
-  render()
+  render(changes.isMerged && t('config-merged'))
   const reason = field({
     label: t('config-reason'),
     name: 'reason',
     type: 'textarea',
     hint: t('config-reason-hint'),
-    rows: 2,
+    rows: 3,
     required: true,
     autofocus: true,
   })
@@ -210,11 +229,13 @@ export async function reviewChanges(options) {
     title: t('config-review'),
     subtitle: joinParts([...(subtitle ? [subtitle] : []), t('config-review-hint')]),
     body: h('div', {class: 'stack config-review'}, warning, view, note && callout(note), reason),
-    submitLabel: t('config-apply', {count: countChanges(plan)}),
+    submitLabel: submitLabel(),
+    cancelLabel: form && t('config-back'),
+    note: verdict,
     danger: plan.changes.some(({change}) => change === 'removed'),
     onSubmit: apply,
     signal,
   })
-  if (isApplied) toast(t('config-applied', {count: countChanges(plan)}), {tone: 'good'})
+  if (isApplied) toast(t('config-applied', {count: done + countChanges(plan)}), {tone: 'good'})
   return isApplied
 }

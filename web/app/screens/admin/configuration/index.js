@@ -2,16 +2,17 @@
 
 import {FieldError, openDialog} from '../../../components/dialog.js'
 import {field} from '../../../components/field.js'
-import {toast, toastError} from '../../../components/toast.js'
+import {toast} from '../../../components/toast.js'
 import {badge, button, card} from '../../../components/widgets.js'
-import {get, post} from '../../../core/api.js'
+import {post} from '../../../core/api.js'
 import {h, patch} from '../../../core/dom.js'
 import {formatNumber} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
 import {hasRole} from '../../../core/store.js'
+import {downloadConfig} from '../config/export.js'
 import {loadConfig} from '../config/model.js'
 import {inputErrors} from '../config/review.js'
-import {callout, changeTable, saveFile, valueOf} from '../section.js'
+import {callout, changeTable, inputValue} from '../section.js'
 
 /** @typedef {import('../config/model.js').Config} Config */
 /** @typedef {import('../config/model.js').Kind} Kind */
@@ -44,7 +45,7 @@ function changeOwner(kind, owner, signal) {
     submitLabel: t('config-change-owner'),
     async onSubmit(form) {
       try {
-        await post('/v1/config/owner', {kind, owner, reason: valueOf(form, 'reason')}, {slow: true})
+        await post('/v1/config/owner', {kind, owner, reason: inputValue(form, 'reason')}, {slow: true})
       } catch (error) {
         const [invalid] = inputErrors(error)
         throw invalid?.field === 'reason' ? new FieldError('reason', invalid.message) : error
@@ -54,22 +55,13 @@ function changeOwner(kind, owner, signal) {
   })
 }
 
-async function download() {
-  try {
-    const {toml} = await get('/v1/config/export', undefined, {slow: true})
-    saveFile('centre.toml', toml, 'application/toml')
-  } catch (error) {
-    toastError(error)
-  }
-}
-
 function exportCard() {
   const commands = 'quorumcall config export -f centre.toml\nquorumcall diff -f centre.toml'
   const body = h(
     'div',
     {class: 'card__body stack'},
     h('p', null, t('config-export-help')),
-    h('div', null, button(t('config-download'), {icon: 'download', kind: 'primary', onclick: download})),
+    h('div', null, button(t('config-download'), {icon: 'download', kind: 'primary', onclick: downloadConfig})),
     h('small', null, t('config-export-command')),
     h('pre', {class: 'boxed config-commands'}, commands),
   )

@@ -9,7 +9,7 @@ import {change, describeError, get, post} from '../../../core/api.js'
 import {h, patch} from '../../../core/dom.js'
 import {formatDateTime, formatNumber} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
-import {callout, facts, planOf, saveFile, valueOf} from '../section.js'
+import {callout, facts, inputValue, planOf, saveFile} from '../section.js'
 
 /** @typedef {import('../../../api-types.js').ErasurePlan} ErasurePlan */
 
@@ -40,10 +40,11 @@ function planView(customer, {contacts, recordings, live, last_contact_at: last, 
   )
 }
 
-/** Resolves to whether the customer was erased. @param {string} customer */
-function erase(customer) {
+/** Resolves to whether the customer was erased. @param {string} customer @param {ErasurePlan} found */
+function erase(customer, found) {
   // Each read of the plan is audited, so typing the confirmation must not repeat it.
-  const plan = readPlan(customer)
+  /** @type {ErasurePlan | undefined} */
+  let plan = found
   const label = t('admin-erasure-confirm', {customer})
   return confirmPlan({
     title: t('admin-erase'),
@@ -52,15 +53,20 @@ function erase(customer) {
     reasonRequired: true,
     done: t('admin-erased'),
     fields: field({label, name: 'confirmation', required: true, autocomplete: 'off'}),
-    plan: async () =>
-      planOf(planView(customer, await plan), callout(t('admin-erasure-effect'), 'bad')),
+    async plan() {
+      plan ??= await readPlan(customer)
+      return planOf(planView(customer, plan), callout(t('admin-erasure-effect'), 'bad'))
+    },
     apply({form, reason}) {
-      if (valueOf(form, 'confirmation') !== customer) {
+      if (inputValue(form, 'confirmation') !== customer) {
         throw new FieldError('confirmation', t('admin-erasure-mismatch'))
       }
       // The audit log cannot be erased.
       if (reason.includes(customer)) throw new FieldError('reason', t('admin-erasure-reason-private'))
-      return change('POST', '/v1/admin/erasures', {customer, reason})
+      const revision = plan?.revision
+      // After a failure, the next attempt needs a new plan.
+      plan = undefined
+      return change('POST', '/v1/admin/erasures', {customer, revision, reason})
     },
   })
 }
@@ -86,8 +92,7 @@ export async function mount({page}) {
   const readList = () => get('/v1/admin/erasures')
   async function showList() {
     const {count} = await readList()
-    const onclick = () =>
-      readList().then(({file}) => saveFile('erased.txt', file, 'text/plain'), toastError)
+    const onclick = () => readList().then(({file}) => saveFile('erased.txt', file, 'text/plain'), toastError)
     patch(
       listBody,
       h('p', null, t('admin-erasure-list-hint')),
@@ -100,9 +105,9 @@ export async function mount({page}) {
     )
   }
 
-  /** @param {string} customer */
-  async function confirm(customer) {
-    if (!(await erase(customer))) return
+  /** @param {string} customer @param {ErasurePlan} plan */
+  async function confirm(customer, plan) {
+    if (!(await erase(customer, plan))) return
     form.reset()
     result.replaceChildren(callout(t('admin-erasure-next-step')))
     await showList()
@@ -121,17 +126,15 @@ export async function mount({page}) {
     event.preventDefault()
     clearFieldErrors(form)
     if (!validate(form)) return
-    const customer = valueOf(form, 'customer')
+    const customer = inputValue(form, 'customer')
     find.setAttribute('aria-busy', 'true')
     try {
       const plan = await readPlan(customer)
-      if (customer !== valueOf(form, 'customer')) return
-      const onclick = () => confirm(customer).catch(toastError)
+      if (customer !== inputValue(form, 'customer')) return
+      const onclick = () => confirm(customer, plan).catch(toastError)
       // A number without its country code would erase nothing, yet look like an erasure.
       const isAmbiguous = plan.similar.length > 0
-      const actions = isAmbiguous
-        ? plan.similar.map(suggestion)
-        : [button(t('admin-erase'), {kind: 'danger', onclick})]
+      const actions = isAmbiguous ? plan.similar.map(suggestion) : [button(t('admin-erase'), {kind: 'danger', onclick})]
       result.replaceChildren(
         isAmbiguous ? callout(t('admin-erasure-similar'), 'warn') : planView(customer, plan),
         h('div', {class: 'row row--wrap'}, ...actions),

@@ -8,7 +8,7 @@ import {timeZone} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
 import {formSection, notifyInput, sectionAction} from '../config/form.js'
 import {parseHours, WEEKDAYS, weekdayName} from '../config/values.js'
-import {callout, valueOf} from '../section.js'
+import {callout, inputValue} from '../section.js'
 
 const WORKDAYS = WEEKDAYS.slice(0, 5)
 /** @type {Record<string, string[]>} */
@@ -22,7 +22,7 @@ function hoursField(label, name, periods = []) {
 
 /** @param {HTMLFormElement} form @param {string} name */
 function readHours(form, name) {
-  const periods = parseHours(valueOf(form, name))
+  const periods = parseHours(inputValue(form, name))
   if (!periods) throw new FieldError(name, t('config-hours-invalid'))
   return periods
 }
@@ -109,8 +109,8 @@ export function calendarForm(entry) {
     controls.clear()
     const datesOf = (/** @type {Set<string>} */ names) =>
       [...names].flatMap(name => {
-        const date = valueOf(form, name)
-        if (!date && valueOf(form, `${name}-hours`)) {
+        const date = inputValue(form, name)
+        if (!date && inputValue(form, `${name}-hours`)) {
           throw new FieldError(name, t('config-date-missing'))
         }
         if (controls.has(date)) throw new FieldError(name, t('config-date-twice'))
@@ -120,7 +120,7 @@ export function calendarForm(entry) {
     const days = WEEKDAYS.map(day => /** @type {const} */ ([day, readHours(form, `weekly.${day}`)]))
     const hoursOn = (/** @type {string} */ date) => readHours(form, `${controls.get(date)}-hours`)
     return {
-      time_zone: valueOf(form, 'time_zone'),
+      time_zone: inputValue(form, 'time_zone'),
       weekly: Object.fromEntries(days.filter(([, periods]) => periods.length > 0)),
       holidays: datesOf(holidays.names).sort(),
       special: Object.fromEntries(datesOf(special.names).map(date => [date, hoursOn(date)])),

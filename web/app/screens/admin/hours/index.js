@@ -48,7 +48,5 @@ function columns(config) {
 
 /** @param {import('../section.js').SectionContext} context */
 export function mount(context) {
-  return mountObjectLists(context, [
-    {kind: 'calendar', icon: 'calendar', columns, buildForm: calendarForm},
-  ])
+  return mountObjectLists(context, [{kind: 'calendar', icon: 'calendar', columns, buildForm: calendarForm}])
 }

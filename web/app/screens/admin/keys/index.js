@@ -10,10 +10,10 @@ import {change, now} from '../../../core/api.js'
 import {h} from '../../../core/dom.js'
 import {formatDate} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
-import {accountPath, loadAccounts} from '../accounts.js'
+import {accountPath, loadAccount, loadAccounts} from '../accounts.js'
 import {canEdit, loadConfig} from '../config/model.js'
-import {showSecret} from '../secret.js'
-import {callout, facts, planOf, valueOf} from '../section.js'
+import {shareableUrl, showSecret} from '../secret.js'
+import {callout, facts, inputValue, planOf} from '../section.js'
 import {addServiceAccount} from './service-account.js'
 
 /** @typedef {import('../accounts.js').Account} Account */
@@ -22,8 +22,7 @@ import {addServiceAccount} from './service-account.js'
 const VALIDITY_DAYS = [30, 90, 365]
 const NAME_BYTES_MAX = 200
 
-const rolesText = (/** @type {string[]} */ roles) =>
-  roles.map(role => t(`admin-role-${role}`)).join(', ')
+const rolesText = (/** @type {string[]} */ roles) => roles.map(role => t(`admin-role-${role}`)).join(', ')
 const isWallboard = (/** @type {Account} */ {roles}) => roles.join() === 'wallboard'
 
 /** @param {Key} key */
@@ -61,27 +60,32 @@ async function createKey(accounts, owner) {
   )
   /** @type {{key: string | null} | undefined} */
   let created
+  /** The chosen account, as the plan shows it. @type {Account | undefined} */
+  let planned
   const title = t(accounts ? 'admin-create-key' : 'admin-create-wallboard-key')
   await confirmPlan({
     title,
     fields,
     submitLabel: title,
     reasonRequired: true,
-    plan(form) {
-      const owner = accounts?.find(({principal}) => principal === valueOf(form, 'principal'))
-      if (!owner) return planOf(callout(t('admin-wallboard-key-effect')))
-      const tone = owner.roles.includes('admin') ? 'warn' : 'accent'
-      return planOf(callout(t('admin-key-effect', {roles: rolesText(owner.roles)}), tone))
+    async plan(form) {
+      if (!accounts) return planOf(callout(t('admin-wallboard-key-effect')))
+      planned = await loadAccount(inputValue(form, 'principal'))
+      const tone = planned.roles.includes('admin') ? 'warn' : 'accent'
+      return planOf(callout(t('admin-key-effect', {roles: rolesText(planned.roles)}), tone))
     },
     async apply({form, reason}) {
-      const name = valueOf(form, 'name')
+      const name = inputValue(form, 'name')
       if (!name || new Blob([name]).size > NAME_BYTES_MAX) {
         throw new FieldError('name', t('admin-key-name-invalid'))
       }
-      const path = accounts
-        ? `${accountPath(valueOf(form, 'principal'))}/keys`
-        : '/v1/admin/wallboard-keys'
-      created = await change('POST', path, {name, days: Number(valueOf(form, 'days')) || null, reason})
+      const path = accounts ? `${accountPath(inputValue(form, 'principal'))}/keys` : '/v1/admin/wallboard-keys'
+      created = await change('POST', path, {
+        name,
+        days: Number(inputValue(form, 'days')) || null,
+        revision: planned?.revision,
+        reason,
+      })
     },
   })
   if (!created) return
@@ -89,13 +93,14 @@ async function createKey(accounts, owner) {
   await showSecret({
     title: t('admin-key-created'),
     label: t(accounts ? 'admin-api-key' : 'admin-wallboard-link'),
-    secret: accounts ? key : key && `${location.origin}/wall#key=${key}`,
+    secret: accounts ? key : key && shareableUrl(`/wall#key=${key}`),
     usage: t(accounts ? 'admin-key-usage' : 'admin-wallboard-usage'),
   })
 }
 
 /** @param {Key} key */
 function revokeKey({id, name, account}) {
+  let {revision} = account
   const summary = () =>
     facts([
       [t('admin-key-name'), name],
@@ -108,8 +113,11 @@ function revokeKey({id, name, account}) {
     danger: true,
     reasonRequired: true,
     done: t('admin-key-revoked'),
-    plan: () => planOf(summary(), callout(t('admin-revoke-effect'), 'warn')),
-    apply: ({reason}) => change('POST', `${accountPath(account.principal)}/revoke-key`, {id, reason}),
+    async plan() {
+      revision = (await loadAccount(account.principal)).revision
+      return planOf(summary(), callout(t('admin-revoke-effect'), 'warn'))
+    },
+    apply: ({reason}) => change('POST', `${accountPath(account.principal)}/revoke-key`, {id, revision, reason}),
   })
 }
 
@@ -141,8 +149,7 @@ function keyTable(kind, onRevoke) {
         label: t('admin-key-name'),
         header: true,
         sortBy: key => key.name,
-        cell: key =>
-          h('span', {class: 'lines admin-name'}, h('bdi', null, key.name), h('small', null, key.id)),
+        cell: key => h('span', {class: 'lines admin-name'}, h('bdi', null, key.name), h('small', null, key.id)),
       },
       ...(kind === 'api' ? owner : []),
       {id: 'added', label: t('admin-created'), class: 'hide-sm', cell: key => formatDate(key.added_at)},
@@ -185,8 +192,7 @@ export async function mount({page, signal, user}) {
 
   const [config] = await Promise.all([loadConfig(), reload()])
   const apiActions = [
-    canEdit(config, user, 'principal') &&
-      button(t('admin-add-service-account'), {onclick: () => after(addAccount())}),
+    canEdit(config, user, 'principal') && button(t('admin-add-service-account'), {onclick: () => after(addAccount())}),
     button(t('admin-create-key'), {icon: 'plus', onclick: () => after(createKey(owners()))}),
   ]
   const wallboardAction = button(t('admin-create-wallboard-key'), {

@@ -6,7 +6,7 @@ import {h} from '../../../core/dom.js'
 import {t} from '../../../core/i18n.js'
 import {reviewChanges} from '../config/review.js'
 import {optionsOf} from '../people/options.js'
-import {valueOf} from '../section.js'
+import {inputValue} from '../section.js'
 
 const ROLES = ['ingress', 'viewer', 'supervisor']
 
@@ -47,14 +47,14 @@ export async function addServiceAccount(config, signal) {
     submitLabel: t('admin-review'),
     signal,
     onSubmit(form) {
-      id = valueOf(form, 'id')
+      id = inputValue(form, 'id')
       const roles = new FormData(form).getAll('roles')
       if (!roles.length) throw new FieldError('roles', t('admin-choose-role'))
       // The principal of that name would be the agent.
       if (config.agents.some(({entry}) => entry.id === id)) {
         throw new FieldError('id', t('admin-login-taken'))
       }
-      const entry = {id, roles, site: valueOf(form, 'site')}
+      const entry = {id, roles, site: inputValue(form, 'site')}
       return reviewChanges({config, edits: [{kind: 'principal', id, entry, isNew: true}], form, signal})
     },
   })

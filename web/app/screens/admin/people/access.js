@@ -4,13 +4,13 @@ import {openDialog} from '../../../components/dialog.js'
 import {confirmPlan} from '../../../components/plan-dialog.js'
 import {toast} from '../../../components/toast.js'
 import {badge, button} from '../../../components/widgets.js'
-import {change, describeError, get} from '../../../core/api.js'
+import {change, describeError} from '../../../core/api.js'
 import {h} from '../../../core/dom.js'
 import {isolate} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
-import {accountPath, loadAccounts} from '../accounts.js'
+import {accountPath, loadAccount, loadAccounts} from '../accounts.js'
 import {toCsv} from '../csv.js'
-import {showSecret} from '../secret.js'
+import {shareableUrl, showSecret} from '../secret.js'
 import {callout, facts, planOf, saveFile} from '../section.js'
 import {statusOf} from './model.js'
 
@@ -51,8 +51,7 @@ export function appliesTo(action, {id, account}, self) {
 /** Returns `people` with their current accounts. @param {Person[]} people */
 async function refresh(people) {
   /** @type {Account[]} */
-  const accounts =
-    people.length === 1 ? [await get(accountPath(people[0].id))] : await loadAccounts()
+  const accounts = people.length === 1 ? [await loadAccount(people[0].id)] : await loadAccounts()
   const byId = new Map(accounts.map(account => [account.principal, account]))
   return people.map(person => ({...person, account: byId.get(person.id)}))
 }
@@ -71,15 +70,17 @@ function nameList(people) {
  * @param {string} reason
  */
 async function send(action, {id, account}, reason) {
+  const {revision} = account ?? (await loadAccount(id))
   if (action === 'deactivate' || action === 'reactivate') {
-    await change('POST', `${accountPath(id)}/${action}`, {revision: account?.revision ?? 0, reason})
+    await change('POST', `${accountPath(id)}/${action}`, {revision, reason})
     return undefined
   }
-  const invite = () => change('POST', `${accountPath(id)}/invite`, {reset: action === 'reset', reason})
+  const invite = (/** @type {{revision: string}} */ {revision}) =>
+    change('POST', `${accountPath(id)}/invite`, {reset: action === 'reset', revision, reason})
   // If a failover lost the response with the link, another invitation replaces it.
-  const link = (await invite()).link ?? (await invite()).link
+  const link = (await invite({revision})).link ?? (await invite(await loadAccount(id))).link
   if (!link) throw new Error(t('admin-secret-lost'))
-  return location.origin + link
+  return shareableUrl(link)
 }
 
 /** @param {Invitation[]} invitations */
@@ -124,11 +125,13 @@ export async function changeAccess(action, people, self) {
     const endsSessions = action === 'reset' || action === 'deactivate'
     const summary = facts([
       [t('admin-people-count', {count: targets.length}), nameList(targets) || '–'],
+      [t('admin-account'), current.length === 1 ? statusBadge(current[0].account) : null],
       [t('admin-skipped'), nameList(skipped)],
       [t('admin-open-sessions'), endsSessions ? String(sessions) : null],
     ])
     const effect = callout(t(`admin-${action}-effect`), endsSessions ? 'warn' : 'accent')
-    return planOf(summary, effect)
+    const hasPhone = action === 'deactivate' && targets.some(({agent}) => agent?.phone)
+    return planOf(summary, effect, hasPhone && callout(t('admin-deactivate-phone')))
   }
 
   /** @param {{reason: string}} input */

@@ -7,7 +7,7 @@ import {t} from '../../../core/i18n.js'
 import {canEdit, suggestId} from '../config/model.js'
 import {reviewChanges} from '../config/review.js'
 import {findOption, LEVELS, suggestingField} from '../list-editor.js'
-import {valueOf} from '../section.js'
+import {inputValue} from '../section.js'
 import {bulkEdits} from './model.js'
 import {choicesOf, GRADES} from './options.js'
 
@@ -34,9 +34,7 @@ const OPERATIONS = [
  */
 export function editSeveral(people, config, {user, signal}) {
   const choices = choicesOf(config)
-  const operations = OPERATIONS.filter(({kind}) =>
-    canEdit(config, user, kind === 'role' ? 'principal' : 'agent'),
-  )
+  const operations = OPERATIONS.filter(({kind}) => canEdit(config, user, kind === 'role' ? 'principal' : 'agent'))
   let operation = operations[0]
   const details = h('div', {class: 'field-pair'})
 
@@ -79,11 +77,11 @@ export function editSeveral(people, config, {user, signal}) {
     submitLabel: t('admin-review'),
     signal,
     onSubmit(form) {
-      const name = valueOf(form, 'item')
+      const name = inputValue(form, 'item')
       const known = findOption(choices[operation.kind], name)
       const id = known?.value ?? suggestId(name)
       if (!id) throw new FieldError('item', t('admin-name-unusable'))
-      const edits = bulkEdits(people, {...operation, id, level: Number(valueOf(form, 'level')) || 1})
+      const edits = bulkEdits(people, {...operation, id, level: Number(inputValue(form, 'level')) || 1})
       if (!edits.length) throw new FieldError('item', t('admin-nobody-affected'))
       if (operation.kind === 'skill' && !findOption(choices.skill, id)) {
         edits.unshift({kind: 'skill', id, entry: {id, name}, isNew: true})

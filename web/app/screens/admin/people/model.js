@@ -90,7 +90,7 @@ export function joinPeople(config, accounts) {
  */
 export function statusOf(account) {
   if (account?.deactivated) return 'deactivated'
-  if (account?.password_set_at || account?.sessions) return 'active'
+  if (account?.password_set_at || account?.sessions || account?.certificates) return 'active'
   return account?.invited_until ? 'invited' : 'no-password'
 }
 
@@ -242,7 +242,5 @@ export function bulkEdits(people, {kind, id, level = 1, remove = false}) {
  */
 export function removalEdits(people) {
   const kinds = /** @type {const} */ (['agent', 'principal'])
-  return people.flatMap(person =>
-    kinds.filter(kind => person[kind]).map(kind => ({kind, id: person.id, entry: null})),
-  )
+  return people.flatMap(person => kinds.filter(kind => person[kind]).map(kind => ({kind, id: person.id, entry: null})))
 }

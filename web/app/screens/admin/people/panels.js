@@ -24,8 +24,7 @@ const CHATS_MAX = 20
  * Builds an event handler that passes the event's control to `update`.
  * @param {(control: HTMLInputElement) => void} update
  */
-const withControl = update => (/** @type {Event} */ event) =>
-  update(/** @type {HTMLInputElement} */ (event.target))
+const withControl = update => (/** @type {Event} */ event) => update(/** @type {HTMLInputElement} */ (event.target))
 
 /** Builds the name, site, routing and channels. @param {PanelContext} context */
 export function profilePanel({draft, saved, isNew, config, user, onChange}) {
@@ -60,7 +59,7 @@ export function profilePanel({draft, saved, isNew, config, user, onChange}) {
     }),
   })
   const site = field({
-    label: t('admin-site'),
+    label: t('admin-home-site'),
     name: 'home_site',
     type: 'select',
     options: choices.site,

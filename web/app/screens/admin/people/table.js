@@ -5,6 +5,7 @@ import {avatar, emptyState} from '../../../components/widgets.js'
 import {h} from '../../../core/dom.js'
 import {isolate} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
+import {navigate} from '../../../core/router.js'
 import {hasRole} from '../../../core/store.js'
 import {statusBadge} from './access.js'
 import {statusOf} from './model.js'
@@ -15,7 +16,7 @@ import {statusOf} from './model.js'
  * @typedef {object} TableState
  * @property {Set<string>} selected
  * @property {(id: string) => boolean} isOpen
- * @property {(kind: 'queue' | 'site', id: string) => string} nameOf
+ * @property {(kind: 'queue' | 'skill' | 'site', id: string) => string} nameOf
  * @property {() => void} onSelect
  * @property {() => Person[]} shown The people who match the filters.
  */
@@ -70,6 +71,11 @@ export function peopleTable({selected, isOpen, nameOf, onSelect, shown}) {
     ['site', 'hide-sm', ({agent}) => (agent ? nameOf('site', agent.home_site) : '–')],
     ['teams', 'hide-sm admin-secondary', ({agent}) => summary(agent?.teams ?? [])],
     ['queues', 'hide-sm', ({agent}) => summary(queuesOf(agent).map(id => nameOf('queue', id)))],
+    [
+      'skills',
+      'hide-sm hide-md admin-secondary',
+      ({agent}) => summary(Object.keys(agent?.skills ?? {}).map(id => nameOf('skill', id))),
+    ],
   ]
   const account = {
     id: 'account',
@@ -82,6 +88,7 @@ export function peopleTable({selected, isOpen, nameOf, onSelect, shown}) {
     class: 'table--roomy',
     keyOf: (/** @type {Person} */ person) => person.id,
     sort: {id: 'name', descending: false},
+    onActivate: person => navigate(`/admin/people/${person.id}`),
     rowAttributes: person => ({'aria-current': isOpen(person.id) ? 'true' : null}),
     empty: emptyState({icon: 'agents', title: t('admin-no-people'), detail: t('admin-change-filters')}),
     columns: [

@@ -7,7 +7,7 @@ import {describeTreatment} from '../config/fields.js'
 import {fieldPair, formSection, notifyInput, switchField, toOptions} from '../config/form.js'
 import {durationMs} from '../config/values.js'
 import {listEditor} from '../list-editor.js'
-import {valueOf} from '../section.js'
+import {inputValue} from '../section.js'
 
 const CHANNELS = ['voice', 'callback', 'chat', 'email', 'message']
 const STRATEGIES = ['longest-idle', 'least-occupied', 'most-skilled', 'round-robin']
@@ -86,8 +86,7 @@ export function queueForm(entry, config) {
   const others = config.queues.map(it => it.entry.id).filter(id => id !== queue.id)
 
   /** @param {string} name @param {string} value @param {{value: string, label: string}[]} options */
-  const selectField = (name, value, options) =>
-    field({label: labelOf(name), name, type: 'select', value, options})
+  const selectField = (name, value, options) => field({label: labelOf(name), name, type: 'select', value, options})
 
   /** @param {string} name */
   function treatmentField(name) {
@@ -100,7 +99,6 @@ export function queueForm(entry, config) {
   /** @type {Element} */
   const skillList = listEditor({
     kind: 'skill',
-    name: 'step',
     options: toOptions(config.skills),
     values: skills,
     saved: {...skills},
@@ -126,10 +124,7 @@ export function queueForm(entry, config) {
       t('config-routing'),
       {},
       selectField('strategy', queue.strategy, strategies),
-      fieldPair(
-        secondsField('offer_timeout', queue.offer_timeout),
-        secondsField('wrap_up', queue.wrap_up),
-      ),
+      fieldPair(secondsField('offer_timeout', queue.offer_timeout), secondsField('wrap_up', queue.wrap_up)),
       switchField(labelOf('auto_answer'), 'auto_answer', queue.auto_answer),
     ),
     skillList,
@@ -147,10 +142,10 @@ export function queueForm(entry, config) {
   /** @param {HTMLFormElement} form */
   function read(form) {
     const data = new FormData(form)
-    const number = (/** @type {string} */ name) => Number(valueOf(form, name))
+    const number = (/** @type {string} */ name) => Number(inputValue(form, name))
     const duration = (/** @type {string} */ name) => `${Math.round(number(name) * 1000)}ms`
     const treatment = (/** @type {string} */ name) => {
-      const value = valueOf(form, name)
+      const value = inputValue(form, name)
       return value.startsWith(TO_QUEUE) ? {queue: value.slice(TO_QUEUE.length)} : value
     }
     return {
@@ -160,9 +155,9 @@ export function queueForm(entry, config) {
         percent: number('target.percent'),
         within: duration('target.within'),
       },
-      calendar: valueOf(form, 'calendar') || undefined,
+      calendar: inputValue(form, 'calendar') || undefined,
       closed: treatment('closed'),
-      strategy: valueOf(form, 'strategy'),
+      strategy: inputValue(form, 'strategy'),
       offer_timeout: duration('offer_timeout'),
       wrap_up: duration('wrap_up'),
       auto_answer: data.has('auto_answer'),

@@ -28,14 +28,12 @@ function columns(config) {
       id: 'calendar',
       label: t('config-field-calendar'),
       class: 'hide-sm admin-secondary',
-      cell: ({calendar}) =>
-        calendar ? nameIn(config, 'calendar', calendar) : t('config-always-open'),
+      cell: ({calendar}) => (calendar ? nameIn(config, 'calendar', calendar) : t('config-always-open')),
     },
     {
       id: 'target',
       label: t('config-field-target-percent'),
-      cell: ({target}) =>
-        t('config-target', {percent: target.percent, time: formatDurationText(target.within)}),
+      cell: ({target}) => t('config-target', {percent: target.percent, time: formatDurationText(target.within)}),
     },
     {
       id: 'strategy',

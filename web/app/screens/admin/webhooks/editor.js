@@ -10,7 +10,7 @@ import {h} from '../../../core/dom.js'
 import {t} from '../../../core/i18n.js'
 import {listEditor, toValues} from '../list-editor.js'
 import {showSecret} from '../secret.js'
-import {callout, changeTable, planOf, valueOf} from '../section.js'
+import {callout, changeTable, inputValue, planOf} from '../section.js'
 import {EVENTS, findError} from './model.js'
 
 /** @typedef {import('./model.js').Webhook} Webhook */
@@ -139,8 +139,7 @@ function eventChoices(selected) {
 export function openEditor(webhook, {queues, taken, signal, onClose}) {
   const values = toValues(webhook?.queues)
   const revision = webhook?.revision ?? 0
-  const finish = (/** @type {Promise<boolean>} */ change) =>
-    change.then(isDone => isDone && onClose(), toastError)
+  const finish = (/** @type {Promise<boolean>} */ change) => change.then(isDone => isDone && onClose(), toastError)
   const action = (/** @type {string} */ title, /** @type {boolean} */ newSecret) =>
     button(title, {
       onclick: () => finish(save(webhook?.webhook ?? '', undefined, {title, revision, newSecret})),
@@ -180,12 +179,14 @@ export function openEditor(webhook, {queues, taken, signal, onClose}) {
     event.preventDefault()
     clearFieldErrors(form)
     if (!validate(form)) return
-    const id = webhook?.webhook ?? valueOf(form, 'id')
+    const id = webhook?.webhook ?? inputValue(form, 'id')
     const settings = {
-      url: valueOf(form, 'url'),
+      url: inputValue(form, 'url'),
       events: new FormData(form).getAll('events').map(String).sort(),
       queues: Object.keys(values).sort(),
-      addresses: valueOf(form, 'addresses').split(/[\s,;]+/).filter(Boolean),
+      addresses: inputValue(form, 'addresses')
+        .split(/[\s,;]+/)
+        .filter(Boolean),
     }
     const error = !webhook && taken.includes(id) ? ['id', 'admin-login-taken'] : findError(id, settings)
     if (error) setFieldError(form, error[0], t(error[1]))
