@@ -67,7 +67,9 @@ pub(crate) enum EventCategory {
 impl EventCategory {
     fn of(event: &Event) -> Self {
         use stored::any_command::Command::Duty;
-        use stored::duty_command::Command::{Access, Elevate, Read, SignIn, SignOut, StepDown};
+        use stored::duty_command::Command::{
+            Access, Elevate, Read, SetPassword, SignIn, SignOut, StepDown,
+        };
         match event {
             Event::Site(changed) => Self::Site(labels::site_state(changed.state.as_ref())),
             Event::AlarmRaised(_) => Self::AlarmRaised,
@@ -81,7 +83,7 @@ impl EventCategory {
                                 command:
                                     Some(
                                         SignIn(_) | SignOut(_) | Read(_) | Access(_) | Elevate(_)
-                                        | StepDown(_),
+                                        | StepDown(_) | SetPassword(_),
                                     ),
                             })),
                     }),

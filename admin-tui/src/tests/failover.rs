@@ -162,7 +162,7 @@ fn backlog_clearance_is_shown_even_if_console_opened_later() {
     assert!(session.line_containing("backlog cleared").contains("not yet"));
     session.deliver_snapshot(snapshot_after(20_000, 12_000));
     let line = session.line_containing("backlog cleared");
-    assert!(line.contains(" 20s ") && line.contains("no caller from before"), "{line}");
+    assert!(line.contains(" 20s ") && line.contains("no earlier caller"), "{line}");
 
     let mut late = Session::new(appearance, (120, 30));
     late.deliver_snapshot(snapshot_after(60_000, 12_000));
@@ -179,7 +179,7 @@ fn backlog_clearance_is_shown_even_if_console_opened_later() {
     assert_eq!((moment_ms, span_ms), (drill().started_ms, 60_000));
     late.deliver(Message::BacklogCleared { moment_ms, cleared_ms: Some(moment_ms + 30_000) });
     let line = late.line_containing("backlog cleared");
-    assert!(line.contains(" 30s ") && line.contains("no caller from before"), "{line}");
+    assert!(line.contains(" 30s ") && line.contains("no earlier caller"), "{line}");
 }
 
 #[test]

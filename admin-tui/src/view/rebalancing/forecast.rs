@@ -13,7 +13,7 @@ use crate::components::canvas::Canvas;
 use crate::components::pane::Pane;
 use crate::components::rich_text::rich;
 use crate::components::stroke::Stroke;
-use crate::components::theme::Tone;
+use crate::components::theme::{Ground, Tone};
 use crate::data::time_series::Metric;
 use crate::state::model::Model;
 use crate::view::panes::chart::series_key;
@@ -98,6 +98,9 @@ pub(super) fn draw(
             if column < past.len() { Tone::Data } else { level_tone(Some(level), queue.target) };
         Some((dot(level.max(previous)), dot(level.min(previous)) + 1, tone))
     });
+    if chart.appearance.has_shades() {
+        chart.region(now, 0, width - now, rows).paint(Ground::Selection);
+    }
 
     let (Some(&with), Some(&without)) = (with.last(), without.last()) else { return };
     // Each legend takes two rows, next to the end of its line if the other one leaves room.

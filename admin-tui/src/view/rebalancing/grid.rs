@@ -97,13 +97,14 @@ pub(super) fn draw(
     }
     for (y, queue) in placed {
         draw_totals(canvas, y, queue);
+        let backlog_tone = level_tone(queue.predicted, queue.target).problem_or(Tone::Waiting);
         for (at, site) in (0..).zip(&sites) {
             let cell = queue.sites.iter().find(|cell| cell.site == *site);
             let (waiting, available) = cell.map_or((0, 0), |cell| (cell.waiting, cell.available));
             canvas.put_right(
                 axis(at),
                 y,
-                &count(waiting).and(" ", Tone::Plain).then(bar(waiting, Tone::Waiting)),
+                &count(waiting).and(" ", Tone::Plain).then(bar(waiting, backlog_tone)),
             );
             (y - 1..=y).for_each(|y| canvas.symbol(axis(at), y, '│', Tone::Frame));
             canvas.put(
@@ -115,7 +116,7 @@ pub(super) fn draw(
     }
 }
 
-/// Draws an arrow in column `x` from the queues that give agents to those that gain them.
+/// Draws an arrow in column `x` from the queues that give capacity to the one that gains it.
 fn draw_move(
     canvas: &mut Canvas<'_>,
     x: u16,
@@ -125,13 +126,19 @@ fn draw_move(
     let changes = rows.iter().filter_map(|(y, queue)| {
         let effect = option.effects.iter().find(|effect| effect.queue == queue.queue)?;
         let change = i64::from(effect.agents_after) - i64::from(effect.agents_before);
-        (change != 0).then_some((*y, change))
+        let label = match (change, &option.helper) {
+            (1.., _) => format!("{change:+} ◀─"),
+            (..0, _) => format!("{change} ──"),
+            (0, Some(_)) if queue.queue == option.queue => "◀────".to_owned(),
+            (0, Some(helper)) if queue.queue == *helper => "─────".to_owned(),
+            (0, _) => return None,
+        };
+        Some((*y, label))
     });
     let changes: Vec<_> = changes.collect();
     let (Some(&(top, _)), Some(&(bottom, _))) = (changes.first(), changes.last()) else { return };
     Stroke { tone: Tone::Accent, is_dashed: false }.down(canvas, x, top..bottom);
-    for (y, change) in changes {
-        let label = format!("{change:+} {}─", if change > 0 { '◀' } else { '─' });
+    for (y, label) in changes {
         canvas.put_right(x, y, &rich(label, Tone::Accent.bold()));
         let corner = match (y == top, y == bottom) {
             (true, true) => '─',

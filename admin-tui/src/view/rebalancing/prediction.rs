@@ -2,9 +2,10 @@
 
 use std::cmp::Ordering;
 
+use cli::commands::rebalance::wording;
 use cli::output::{duration, estimate};
-use client::rebalancing::{QueueEffect, Rebalancing, RebalancingOption};
-use i18n::tr;
+use client::rebalancing::{QueueBalance, QueueEffect, Rebalancing, RebalancingOption};
+use i18n::{localise_static, tr};
 use proto::api::v1::PredictedLevel;
 use ratatui::layout::Rect;
 
@@ -13,21 +14,24 @@ use crate::components::bar::Gauge;
 use crate::components::canvas::Canvas;
 use crate::components::layout::{TWO_COLUMN_WIDTH_MIN, two_columns};
 use crate::components::pane::Pane;
-use crate::components::rich_text::{RichText, rich};
+use crate::components::rich_text::{RichText, cells, rich};
 use crate::components::theme::Tone;
 use crate::components::wrap::wrap_paragraph;
+use crate::data::format::capitalise;
 use crate::state::model::Model;
 
 const QUEUE_WIDTH: u16 = 13;
 const LABEL_WIDTH: u16 = 9;
 const LEVEL_WIDTH: u16 = 8;
-const CHANGE_WIDTH: u16 = 7;
+const CHANGE_WIDTH: u16 = 12;
+/// The rows of the option's title, its reason and a gap.
+const HEADLINE_HEIGHT: u16 = 3;
 /// The height at which the forecast is easy to read.
 pub(super) const HEIGHT_MIN: u16 = 13;
 
 /// Returns the height that shows every affected queue.
 pub(super) fn height(option: &RebalancingOption) -> u16 {
-    (1 + 3 * option.effects.len().min(8) as u16).max(HEIGHT_MIN)
+    (1 + HEADLINE_HEIGHT + 3 * option.effects.len().min(8) as u16).max(HEIGHT_MIN)
 }
 
 pub(super) fn draw(
@@ -54,6 +58,13 @@ pub(super) fn draw(
     let pane = Pane::new(tr!("console-pane-prediction")).summary(rich(horizon, Tone::Dim));
     let canvas = &mut pane.draw(canvas, area);
     let (width, height) = (canvas.area.width, canvas.area.height);
+    let has_room = usize::from(height.saturating_sub(HEADLINE_HEIGHT)) >= 2 * option.effects.len();
+    let top = own.filter(|_| has_room).map_or(0, |queue| {
+        draw_headline(canvas, option, queue);
+        HEADLINE_HEIGHT
+    });
+    let height = height.saturating_sub(top);
+    let canvas = &mut canvas.region(0, top, width, height);
     draw_agents(canvas, option);
     let step = if usize::from(height) + 1 >= 3 * option.effects.len() { 3 } else { 2 };
     for (y, effect) in (0..height.saturating_sub(1)).step_by(step).zip(&option.effects) {
@@ -86,6 +97,18 @@ pub(super) fn draw(
     }
 }
 
+/// Draws the option's title, the key that applies it, and the state of the queue that it helps.
+fn draw_headline(canvas: &mut Canvas<'_>, option: &RebalancingOption, queue: &QueueBalance) {
+    let (width, key) = (canvas.area.width, format!("d {}", capitalise(localise_static("apply"))));
+    let key_x = width.saturating_sub(cells(&key) + 2);
+    canvas.text(0, 0, key_x.saturating_sub(1), &capitalise(&wording::title(option)), Tone::Title);
+    canvas.badge(key_x, 0, &key, Tone::Accent);
+    let waiting: u32 = queue.sites.iter().map(|site| site.waiting).sum();
+    let staffing = wording::staffing(queue);
+    let need = tr!("console-prediction-need", queue = queue.queue, waiting, staffing);
+    canvas.text(0, 1, width, &need, Tone::Dim);
+}
+
 fn labels() -> [&'static str; 2] {
     [tr!("console-prediction-without"), tr!("console-prediction-with")]
 }
@@ -98,10 +121,14 @@ fn figure(level: Option<f64>, target: f64) -> RichText {
 /// Returns the change in service level, in points.
 fn change(effect: &QueueEffect) -> RichText {
     let levels = effect.before.zip(effect.after);
-    match levels.map_or(0, |(before, after)| ((after - before) * 100.0).round() as i32) {
+    // The displayed levels are rounded, and must add up.
+    let percent = |level: f64| (level * 100.0).round() as i32;
+    let points = levels.map_or(0, |(before, after)| percent(after) - percent(before));
+    let text = tr!("console-prediction-points", count = points.unsigned_abs());
+    match points {
         0 => RichText::default(),
-        points @ 1.. => rich(format!("↑ {points}"), Tone::Good),
-        points => rich(format!("↓ {}", -points), Tone::Plain),
+        1.. => rich(format!("↑ {text}"), Tone::Good),
+        _ => rich(format!("↓ {text}"), Tone::Plain),
     }
 }
 

@@ -65,6 +65,8 @@ impl Narrative {
             "settings put" => tr!("action-settings-put").to_owned(),
             "site put" => tr!("action-site-put", site = object),
             "site drain" => tr!("action-site-drain", site = object),
+            "node add" => tr!("action-node-add", site = subject),
+            "identity invite" => tr!("action-identity-invite", user = object),
             "drill run" => tr!("action-drill-run", site = object),
             "alarm acknowledge" => tr!("action-alarm-acknowledge", object),
             _ if command.starts_with("agent ") && *command != "agent delete" => {
