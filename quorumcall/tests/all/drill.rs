@@ -192,3 +192,25 @@ fn leader_site_drill_ends_after_terminal_is_killed() {
         lines.iter().all(|line| text(&report.stdout).contains(line))
     });
 }
+
+#[test]
+fn link_drill_at_the_leader_loses_no_data() {
+    let _turn = ClusterPermit::acquire_idle();
+    let (cluster, operator) = bootstrap_sites(&SITES, "drill-link", PROFILE);
+    let status = operator.watch_until(&["cluster", "status"], |json| json["leader"].is_u64());
+    let leader = status["leader"].as_u64().expect("a leader") as usize;
+    let link = ["--site", SITES[leader - 1], "--other", SITES[leader % SITES.len()]];
+    let options = ["--duration", "15s", "--reason", "test", "--yes"];
+    let file = cluster.dir().join("centre.toml");
+    let site = |id| format!("[[site]]\nid = \"{id}\"\nname = \"{id}\"\nreturn_after = \"1s\"\n");
+    fs::write(&file, SITES.map(site).concat()).expect("writable");
+    operator.run_ok(&["apply", "-f", &file.display().to_string(), "--yes", "--reason", "test"]);
+    operator.run_ok(&[&["drill", "run", "link-loss"][..], &link, &options].concat());
+
+    let over =
+        operator.watch_until(&["drill", "show", "1"], |json| json["drill"]["phase"] == "over");
+    let drill = &over["drill"];
+    assert_eq!(drill["aborted"], Value::Null);
+    assert!(drill["times"]["suspect_ms"].is_u64(), "the link stayed up: {drill}");
+    assert_eq!(drill["acknowledged_operations_lost"], 0, "{}", drill["logs"]);
+}
