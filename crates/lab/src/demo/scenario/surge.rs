@@ -12,7 +12,7 @@ use tokio::time::Instant;
 const QUEUE: &str = "billing";
 const LENGTH: Duration = Duration::from_secs(240);
 /// The shares of the planned customers who arrive, at the surging queue and at the others.
-const SHARES: (f64, f64) = (1.0, 0.1);
+const SHARES: (f64, f64) = (0.95, 0.05);
 /// The number of waiting customers at which arrivals pause even during a surge.
 pub const SURGE_WAITING_MAX: usize = 80;
 
