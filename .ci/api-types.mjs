@@ -8,7 +8,7 @@ const comment = ({description}, indent) =>
 const group = type => (/ [|&] /.test(type) ? `(${type})` : type)
 
 function objectType({properties, required = [], additionalProperties: values}, indent) {
-  if (!properties) return `Record<string, ${typeof values === 'object' ? typeOf(values, indent) : 'any'}>`
+  if (!properties) return `{[key: string]: ${typeof values === 'object' ? typeOf(values, indent) : 'any'}}`
   const inner = `${indent}  `
   const fields = Object.entries(properties).map(([name, schema]) => {
     const key = (/^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name)) + (required.includes(name) ? '' : '?')

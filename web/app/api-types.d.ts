@@ -46,7 +46,7 @@ export type Agent = {
   /** Temporary move to other queues; null if there is none. */
   moved: {
     home_site: string
-    queues: Record<string, number>
+    queues: {[key: string]: number}
     /** An RFC 3339 timestamp. */
     until: string | null
   } | null
@@ -71,7 +71,7 @@ export type Agent = {
   /** The agent's teams. */
   teams: string[]
   /** The agent's usual queues with their grades, ignoring any temporary move. Omitted from lists. */
-  usual_queues?: Record<string, number>
+  usual_queues?: {[key: string]: number}
 }
 
 /** Number of agents in each state. */
@@ -196,7 +196,7 @@ export type ClosedContact = {
   /** Arrival time, in ms since the Unix epoch. */
   arrived_ms: number
   /** Custom data attached to the contact, at most 4,096 bytes in total. `from` and `customer` link it to the customer's earlier contacts. */
-  attributes: Record<string, string>
+  attributes: {[key: string]: string}
   /** Channel at the time the contact was closed. */
   channel: "voice" | "chat" | "email" | "message" | "callback" | "outgoing"
   /** Time when the contact was closed, in ms since the Unix epoch. */
@@ -279,7 +279,7 @@ export type CloudEvent = {
     from: string
     /** An RFC 3339 timestamp. */
     to: string
-  } | Record<string, any>
+  } | {[key: string]: any}
   datacontenttype: string
   /** Event ID, identical across gateways and redeliveries. */
   id: string
@@ -305,7 +305,7 @@ export type ConfigChange = {
 /** The creation, replacement or removal of one configuration object. */
 export type ConfigEdit = {
   /** The object's whole table in `centre.toml`, or null to remove the object. */
-  entry: Record<string, any> | null
+  entry: {[key: string]: any} | null
   id: string
   /** `skill`, `calendar`, `queue`, `agent`, `break`, `disposition` or `principal`. */
   kind: string
@@ -331,7 +331,7 @@ export type ConfigFieldChange = {
 /** A configuration object. */
 export type ConfigObject = {
   /** The object's table in `centre.toml`. An absent field has its default value. */
-  entry: Record<string, any>
+  entry: {[key: string]: any}
   /** The revision to send with an edit. */
   revision: number
 }
@@ -364,7 +364,7 @@ export type Configuration = {
   dispositions: ConfigObject[]
   feature_level: number
   /** For each kind that the web app can edit, its owner: `file` or `web`. */
-  owners: Record<string, string>
+  owners: {[key: string]: string}
   principals: ConfigObject[]
   /** Unlike other entries, these include default values. */
   queues: ConfigObject[]
@@ -385,7 +385,7 @@ export type Contact = {
   /** An RFC 3339 timestamp. */
   arrived_at: string | null
   /** Custom data attached to the contact. Lists include only `name`, `callback` and `from` (or `to` for an outbound call). */
-  attributes?: Record<string, string>
+  attributes?: {[key: string]: string}
   /** Channel of a contact. `callback` is a call back to the customer; `outgoing` is an outbound call made by an agent. */
   channel: "voice" | "chat" | "email" | "message" | "callback" | "outgoing"
   /** An RFC 3339 timestamp. */
@@ -534,7 +534,7 @@ export type DashboardAgent = {
   /** Temporary move to other queues; null if there is none. */
   moved: {
     home_site: string
-    queues: Record<string, number>
+    queues: {[key: string]: number}
     /** An RFC 3339 timestamp. */
     until: string | null
   } | null
@@ -559,7 +559,7 @@ export type DashboardAgent = {
   /** The agent's teams. */
   teams: string[]
   /** The agent's usual queues with their grades, ignoring any temporary move. Omitted from lists. */
-  usual_queues?: Record<string, number>
+  usual_queues?: {[key: string]: number}
 }
 
 /** Changes to the list of agents. */
@@ -647,7 +647,7 @@ export type DashboardSnapshot = {
     /** What the alarm means, and when it clears. */
     meaning: string
     /** Translations, keyed by language code. */
-    meanings: Record<string, string>
+    meanings: {[key: string]: string}
     /** Handover note for the next shift. */
     note: string | null
     /** Time until which the alarm is shelved; null if it is not shelved. */
@@ -657,7 +657,7 @@ export type DashboardSnapshot = {
     /** Description of the problem, in English. */
     text: string
     /** Translations, keyed by language code. */
-    texts: Record<string, string>
+    texts: {[key: string]: string}
   })[]
   /** The time at which this data was current. It stops while there is no quorum. */
   as_of: string | null
@@ -934,7 +934,7 @@ export type NewApiKey = {
 /** A new contact submitted by a client. */
 export type NewContact = {
   /** Custom data attached to the contact, at most 4,096 bytes in total. `from` and `customer` link it to the customer's earlier contacts. */
-  attributes?: Record<string, string>
+  attributes?: {[key: string]: string}
   /** Channel of the contact. Voice calls arrive through the PBX instead. */
   channel: "chat" | "email" | "message"
   /** Agent for whom the contact waits first. */
@@ -945,7 +945,7 @@ export type NewContact = {
   /** Site of the contact. Defaults to the site of the API key's principal. */
   site?: string | null
   /** Required agent skills: names, or names with levels from 1 to 10. */
-  skills?: string[] | Record<string, number>
+  skills?: string[] | {[key: string]: number}
 }
 
 /** A customer to erase. */
@@ -1043,7 +1043,7 @@ export type PeopleFile = {
 export type PlannedMove = {
   agent: string
   /** All queues that the agent will serve, each with a grade; null for a return. */
-  queues: Record<string, number> | null
+  queues: {[key: string]: number} | null
   revision: number | null
 }
 
@@ -1057,7 +1057,7 @@ export type Problem = {
   /** URL of a page that explains the error and its remedy. */
   type: string
   /** Values mentioned in a rejection's detail, keyed by the names on its code's page. */
-  values?: Record<string, string>
+  values?: {[key: string]: string}
 }
 
 /** Result of enqueuing a contact. */
@@ -1196,7 +1196,7 @@ export type Record = {
   /** An RFC 3339 timestamp. */
   arrived_at: string | null
   /** Custom data attached to the contact, at most 4,096 bytes in total. `from` and `customer` link it to the customer's earlier contacts. */
-  attributes: Record<string, string>
+  attributes: {[key: string]: string}
   /** Channel of a contact. `callback` is a call back to the customer; `outgoing` is an outbound call made by an agent. */
   channel: "voice" | "chat" | "email" | "message" | "callback" | "outgoing"
   /** An RFC 3339 timestamp. */
@@ -1295,7 +1295,7 @@ export type ReportRow = {
   /** Id of the queue, agent or site. */
   id: string
   /** Time that agents spent not ready, by reason. */
-  not_ready_ms: Record<string, number>
+  not_ready_ms: {[key: string]: number}
   /** Handling / (handling + available). */
   occupancy: number | null
   /** Outbound calls made by agents. */
