@@ -14,11 +14,13 @@ const NOTES: &str = "</textarea><script>alert(2)</script>";
 /// Test text that stresses the layout: right-to-left script and a word wider than a phone screen.
 const LONG_TEXT: &str = "שלום Rindfleischetikettierungsüberwachungsaufgabenübertragungsgesetz";
 /// Script that counts elements that could only come from unescaped test strings.
-const INJECTED_ELEMENTS: &str = "document.querySelectorAll('i, img, u, script:not([src])').length";
+const INJECTED_ELEMENTS: &str =
+    "document.querySelectorAll('i:not(:empty), img, u, body script').length";
 
 /// Asserts that the page shows `texts` literally and still fits every screen size.
 fn assert_layout_intact(page: &Page<'_>, name: &str, texts: &[&str]) {
     page.wait_for_all(texts);
+    page.wait_until_loaded();
     assert_eq!(page.evaluate(INJECTED_ELEMENTS), 0, "markup on the page: {name}");
     assert_fits(page, &format!("odd-{name}"));
 }
@@ -35,17 +37,15 @@ fn user_text_is_escaped_and_fits_on_every_page() {
     vira.find("heading", MARKUP);
     assert_layout_intact(&vira, "offer", &["<b>order</b>", "<i>12</i>", CUSTOMER_URL, &queue]);
     // The CRM receives the name as a single value, and Enter still answers the offer.
-    vira.find("link", "Customer’s card");
-    assert_eq!(
-        vira.evaluate("document.querySelectorAll('#contacts a').length"),
-        1,
-        "there is exactly one link"
-    );
+    vira.wait_for_all(&["Open in CRM"]);
+    let links =
+        format!("[...document.links].filter(link => link.href === '{CUSTOMER_URL}').length");
+    assert_eq!(vira.evaluate(&links), 0, "a customer's URL is not a link");
     vira.wait_for_script("document.querySelector('iframe')?.inert === true");
     vira.wait_for_condition("the customer in the CRM", |_| {
         centre.crm.requests_for("broken").len() > 1
     });
-    vira.wait_for_script("document.activeElement?.dataset.do === 'accept'");
+    vira.wait_for_script("document.activeElement.matches('button') && document.activeElement.textContent.startsWith('Answer')");
     let requests = centre.crm.requests_for("broken").join("\n").to_lowercase();
     let name = "%3cimg%20src%3dx%20onerror%3dalert%281%29%3e%20%22%26amp%3b%27%20%7bname%7d";
     assert!(requests.starts_with(&format!("get /open?name={name}&id=broken http")), "{requests}");
@@ -58,19 +58,26 @@ fn user_text_is_escaped_and_fits_on_every_page() {
     centre.enqueue_email("broken-too", "returns", &customer);
     vira.find("heading", LONG_TEXT);
     let result = format!("Broken{AWKWARD_SUFFIX}");
-    assert_layout_intact(&vira, "past", &["Earlier contacts", &result, NOTES]);
+    assert_layout_intact(&vira, "past", &["History", &result, NOTES]);
 
     let at = |path: &str| format!("{}/{path}", centre.gateway.web_app_url);
-    let floor = vira.open_tab(&at("floor#live?queue=returns"));
-    floor.click("button", LONG_TEXT);
-    floor.find("heading", "broken-too");
-    assert_layout_intact(&floor, "waiting", &[LONG_TEXT]);
-    floor.click("button", "Close");
-    floor.navigate(&at("floor#contacts?queue=returns"));
-    assert_layout_intact(&floor, "contacts", &[MARKUP, &result, &queue]);
-    floor.navigate(&at("floor#now"));
-    floor.find("button", &format!("Vira{AWKWARD_SUFFIX}"));
-    assert_layout_intact(&floor, "floor", &[&queue]);
+    let page = vira.open_tab(&at("floor#contacts?queue=returns"));
+    page.resize(1280, 720, 1);
+    assert_layout_intact(&page, "contacts", &[MARKUP, &result, &queue]);
+    page.click("button", MARKUP);
+    assert_layout_intact(&page, "record", &[NOTES, "<i>12</i>"]);
+    let agent = format!("Vira{AWKWARD_SUFFIX}");
+    for (path, text) in [
+        ("floor/queues/returns", LONG_TEXT),
+        ("floor/agents/vira", &agent),
+        ("reports?queue=returns", &queue),
+        ("admin/people/vira", &agent),
+        ("admin/queues", &queue),
+        ("admin/codes", &result),
+    ] {
+        page.navigate(&at(path));
+        assert_layout_intact(&page, path, &[text]);
+    }
     let wall = vira.open_tab(&at("wall#queues=returns"));
     wall.find("heading", &queue);
     assert_layout_intact(&wall, "wall", &[&queue]);

@@ -191,6 +191,10 @@ id = "myroslava"
 roles = ["supervisor"]
 
 [[principal]]
+id = "larysa"
+roles = ["viewer"]
+
+[[principal]]
 id = "halyna"
 roles = ["viewer"]
 

@@ -182,6 +182,7 @@ impl<'a> Page<'a> {
         let picture = self.call("Page.captureScreenshot", json!({}));
         let picture = picture["data"].as_str().expect("a picture");
         let picture = BASE64.decode(picture.as_bytes()).expect("Base64");
+        let name = name.replace(['/', '?'], "-");
         fs::create_dir_all(&dir).expect("writable");
         fs::write(Path::new(&dir).join(format!("{name}.png")), picture).expect("writable");
     }
@@ -192,6 +193,8 @@ impl<'a> Page<'a> {
         let size = json!({ "width": width, "height": height, "deviceScaleFactor": scale, "mobile": false });
         self.call("Emulation.setDeviceMetricsOverride", size);
         self.wait_for_script(&format!("innerWidth === {width}"));
+        // Resize handlers run before the next frame.
+        self.evaluate("new Promise(requestAnimationFrame)");
     }
 }
 

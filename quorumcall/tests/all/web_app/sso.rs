@@ -113,12 +113,13 @@ fn sso_grants_group_roles_until_provider_revokes_access() {
     let pages = format!("http://{}", centre.gateway.address);
     let page = centre.open_page(&format!("{pages}/floor#now?queue=billing"));
     page.click("button", "Sign in with Example ID");
-    page.find("heading", "Queues");
-    page.wait_for_script("location.hash === '#now?queue=billing'");
+    page.find("heading", "Agents");
+    page.wait_for_script("location.href.endsWith('/floor/agents?queue=billing')");
     let audit = centre.world.must_run(&["audit", "list"]);
     assert!(audit.contains("Example ID from"), "{audit}");
 
-    page.evaluate("document.getElementById('sign-out').click()");
+    page.open_account_menu();
+    page.click("menuitem", "Sign out");
     page.click("button", "Leave Example ID");
     page.click("button", "Sign in with Example ID");
     // She lands on the supervisor page.
@@ -164,13 +165,13 @@ fn queue_scoped_group_sees_only_its_queue() {
     }
     provider.send_command("seat sofia");
     let floor = format!("http://{}/floor", centre.gateway.address);
-    let sofia = centre.open_page(&floor);
+    let sofia = centre.open_page(&format!("{floor}/agents"));
     sofia.click("button", "Sign in with Example ID");
     let desk = ("Uliana", "Renewals");
     sofia.wait_for_condition("her agent and queue alone", |seen| shows_only(desk, seen));
-    sofia.navigate(&format!("{floor}#live?state=offered"));
-    sofia.wait_for_condition("her contact alone", |seen| {
-        let shows = |name: &str| seen.iter().any(|one| one.name.contains(name));
-        shows("contract-of-renewals") && !shows("contract-of-upgrades")
-    });
+    sofia.navigate(&format!("{floor}#live?queue=renewals"));
+    sofia.wait_for_all(&["contract-of-renewals"]);
+    let offered = "fetch('/v1/contacts?state=offered').then(response => response.json())
+        .then(page => page.contacts.map(({contact}) => contact))";
+    assert_eq!(sofia.evaluate(offered), json!(["contract-of-renewals"]));
 }

@@ -11,9 +11,17 @@ fn read(path: &str) -> String {
     fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"))
 }
 
-/// Returns the ids and texts of a Fluent file's one-line messages.
-fn messages(source: &str) -> impl Iterator<Item = (&str, &str)> {
-    source.lines().filter_map(|line| line.split_once(" = "))
+/// Returns the texts of a Fluent file, each with its message's id and its variant, if any.
+fn messages(source: &str) -> impl Iterator<Item = ((&str, Option<&str>), &str)> {
+    let mut id = "";
+    source.lines().filter_map(move |line| {
+        if let Some(variant) = line.trim_start_matches([' ', '*']).strip_prefix('[') {
+            return variant.split_once("] ").map(|(key, text)| ((id, Some(key)), text));
+        }
+        let (name, text) = line.split_once(" = ")?;
+        id = name;
+        Some(((id, None), text))
+    })
 }
 
 /// Returns the messages in `language` by their English text. Where several have the same English
@@ -32,7 +40,7 @@ pub fn load(language: Language, path: &str) -> HashMap<String, String> {
             ["en", language.code()].map(|code| read(&format!("locales/{code}/{file}.ftl")));
         let translated: HashMap<_, _> = messages(&translated).collect();
         for (id, text) in messages(&english) {
-            if let Some(&translation) = translated.get(id) {
+            if let Some(&translation) = translated.get(&id) {
                 translations.entry(text.to_owned()).or_insert_with(|| translation.to_owned());
             }
         }

@@ -106,7 +106,7 @@ pub(super) struct AxSnapshot {
 impl Page<'_> {
     /// Returns the current accessibility tree. Fetching it is slow, so it is cached until the page
     /// may have changed.
-    fn ax_tree(&self) -> Rc<[AxNode]> {
+    pub fn ax_tree(&self) -> Rc<[AxNode]> {
         let (at, state) = (Instant::now(), self.evaluate(&format!("{PAGE_STATE}()")));
         if let Some(last) = &*self.last_snapshot.borrow()
             && state.is_string()
@@ -234,6 +234,14 @@ impl Page<'_> {
     /// `aria-busy`.
     pub fn wait_for_actions(&self) {
         self.wait_for_script("!document.querySelector('[aria-busy=true]')");
+    }
+
+    /// Waits until the application has started and shows no loading indicator.
+    pub fn wait_until_loaded(&self) {
+        self.wait_for_script(
+            "'started' in document.documentElement.dataset
+                && ![...document.querySelectorAll('.empty--loading')].some(one => one.checkVisibility())",
+        );
     }
 
     /// Waits for any user actions in progress, then returns whether the page shows `label`.
