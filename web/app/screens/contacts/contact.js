@@ -4,8 +4,8 @@ import {hasMessage, t} from '../../core/i18n.js'
 
 /**
  * @typedef {{csat?: number, disposition?: string | null, resolved?: boolean | null, recording?: string | null, notes?: string | null}} Amendment
- * @typedef {Amendment & {contact: string, channel: string, queue: string, site: string, agent: string | null, outcome: string, attributes: Record<string, string>, talk_ms: number, hold_ms: number, wrap_up_ms: number, transfers: number}} ContactRecord
- * @typedef {ContactRecord & {arrived_ms: number, entered_queue_ms: number, answered_ms: number | null, closed_ms: number, amendments: Amendment[]}} ListedContact
+ * @typedef {import('../../api-types.js').ClosedContact & Amendment} ListedContact
+ * @typedef {Pick<ListedContact, 'channel' | 'attributes'>} ContactRecord
  */
 
 /** The attributes that identify the customer, and have their own places. */
@@ -14,25 +14,30 @@ const IDENTITY_ATTRIBUTES = ['name', 'from', 'to', 'callback']
 const CHANNEL_ICONS = {voice: 'phone', outgoing: 'phone', callback: 'callback', email: 'mail'}
 
 /** Returns the message `contacts-GROUP-CODE`, or else the code, which a later release may have added. @param {string} group @param {string} code */
-export const describeCode = (group, code) => (hasMessage(`contacts-${group}-${code}`) ? t(`contacts-${group}-${code}`) : code)
+export const describeCode = (group, code) =>
+  hasMessage(`contacts-${group}-${code}`) ? t(`contacts-${group}-${code}`) : code
 
 /** @param {string} channel */
 export const channelIcon = channel => CHANNEL_ICONS[channel] ?? 'chat'
 /** @param {string} channel */
-export const channelName = channel => (hasMessage(`reports-channel-${channel}`) ? t(`reports-channel-${channel}`) : channel)
+export const channelName = channel =>
+  hasMessage(`reports-channel-${channel}`) ? t(`reports-channel-${channel}`) : channel
 
 /** Returns the customer's number or address. @param {ContactRecord} contact */
-export const addressOf = ({channel, attributes: {from, to, callback}}) => (channel === 'outgoing' ? to : callback || from) ?? ''
+export const addressOf = ({channel, attributes: {from, to, callback}}) =>
+  (channel === 'outgoing' ? to : callback || from) ?? ''
 
 /** @param {ContactRecord} contact */
-export const customerName = contact => contact.attributes.name || formatPhone(addressOf(contact)) || t('contacts-unknown-customer')
+export const customerName = contact =>
+  contact.attributes.name || formatPhone(addressOf(contact)) || t('contacts-unknown-customer')
 
 /** Returns the other attributes. Names with a dot are for integrations. @param {ContactRecord} contact */
 export const otherAttributes = ({attributes}) =>
   Object.entries(attributes).filter(([name]) => !IDENTITY_ATTRIBUTES.includes(name) && !name.includes('.'))
 
 /** Returns the time in the last queue. @param {ListedContact} contact */
-export const waitOf = ({answered_ms, closed_ms, entered_queue_ms}) => Math.max(0, (answered_ms ?? closed_ms) - entered_queue_ms)
+export const waitOf = ({answered_ms, closed_ms, entered_queue_ms}) =>
+  Math.max(0, (answered_ms ?? closed_ms) - entered_queue_ms)
 
 /**
  * Returns a contact with the changes that were made after it closed.

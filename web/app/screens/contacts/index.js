@@ -7,6 +7,7 @@ import {formatDate, formatNumber, joinParts, timeZone} from '../../core/format.j
 import {t} from '../../core/i18n.js'
 import {navigate, setQuery} from '../../core/router.js'
 import {addShortcut} from '../../core/shortcuts.js'
+import {watchAlarmCount} from '../dashboard/alarm-count.js'
 import {loadDirectory} from '../reports/directory.js'
 import {downloadCsv, exportMenu} from '../reports/export.js'
 import {channelOptions, filter, periodMenu, urlOf} from '../reports/filters.js'
@@ -25,29 +26,58 @@ const TEXT_LENGTH_MAX = 100
 function titleOf({filters, team, directory}) {
   const {counted_as: figure, call_back: isCallBack, queue, agent, site} = filters
   const subject = figure ? describeCode('figure', figure) : t(isCallBack ? 'contacts-call-back' : 'nav-contacts')
-  return joinParts([subject, directory.name('queue', queue), team, directory.name('agent', agent), directory.name('site', site)])
+  return joinParts([
+    subject,
+    directory.name('queue', queue),
+    team,
+    directory.name('agent', agent),
+    directory.name('site', site),
+  ])
 }
 
 /** @param {Search} search @param {AbortSignal} signal */
 function filterBar({filters, team, period, directory}, signal) {
   const onsubmit = (/** @type {SubmitEvent} */ event) => {
     event.preventDefault()
-    setQuery({text: String(new FormData(/** @type {HTMLFormElement} */ (event.target)).get('text')).trim(), contact: null, closed: null})
+    setQuery({
+      text: String(new FormData(/** @type {HTMLFormElement} */ (event.target)).get('text')).trim(),
+      contact: null,
+      closed: null,
+    })
   }
-  const box = searchBox({label: t('contacts-search-label'), name: 'text', value: filters.text ?? '', maxlength: TEXT_LENGTH_MAX})
+  const box = searchBox({
+    label: t('contacts-search-label'),
+    name: 'text',
+    value: filters.text ?? '',
+    maxlength: TEXT_LENGTH_MAX,
+  })
   const teams = directory.options('team')
   const clearFigure = () => setQuery({counted_as: null, repeat_days: null, from: period.from, to: period.to})
   return [
-    h('form', {class: 'row contacts__search', role: 'search', onsubmit}, box, button(t('contacts-search'), {type: 'submit'})),
-    periodMenu(period, signal),
-    filter('queue', filters.queue, directory.options('queue')),
-    teams.length > 0 && filter('team', team, teams),
-    filter('agent', filters.agent, directory.options('agent')),
-    filter('disposition', filters.disposition, directory.options('disposition')),
-    filters.channel && filter('channel', filters.channel, channelOptions()),
-    filters.site && filter('site', filters.site, directory.options('site')),
-    filters.counted_as &&
-      button(describeCode('figure', filters.counted_as), {key: 'figure', icon: 'close', title: t('contacts-clear-filter'), onclick: clearFigure}),
+    h(
+      'form',
+      {class: 'row contacts__search', role: 'search', onsubmit},
+      box,
+      button(t('contacts-search'), {type: 'submit'}),
+    ),
+    h(
+      'div',
+      {class: 'filters report__filters'},
+      periodMenu(period, signal),
+      filter('queue', filters.queue, directory.options('queue')),
+      teams.length > 0 && filter('team', team, teams),
+      filter('agent', filters.agent, directory.options('agent')),
+      filter('disposition', filters.disposition, directory.options('disposition')),
+      filters.channel && filter('channel', filters.channel, channelOptions()),
+      filters.site && filter('site', filters.site, directory.options('site')),
+      filters.counted_as &&
+        button(describeCode('figure', filters.counted_as), {
+          key: 'figure',
+          icon: 'close',
+          title: t('contacts-clear-filter'),
+          onclick: clearFigure,
+        }),
+    ),
   ]
 }
 
@@ -61,6 +91,7 @@ const notices = ({isIncomplete, deletedBefore}) => [
 export async function mount({root, toolbar, signal, user, onLocation}) {
   root.append(loadingState())
   const directory = await loadDirectory()
+  watchAlarmCount(signal)
   let query = new URLSearchParams()
   /** @type {Search} */
   let search
@@ -71,7 +102,7 @@ export async function mount({root, toolbar, signal, user, onLocation}) {
     canDial: () => user.agent && Boolean(search.filters.call_back),
   })
   const subbar = h('div', {class: 'subbar'})
-  const filters = h('div', {class: 'filters report__filters'})
+  const filters = h('div', {class: 'filters contacts__filters'})
   const banners = h('div', {class: 'stack contacts__banners'})
   const head = h('div', {class: 'card__head'})
   const status = h('div', {class: 'contacts__status'})
@@ -90,8 +121,19 @@ export async function mount({root, toolbar, signal, user, onLocation}) {
     patch(banners, notices(search))
     table.rows = contacts
     table.hidden = !contacts.length
-    const more = next && h('div', {class: 'card__foot'}, button(t(contacts.length ? 'contacts-more' : 'contacts-continue'), {onclick: readMore}))
-    patch(status, state ?? more ?? (table.hidden && emptyState({icon: 'search', title: t('contacts-empty'), detail: t('contacts-empty-detail')})))
+    const more =
+      next &&
+      h(
+        'div',
+        {class: 'card__foot'},
+        button(t(contacts.length ? 'contacts-more' : 'contacts-continue'), {onclick: readMore}),
+      )
+    patch(
+      status,
+      state ??
+        more ??
+        (table.hidden && emptyState({icon: 'search', title: t('contacts-empty'), detail: t('contacts-empty-detail')})),
+    )
   }
 
   /** The search whose next page is being read. @type {Search | null} */
@@ -120,7 +162,11 @@ export async function mount({root, toolbar, signal, user, onLocation}) {
     search = own
     list.ariaBusy = 'false'
     render()
-    if (own.next) toast(t('contacts-export-cut', {count: formatNumber(own.contacts.length)}), {tone: 'warn', detail: t('contacts-export-cut-detail')})
+    if (own.next)
+      toast(t('contacts-export-cut', {count: formatNumber(own.contacts.length)}), {
+        tone: 'warn',
+        detail: t('contacts-export-cut-detail'),
+      })
     return true
   }
   const title = () => joinParts([titleOf(search), formatRange(search.period)])
@@ -128,16 +174,24 @@ export async function mount({root, toolbar, signal, user, onLocation}) {
     save: async () => (await readForExport()) && downloadCsv(title(), contactsCsv(table.sortedRows, directory)),
     print: async () => (await readForExport()) && print(),
     title,
-    url: () => location.origin + urlOf('/contacts', {...Object.fromEntries(query), time: null, from: search.period.from, to: search.period.to}),
+    url: () =>
+      location.origin +
+      urlOf('/contacts', {...Object.fromEntries(query), time: null, from: search.period.from, to: search.period.to}),
   })
-  toolbar.append(h('small', {class: 'push truncate'}, t('reports-zone', {zone: timeZone()})), actions)
+  toolbar.append(
+    h('span', {class: 'grow'}),
+    h('small', {class: 'truncate hide-sm'}, t('reports-zone', {zone: timeZone()})),
+    actions,
+  )
 
   let record = new AbortController()
   signal.addEventListener('abort', () => record.abort())
   const listKey = () => String([...query].filter(([name]) => name !== 'contact' && name !== 'closed'))
   onLocation(({query: next}) => {
     if (STATE_FIGURES.includes(next.get('counted_as') ?? '')) {
-      return navigate(urlOf('/reports', {subject: 'states', time: 'today', ...Object.fromEntries(next)}), {replace: true})
+      return navigate(urlOf('/reports', {subject: 'states', time: 'today', ...Object.fromEntries(next)}), {
+        replace: true,
+      })
     }
     const [listBefore, contactBefore] = [listKey(), query.get('contact')]
     query = next

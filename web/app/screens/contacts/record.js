@@ -3,7 +3,15 @@ import {openDrawer} from '../../components/dialog.js'
 import {button, emptyState, errorState, loadingState} from '../../components/widgets.js'
 import {ApiError, get} from '../../core/api.js'
 import {h, icon} from '../../core/dom.js'
-import {formatDateTime, formatDuration, formatNumber, formatPhone, formatTime, joinParts, timeZone} from '../../core/format.js'
+import {
+  formatDateTime,
+  formatDuration,
+  formatNumber,
+  formatPhone,
+  formatTime,
+  joinParts,
+  timeZone,
+} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {mailto} from '../reports/export.js'
 import {urlOf} from '../reports/filters.js'
@@ -11,8 +19,8 @@ import {addressOf, amend, channelIcon, channelName, customerName, describeCode, 
 
 /**
  * @typedef {import('../reports/directory.js').Directory} Directory
- * @typedef {{after_ms: number, what: string, queue?: string, agent?: string, site?: string, cause?: string, contact?: string, count?: number}} HistoryEvent
- * @typedef {import('./contact.js').ContactRecord & {arrived_at: string, closed_at: string, way?: HistoryEvent[]}} FullRecord
+ * @typedef {import('../../api-types.js').Record & import('./contact.js').Amendment & {arrived_at: string, closed_at: string}} FullRecord
+ * @typedef {NonNullable<FullRecord['way']>[number]} HistoryEvent
  */
 
 /** The icon and tone of each kind of event that stands out. @type {Record<string, [string, string]>} */
@@ -41,7 +49,10 @@ export function timelineOf(record, directory) {
   const history = record.way ?? []
   // The history is empty for a contact that only waited.
   /** @type {HistoryEvent[]} */
-  const events = history[0]?.what === 'enqueued' ? history : [{after_ms: 0, what: 'enqueued', queue: history.length ? undefined : record.queue}, ...history]
+  const events =
+    history[0]?.what === 'enqueued'
+      ? history
+      : [{after_ms: 0, what: 'enqueued', queue: history.length ? undefined : record.queue}, ...history]
   const entries = events.map(({after_ms, what, queue, agent, site, cause, contact, count}) => ({
     what,
     at: arrived + after_ms,
@@ -82,7 +93,9 @@ function timeline(record, directory) {
 function factsOf(record, directory) {
   const duration = (/** @type {number} */ ms) => ms > 0 && formatDuration(ms)
   const attributes = otherAttributes(record).map(([name, value]) =>
-    name === 'redial' && value === 'unverified' ? [t('contacts-event-redial-of'), t('contacts-unverified')] : [name, value],
+    name === 'redial' && value === 'unverified'
+      ? [t('contacts-event-redial-of'), t('contacts-unverified')]
+      : [name, value],
   )
   const facts = [
     [t('contacts-address'), formatPhone(addressOf(record))],
@@ -108,14 +121,19 @@ function drawerContent(record, directory, url) {
   const facts = factsOf(record, directory)
   const title = customerName(record)
   const lines = [url, '', ...facts.map(([label, value]) => `${label}: ${value}`), '', record.notes ?? '']
-  const section = (/** @type {string} */ heading, /** @type {Element} */ body) => h('section', {class: 'stack'}, h('h3', null, heading), body)
+  const section = (/** @type {string} */ heading, /** @type {Element} */ body) =>
+    h('section', {class: 'stack'}, h('h3', null, heading), body)
   return {
     title,
     subtitle: channelName(record.channel),
     lead: h('span', {class: 'glyph glyph--lg is-accent'}, icon(channelIcon(record.channel))),
     body: [
       record.notes && section(t('contacts-notes'), h('p', {class: 'record__notes', dir: 'auto'}, record.notes)),
-      h('dl', {class: 'facts record__facts'}, facts.map(([label, value]) => [h('dt', null, label), h('dd', null, h('bdi', null, value))])),
+      h(
+        'dl',
+        {class: 'facts record__facts'},
+        facts.map(([label, value]) => [h('dt', null, label), h('dd', null, h('bdi', null, value))]),
+      ),
       section(t('reports-timeline'), timeline(record, directory)),
     ],
     footer: button(t('reports-mail'), {icon: 'mail', href: mailto(title, lines)}),
@@ -136,12 +154,14 @@ export async function openRecord({contact, closed}, {directory, onClose, signal}
     shown = new AbortController()
     openDrawer({title: t('contacts-record'), body: null, onClose, signal: shown.signal, ...content})
   }
-  const missing = () => emptyState({icon: 'search', title: t('contacts-record-missing'), detail: t('contacts-record-missing-detail')})
+  const missing = () =>
+    emptyState({icon: 'search', title: t('contacts-record-missing'), detail: t('contacts-record-missing-detail')})
   async function load() {
     show({body: loadingState()})
     try {
       const {records, later} = await get(`/v1/contacts/${encodeURIComponent(contact)}/records`)
-      const record = records.find((/** @type {FullRecord} */ one) => String(Date.parse(one.closed_at)) === closed) ?? records[0]
+      const record =
+        records.find((/** @type {FullRecord} */ one) => String(Date.parse(one.closed_at)) === closed) ?? records[0]
       if (!record) return show({body: missing()})
       const url = location.origin + urlOf('/contacts', {contact, closed})
       show(drawerContent(amend(record, record === records[0] ? later : []), directory, url))

@@ -1,15 +1,29 @@
 /** Pages through the closed contacts that a URL selects. */
-import {get} from '../../core/api.js'
+import {ApiError, get} from '../../core/api.js'
 import {periodOf} from '../reports/period.js'
 import {amend} from './contact.js'
 
 /** @typedef {import('./contact.js').ListedContact} ListedContact */
 
 /** The URL parameters that the API takes unchanged. */
-const API_FILTERS = ['text', 'queue', 'agent', 'site', 'channel', 'outcome', 'disposition', 'counted_as', 'repeat_days', 'call_back', 'limit']
-/** A node examines a limited number of records per page, so a search continues until it has this many, or time is up. */
-const ENOUGH = 20
-const PATIENCE_MS = 5000
+const API_FILTERS = [
+  'text',
+  'queue',
+  'agent',
+  'site',
+  'channel',
+  'outcome',
+  'disposition',
+  'counted_as',
+  'repeat_days',
+  'call_back',
+  'limit',
+]
+/** A node examines a limited number of records per page, so a search continues until it has this many results. */
+const RESULTS_MIN = 20
+/** How long a search continues with fewer results, and without any. */
+const FEW_RESULTS_TIMEOUT_MS = 3000
+const NO_RESULTS_TIMEOUT_MS = 20_000
 const PAGE_SIZE = 200
 const EXPORT_PAGE_SIZE = 1000
 /** An export reads no further page once it has this many contacts. */
@@ -36,10 +50,19 @@ export class Search {
   /** @param {Record<string, string | number | boolean>} parameters */
   async #readPage(parameters) {
     const {team, directory, period} = this
-    const query = {...this.filters, from: period.from, to: period.to, newest_first: true, after: this.next, ...parameters}
+    const query = {
+      ...this.filters,
+      from: period.from,
+      to: period.to,
+      newest_first: true,
+      after: this.next,
+      ...parameters,
+    }
     const page = await get('/v1/reports/contacts', query, {slow: true})
     /** @type {ListedContact[]} */
-    const contacts = page.contacts.filter((/** @type {ListedContact} */ {agent}) => !team || directory.isInTeam(agent, team))
+    const contacts = page.contacts.filter(
+      (/** @type {ListedContact} */ {agent}) => !team || directory.isInTeam(agent, team),
+    )
     this.contacts = [...this.contacts, ...contacts.map(contact => amend(contact, contact.amendments))]
     this.next = page.next
     this.isIncomplete ||= page.incomplete
@@ -49,14 +72,23 @@ export class Search {
   /** Reads the next contacts. Calls must not overlap. @param {() => boolean} isWanted */
   async readMore(isWanted) {
     const limit = Number(this.filters.limit) || PAGE_SIZE
-    const [goal, deadline] = [this.contacts.length + Math.min(ENOUGH, limit), performance.now() + PATIENCE_MS]
+    const [before, start] = [this.contacts.length, performance.now()]
+    const needsMore = () => {
+      const found = this.contacts.length - before
+      const timeout = found ? FEW_RESULTS_TIMEOUT_MS : NO_RESULTS_TIMEOUT_MS
+      return found < Math.min(RESULTS_MIN, limit) && performance.now() - start < timeout
+    }
     do await this.#readPage({limit})
-    while (this.next && this.contacts.length < goal && performance.now() < deadline && isWanted())
+    while (this.next && needsMore() && isWanted())
   }
 
   /** Reads all contacts of a new search, which the audit log records as an export. @param {() => boolean} isWanted */
   async readForExport(isWanted) {
-    do await this.#readPage({limit: EXPORT_PAGE_SIZE, export: true})
+    const limit = EXPORT_PAGE_SIZE
+    // A gateway of the previous release rejects `export`, and audits each page as a search.
+    const retryUnmarked = (/** @type {unknown} */ error) =>
+      error instanceof ApiError && error.status === 400 ? this.#readPage({limit}) : Promise.reject(error)
+    do await this.#readPage({limit, export: true}).catch(retryUnmarked)
     while (this.next && this.contacts.length < EXPORT_MAX && isWanted())
   }
 }

@@ -29,18 +29,28 @@ export function contactTable({directory, onOpen, isOpen, canDial}) {
   const queue = (/** @type {ListedContact} */ contact) => directory.name('queue', contact.queue)
   const agent = (/** @type {ListedContact} */ contact) => directory.name('agent', contact.agent)
   const talk = (/** @type {ListedContact} */ contact) => (contact.answered_ms ? contact.talk_ms : null)
-  const result = (/** @type {ListedContact} */ {disposition, outcome}) => directory.name('disposition', disposition) || describeCode('outcome', outcome)
-  const tone = (/** @type {ListedContact} */ {answered_ms, resolved}) => (answered_ms ? (resolved ? 'good' : 'neutral') : 'warn')
+  const result = (/** @type {ListedContact} */ {disposition, outcome}) =>
+    directory.name('disposition', disposition) || describeCode('outcome', outcome)
+  const tone = (/** @type {ListedContact} */ {answered_ms, resolved}) =>
+    answered_ms ? (resolved ? 'good' : 'neutral') : 'warn'
   const customer = (/** @type {ListedContact} */ contact) => {
     const href = canDial() && dialUrl(contact, directory)
     return h(
       'span',
       {class: 'row'},
-      h('span', {class: 'muted', role: 'img', 'aria-label': channelName(contact.channel)}, icon(channelIcon(contact.channel))),
+      h(
+        'span',
+        {class: 'contacts__channel', role: 'img', 'aria-label': channelName(contact.channel)},
+        icon(channelIcon(contact.channel)),
+      ),
       h(
         'span',
         {class: 'lines contacts__customer'},
-        h('button', {type: 'button', class: 'truncate', dir: 'auto', onclick: () => onOpen(contact)}, customerName(contact)),
+        h(
+          'button',
+          {type: 'button', class: 'truncate', dir: 'auto', onclick: () => onOpen(contact)},
+          customerName(contact),
+        ),
         contact.attributes.name && h('small', {class: 'truncate'}, formatPhone(addressOf(contact))),
       ),
       href && button(t('contacts-call'), {href, icon: 'phone', small: true, class: 'push'}),
@@ -51,13 +61,44 @@ export function contactTable({directory, onOpen, isOpen, canDial}) {
   /** @type {import('../../components/table.js').Column<ListedContact>[]} */
   const columns = [
     {id: 'customer', label: t('contacts-customer'), header: true, cell: customer, sortBy: customerName},
-    {id: 'arrived', label: t('contacts-arrived'), cell: arrived, sortBy: contact => contact.arrived_ms},
+    {
+      id: 'arrived',
+      label: t('contacts-arrived'),
+      class: 'contacts__arrived',
+      cell: arrived,
+      sortBy: contact => contact.arrived_ms,
+    },
     {id: 'queue', label: t('reports-filter-queue'), class: 'hide-sm', cell: queue, sortBy: queue},
     {id: 'agent', label: t('reports-filter-agent'), class: 'hide-sm', cell: agent, sortBy: agent},
-    {id: 'wait', label: t('contacts-wait'), class: 'hide-sm', numeric: true, cell: contact => formatDuration(waitOf(contact)), sortBy: waitOf},
-    {id: 'talk', label: t('contacts-talk'), class: 'hide-sm', numeric: true, cell: contact => formatDuration(talk(contact)), sortBy: talk},
-    {id: 'result', label: t('reports-filter-disposition'), cell: contact => badge(result(contact), tone(contact)), sortBy: result},
-    {id: 'notes', label: t('contacts-notes'), class: 'contacts__notes hide-sm', cell: ({notes}) => h('bdi', null, notes), sortBy: ({notes}) => notes || null},
+    {
+      id: 'wait',
+      label: t('contacts-wait'),
+      class: 'contacts__detail hide-sm',
+      numeric: true,
+      cell: contact => formatDuration(waitOf(contact)),
+      sortBy: waitOf,
+    },
+    {
+      id: 'talk',
+      label: t('contacts-talk'),
+      class: 'contacts__detail hide-sm',
+      numeric: true,
+      cell: contact => formatDuration(talk(contact)),
+      sortBy: talk,
+    },
+    {
+      id: 'result',
+      label: t('reports-filter-disposition'),
+      cell: contact => badge(h('span', {class: 'truncate'}, result(contact)), tone(contact)),
+      sortBy: result,
+    },
+    {
+      id: 'notes',
+      label: t('contacts-notes'),
+      class: 'contacts__notes hide-sm',
+      cell: ({notes}) => h('bdi', null, notes),
+      sortBy: ({notes}) => notes || null,
+    },
   ]
   return dataTable({
     label: t('nav-contacts'),

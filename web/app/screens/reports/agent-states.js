@@ -19,7 +19,14 @@ const STATES_PER_PAGE = 1000
 /** The timeline shows at most the period's last days with activity. */
 const TIMELINE_DAYS_MAX = 31
 /** @type {Record<string, import('../../charts/scale.js').Tone>} */
-export const STATE_TONES = {'at-work': 'accent', available: 'good', handling: 'accent', breaks: 'warn', 'not-ready': 'neutral', unreachable: 'bad'}
+export const STATE_TONES = {
+  'at-work': 'accent',
+  available: 'good',
+  handling: 'accent',
+  breaks: 'warn',
+  'not-ready': 'neutral',
+  unreachable: 'bad',
+}
 
 /** Returns the id of the figure that a state counts towards. @param {State} state @param {import('./metrics.js').Reason[]} reasons */
 export function figureOf({state, reason, reason_kind}, reasons) {
@@ -56,7 +63,9 @@ function timelines({period, now}, spans) {
   const days = slotsOf(period, 'day', now).flatMap(slot => {
     const [from, to] = [slot.start, instantAt(slot.to)]
     const own = spans.filter(span => span.from < to && span.to > from)
-    return own.length ? h('li', null, h('span', null, slot.tick), stateTimeline({from, to, spans: own, formatTime})) : []
+    return own.length
+      ? h('li', null, h('span', null, slot.tick), stateTimeline({from, to, spans: own, formatTime}))
+      : []
   })
   const hours = ['00:00', '06:00', '12:00', '18:00', '24:00'].map(hour => h('span', null, hour))
   const axis = h('li', {'aria-hidden': 'true'}, h('span'), h('span', {class: 'state-timeline__axis num'}, hours))
@@ -75,11 +84,28 @@ export async function agentStatesView(report, agent) {
   const start = (/** @type {State} */ state) => Date.parse(state.began_at)
   /** @type {import('../../components/table.js').Column<State>[]} */
   const columns = [
-    {id: 'start', label: t('reports-start'), header: true, cell: state => formatInstant(state.began_at, {dateStyle: 'medium', timeStyle: 'medium'}), sortBy: start},
-    {id: 'state', label: t('reports-filter-counted_as'), cell: state => badge(label(state), STATE_TONES[figure(state)], {dot: true}), sortBy: label},
+    {
+      id: 'start',
+      label: t('reports-start'),
+      header: true,
+      cell: state => formatInstant(state.began_at, {dateStyle: 'medium', timeStyle: 'medium'}),
+      sortBy: start,
+    },
+    {
+      id: 'state',
+      label: t('reports-filter-counted_as'),
+      cell: state => badge(label(state), STATE_TONES[figure(state)], {dot: true}),
+      sortBy: label,
+    },
     {id: 'reason', label: t('reports-reason'), cell: reason, sortBy: reason},
     {id: 'set-by', label: t('reports-set-by'), class: 'hide-sm', cell: setBy, sortBy: setBy},
-    {id: 'duration', label: t('reports-duration'), numeric: true, cell: state => formatDuration(state.counted_ms), sortBy: state => state.counted_ms},
+    {
+      id: 'duration',
+      label: t('reports-duration'),
+      numeric: true,
+      cell: state => formatDuration(state.counted_ms),
+      sortBy: state => state.counted_ms,
+    },
   ]
   const name = directory.name('agent', agent)
   const title = joinParts([stateFigure ? t(`reports-metric-${stateFigure}`) : t('reports-subject-states'), name])
@@ -94,12 +120,31 @@ export async function agentStatesView(report, agent) {
   }))
   return {
     content: [
-      card({title: t('reports-timeline'), subtitle: timeZone()}, h('div', {class: 'card__body'}, timelines(report, spans))),
+      card(
+        {title: t('reports-timeline'), subtitle: timeZone()},
+        h('div', {class: 'card__body'}, timelines(report, spans)),
+      ),
       card({title, class: 'card--table'}, table),
     ],
     csv: () => [
-      [t('reports-filter-agent'), timeHeading(t('reports-start')), timeHeading(t('reports-end')), t('reports-filter-counted_as'), t('reports-reason'), t('reports-set-by'), secondsHeading(t('reports-duration'))],
-      ...table.sortedRows.map(state => [name, timeCell(state.began_at), timeCell(state.ended_at), label(state), reason(state), setBy(state), secondsCell(state.counted_ms)]),
+      [
+        t('reports-filter-agent'),
+        timeHeading(t('reports-start')),
+        timeHeading(t('reports-end')),
+        t('reports-filter-counted_as'),
+        t('reports-reason'),
+        t('reports-set-by'),
+        secondsHeading(t('reports-duration')),
+      ],
+      ...table.sortedRows.map(state => [
+        name,
+        timeCell(state.began_at),
+        timeCell(state.ended_at),
+        label(state),
+        reason(state),
+        setBy(state),
+        secondsCell(state.counted_ms),
+      ]),
     ],
   }
 }

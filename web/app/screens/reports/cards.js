@@ -3,9 +3,19 @@ import {heatMap} from '../../charts/heat-map.js'
 import {intervalChart, intervalLegend} from '../../charts/interval-chart.js'
 import {sparkline} from '../../charts/sparkline.js'
 import {card, errorState, loadingState, statTile} from '../../components/widgets.js'
-import {h, icon} from '../../core/dom.js'
-import {addDays, dayOf, formatInstant, formatNumber, formatPercent, formatSpan, formatTime, instantOf, timeZone} from '../../core/format.js'
-import {t} from '../../core/i18n.js'
+import {h, icon, patch} from '../../core/dom.js'
+import {
+  addDays,
+  dayOf,
+  formatInstant,
+  formatNumber,
+  formatPercent,
+  formatSpan,
+  formatTime,
+  instantOf,
+  timeZone,
+} from '../../core/format.js'
+import {hasMessage, t} from '../../core/i18n.js'
 import {navigate} from '../../core/router.js'
 import {formatMetric, labelOf, metric} from './metrics.js'
 import {dayCount, daysOf, slotsOf, weekdayOf} from './period.js'
@@ -25,9 +35,12 @@ export function describeChange({unit, better}, value, earlier) {
   if (value === null || earlier === null || (unit !== 'percent' && !earlier)) return null
   const [difference, direction] = [Math.abs(value - earlier), Math.sign(value - earlier)]
   const tone = !better || !direction ? 'neutral' : direction === better ? 'good' : 'bad'
-  if (unit === 'percent') return {direction, tone, text: t('reports-points', {count: formatNumber(100 * difference, 1)})}
+  if (unit === 'percent')
+    return {direction, tone, text: t('reports-points', {count: formatNumber(100 * difference, 1)})}
   if (unit === 'count') return {direction, tone, text: formatPercent(difference / earlier, 1)}
-  return difference < 500 ? {direction: 0, tone: 'neutral', text: formatSpan(0)} : {direction, tone, text: formatSpan(difference)}
+  return difference < 500
+    ? {direction: 0, tone: 'neutral', text: formatSpan(0)}
+    : {direction, tone, text: formatSpan(difference)}
 }
 
 /** @param {Report} report @param {Metric[]} metrics @param {import('./table.js').Line} total @param {Series} series */
@@ -41,6 +54,7 @@ export function tiles(report, metrics, {sums, earlier}, series) {
       value: formatMetric(metric, value),
       href: report.drillDown(metric.countedAs),
       chart: sparkline(series.map(line => metric.value(line.sums))),
+      title: hasMessage(`reports-about-${metric.id}`) && t(`reports-about-${metric.id}`),
       note: report.compareDays > 0 && [
         change && h('span', {class: `delta is-${change.tone}`}, arrow || null, change.text),
         t('reports-versus', {value: formatMetric(metric, before)}),
@@ -62,15 +76,20 @@ export function volumeCard(report, series, target) {
   }))
   const onSelect = (/** @type {number} */ index) => navigate(report.drillDown('offered', {range: series[index].slot}))
   const subtitle = `${t(`reports-by-${report.by}`)}, ${timeZone()}`
-  return card({title: t('reports-volume'), subtitle, actions: intervalLegend({target})}, intervalChart({points, target, onSelect}))
+  return card(
+    {title: t('reports-volume'), subtitle, actions: intervalLegend({target})},
+    intervalChart({points, target, onSelect}),
+  )
 }
 
 /** Builds a card body that loads its own content. @param {() => Promise<import('../../core/dom.js').Child>} load */
 export function lazyBody(load) {
   const body = h('div', {class: 'card__body'})
   const show = async () => {
-    body.replaceChildren(loadingState())
-    body.replaceChildren(...h('div', null, await load().catch(error => errorState(error, show))).childNodes)
+    body.ariaBusy = 'true'
+    patch(body, loadingState())
+    patch(body, await load().catch(error => errorState(error, show)))
+    body.ariaBusy = 'false'
   }
   show()
   return body
@@ -108,5 +127,8 @@ export function heatCard(report) {
       describeColumn: column => `${columns[column]}:00`,
     })
   }
-  return card({title: t('reports-busiest'), subtitle: t(isCut ? 'reports-busiest-recent' : 'reports-busiest-detail')}, lazyBody(load))
+  return card(
+    {title: t('reports-busiest'), subtitle: t(isCut ? 'reports-busiest-recent' : 'reports-busiest-detail')},
+    lazyBody(load),
+  )
 }

@@ -4,6 +4,9 @@ import {setTimeZone} from '../../core/format.js'
 import {LOCALE, nameOf} from '../../core/i18n.js'
 
 /**
+ * @typedef {import('../../api-types.js').Agent} Agent
+ * @typedef {import('../../api-types.js').Queue} Queue
+ * @typedef {import('../../api-types.js').Site} Site
  * @typedef {{name: string, teams?: string[], channels?: string[], target?: {percent: number} | null}} Entry
  * @typedef {'queue' | 'agent' | 'site' | 'team' | 'disposition'} Kind
  * @typedef {{id: string, name: string, names?: Record<string, string>, is_work?: boolean}} Code
@@ -18,11 +21,13 @@ function index(entries) {
   for (const [, {name}] of entries) counts.set(name, (counts.get(name) ?? 0) + 1)
   const {compare} = new Intl.Collator(LOCALE, {numeric: true})
   const sorted = entries.toSorted(([, one], [, other]) => compare(one.name, other.name))
-  return new Map(sorted.map(([id, entry]) => [id, counts.get(entry.name) === 1 ? entry : {...entry, name: `${entry.name} (${id})`}]))
+  return new Map(
+    sorted.map(([id, entry]) => [id, counts.get(entry.name) === 1 ? entry : {...entry, name: `${entry.name} (${id})`}]),
+  )
 }
 
 export class Directory {
-  /** @param {{queues: any[], agents: any[], sites: any[], reasons: Code[], dispositions: Code[]}} lists */
+  /** @param {{queues: Queue[], agents: Agent[], sites: Site[], reasons: Code[], dispositions: Code[]}} lists */
   constructor({queues, agents, sites, reasons, dispositions}) {
     /** @type {Record<Kind, Map<string, Entry>>} */
     this.entries = {
@@ -58,7 +63,7 @@ export class Directory {
 }
 
 async function listAgents() {
-  /** @type {{agent: string}[]} */
+  /** @type {Agent[]} */
   const all = []
   for (;;) {
     const {agents} = await get('/v1/agents', {limit: AGENTS_PER_PAGE, after: all.at(-1)?.agent})

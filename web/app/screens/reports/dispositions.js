@@ -1,5 +1,5 @@
 /** Handled contacts by disposition. */
-import {rankedBars} from '../../charts/bars.js'
+import {meter, rankedBars} from '../../charts/bars.js'
 import {dataTable} from '../../components/table.js'
 import {card, emptyState} from '../../components/widgets.js'
 import {h} from '../../core/dom.js'
@@ -7,6 +7,7 @@ import {formatNumber, formatPercent} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {lazyBody} from './cards.js'
 import {urlOf} from './filters.js'
+import {nameCell} from './table.js'
 
 /**
  * @typedef {import('./report.js').Report} Report
@@ -22,7 +23,9 @@ const nameOf = ({directory}, disposition) => directory.name('disposition', dispo
 /** @param {Report} report @param {string | null} disposition @param {string} [id] */
 function contactsUrl({filters, kind, period: {from, to}}, disposition, id) {
   const {queue, team, agent} = filters
-  return disposition ? urlOf('/contacts', {queue, team, agent, ...(id && {[kind]: id}), from, to, disposition}) : undefined
+  return disposition
+    ? urlOf('/contacts', {queue, team, agent, ...(id && {[kind]: id}), from, to, disposition})
+    : undefined
 }
 
 /** Ranks the dispositions, and merges those after the first `limit`. @param {Report} report @param {Count[]} counts */
@@ -33,7 +36,12 @@ export function rank(report, counts, limit = Number.POSITIVE_INFINITY) {
   /** @type {import('../../charts/bars.js').Category[]} */
   const ranked = [...totals]
     .sort(([, one], [, other]) => other - one)
-    .map(([code, value]) => ({label: nameOf(report, code), value, href: contactsUrl(report, code), tone: code ? undefined : 'neutral'}))
+    .map(([code, value]) => ({
+      label: nameOf(report, code),
+      value,
+      href: contactsUrl(report, code),
+      tone: code ? undefined : 'neutral',
+    }))
   if (ranked.length <= limit + 1) return ranked
   const rest = ranked.splice(limit).reduce((sum, {value}) => sum + value, 0)
   ranked.push({label: t('reports-other'), value: rest, tone: 'neutral'})
@@ -67,24 +75,55 @@ export async function dispositionsView(report) {
   }
   /** @type {import('../../components/table.js').Column<Count>[]} */
   const columns = [
-    {id: 'name', label: t(`reports-filter-${kind}`), header: true, cell: name, sortBy: name},
+    {id: 'name', label: t(`reports-filter-${kind}`), header: true, cell: ({id}) => nameCell(report, id), sortBy: name},
     {id: 'disposition', label: t('reports-filter-disposition'), cell: disposition, sortBy: disposition},
     {id: 'contacts', label: t('reports-contacts'), numeric: true, cell: contacts, sortBy: count => count.contacts},
-    {id: 'share', label: t('reports-share'), numeric: true, cell: count => formatPercent(share(count), 1), sortBy: share},
-    {id: 'resolved', label: t('reports-resolved'), numeric: true, cell: count => formatNumber(count.resolved), sortBy: count => count.resolved},
+    {
+      id: 'share',
+      label: t('reports-share'),
+      numeric: true,
+      class: 'level-head',
+      cell: count => h('span', {class: 'level'}, formatPercent(share(count), 1), meter(share(count))),
+      sortBy: share,
+    },
+    {
+      id: 'resolved',
+      label: t('reports-resolved'),
+      numeric: true,
+      cell: count => formatNumber(count.resolved),
+      sortBy: count => count.resolved,
+    },
   ]
   const title = t(`reports-table-${kind}`)
-  const table = dataTable({label: title, columns, keyOf: count => `${count.id} ${count.disposition}`, sort: {id: 'name'}})
+  const table = dataTable({
+    label: title,
+    class: 'table--figures',
+    columns,
+    keyOf: count => `${count.id} ${count.disposition}`,
+    sort: {id: 'name'},
+  })
   table.rows = counts.toSorted((one, other) => other.contacts - one.contacts)
   const ranking = card(
     {title: t('reports-subject-dispositions'), subtitle: t('reports-dispositions-detail'), class: 'report__aside'},
     h('div', {class: 'card__body'}, rankedBars(rank(report, counts))),
   )
   return {
-    content: h('div', {class: 'report__row'}, card({title, subtitle: t('reports-table-hint'), class: 'card--table'}, table), ranking),
+    content: h(
+      'div',
+      {class: 'report__row'},
+      card({title, subtitle: t('reports-table-hint'), class: 'card--table'}, table),
+      ranking,
+    ),
     csv: () => [
       [t('reports-id'), ...columns.map(({label}) => String(label))],
-      ...table.sortedRows.map(count => [count.id, name(count), disposition(count), count.contacts, share(count), count.resolved]),
+      ...table.sortedRows.map(count => [
+        count.id,
+        name(count),
+        disposition(count),
+        count.contacts,
+        share(count),
+        count.resolved,
+      ]),
     ],
   }
 }

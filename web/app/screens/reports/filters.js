@@ -26,7 +26,15 @@ export function urlOf(path, values) {
 function chooseRange(period, signal) {
   const days = daysOf(period)
   const dayField = (/** @type {'first' | 'last'} */ name) =>
-    field({label: t(`reports-period-${name}`), name, type: 'date', value: days[name], required: true, min: '2000-01-01', max: '2999-12-31'})
+    field({
+      label: t(`reports-period-${name}`),
+      name,
+      type: 'date',
+      value: days[name],
+      required: true,
+      min: '2000-01-01',
+      max: '2999-12-31',
+    })
   return openDialog({
     title: t('reports-period-custom'),
     subtitle: t('reports-zone', {zone: timeZone()}),
@@ -68,8 +76,13 @@ export const periodMenu = (period, signal) =>
  */
 export function filter(name, value, options, {required, alsoSet} = {}) {
   const isUnlisted = value && !options.some(option => option.value === value)
-  const all = [...(required ? [] : [{value: '', label: t('reports-all')}]), ...options, ...(isUnlisted ? [{value, label: value}] : [])]
-  const onchange = (/** @type {Event} */ {target}) => setQuery({...alsoSet, [name]: /** @type {HTMLSelectElement} */ (target).value})
+  const all = [
+    ...(required ? [] : [{value: '', label: t('reports-all')}]),
+    ...options,
+    ...(isUnlisted ? [{value, label: value}] : []),
+  ]
+  const onchange = (/** @type {Event} */ {target}) =>
+    setQuery({...alsoSet, [name]: /** @type {HTMLSelectElement} */ (target).value})
   const label = t(`reports-filter-${name}`)
   const items = all.map(option => h('option', {key: option.value, value: option.value}, option.label))
   return h(

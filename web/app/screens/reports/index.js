@@ -5,6 +5,7 @@ import {h, patch} from '../../core/dom.js'
 import {joinParts, timeZone} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {setQuery} from '../../core/router.js'
+import {watchAlarmCount} from '../dashboard/alarm-count.js'
 import {agentStatesView} from './agent-states.js'
 import {loadDirectory} from './directory.js'
 import {dispositionsView} from './dispositions.js'
@@ -31,7 +32,8 @@ function loadView(report) {
 /** @param {Report} report @param {AbortSignal} signal */
 function filterBar(report, signal) {
   const {subject, period, directory, filters, kind} = report
-  const options = (/** @type {string[]} */ values, /** @type {string} */ prefix) => values.map(value => ({value, label: t(`reports-${prefix}-${value}`)}))
+  const options = (/** @type {string[]} */ values, /** @type {string} */ prefix) =>
+    values.map(value => ({value, label: t(`reports-${prefix}-${value}`)}))
   const hasStatistics = subject !== 'dispositions' && !listedAgent(report)
   const hasIntervals = hasStatistics && (kind !== 'agent' || report.rows !== 'total')
   const lists = SUBJECTS[subject].filters.map(name => {
@@ -50,7 +52,11 @@ function filterBar(report, signal) {
   const comparison = h('input', {type: 'checkbox', class: 'switch', checked: report.compareDays > 0, onchange})
   return [
     periodMenu(period, signal),
-    hasIntervals && filter('by', report.by, options(intervalsFor(period), 'interval'), {required: true, alsoSet: {rows: report.rows}}),
+    hasIntervals &&
+      filter('by', report.by, options(intervalsFor(period), 'interval'), {
+        required: true,
+        alsoSet: {rows: report.rows},
+      }),
     lists,
     hasStatistics && filter('rows', report.rows, rows, {required: true}),
     subject === 'queues' && filter('repeat_days', String(report.repeatDays), windows, {required: true}),
@@ -65,13 +71,16 @@ const noData = ({period}) =>
     icon: 'reports',
     title: t('reports-empty'),
     detail: t('reports-empty-detail'),
-    action: period.preset !== 'today' && button(t('reports-show-today'), {onclick: () => setQuery({time: 'today', from: null, to: null})}),
+    action:
+      period.preset !== 'today' &&
+      button(t('reports-show-today'), {onclick: () => setQuery({time: 'today', from: null, to: null})}),
   })
 
 /** @param {import('../../core/router.js').ScreenContext} context */
 export async function mount({root, toolbar, signal, onLocation}) {
   root.append(loadingState())
   const directory = await loadDirectory()
+  watchAlarmCount(signal)
   const subbar = h('div', {class: 'subbar'})
   const caption = h('p', {class: 'report__caption'})
   const filters = h('div', {class: 'filters report__filters'})
@@ -90,7 +99,10 @@ export async function mount({root, toolbar, signal, onLocation}) {
   // A shared link names its days, so that it shows the same report tomorrow.
   const url = () => {
     const {from, to} = report.period
-    return location.origin + urlOf('/reports', {...Object.fromEntries(new URLSearchParams(location.search)), time: null, from, to})
+    return (
+      location.origin +
+      urlOf('/reports', {...Object.fromEntries(new URLSearchParams(location.search)), time: null, from, to})
+    )
   }
   const zone = h('small', {class: 'push truncate'}, t('reports-zone', {zone: timeZone()}))
   toolbar.append(zone, exportMenu({save, print: () => view.then(() => print()), title, url}))
@@ -106,12 +118,17 @@ export async function mount({root, toolbar, signal, onLocation}) {
       current: subject === own.subject,
     }))
     patch(subbar, tabs(t('nav-reports'), links))
+    subbar.querySelector('[aria-current]')?.scrollIntoView({block: 'nearest', inline: 'nearest'})
     patch(filters, filterBar(own, signal))
     patch(caption, joinParts([title(), timeZone()]))
     content.ariaBusy = 'true'
     view = loadView(own)
     const result = await view.then(
-      loaded => [own.isIncomplete && banner({tone: 'warn', title: t('reports-incomplete'), detail: t('reports-incomplete-detail')}), loaded?.content ?? noData(own)],
+      loaded => [
+        own.isIncomplete &&
+          banner({tone: 'warn', title: t('reports-incomplete'), detail: t('reports-incomplete-detail')}),
+        loaded?.content ?? noData(own),
+      ],
       error => errorState(error, () => show(query)),
     )
     if (report !== own) return

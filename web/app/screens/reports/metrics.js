@@ -3,6 +3,7 @@ import {formatDuration, formatNumber, formatPercent} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 
 /**
+ * @typedef {import('../../api-types.js').ReportRow} ReportRow
  * @typedef {Record<string, number>} Sums Additive counters. An absent counter is 0.
  * @typedef {{id: string, start: number, sums: Sums, earlier: Sums}} Row
  * @typedef {object} Metric
@@ -63,7 +64,13 @@ const METRICS = [
     better: -1,
     value: sums => ratio(add(sums, 'abandoned') - add(sums, 'short_abandons'), add(sums, 'offered')),
   },
-  {id: 'asa', unit: 'duration', countedAs: 'answered', better: -1, value: sums => ratio(add(sums, 'wait_ms'), add(sums, 'answered'))},
+  {
+    id: 'asa',
+    unit: 'duration',
+    countedAs: 'answered',
+    better: -1,
+    value: sums => ratio(add(sums, 'wait_ms'), add(sums, 'answered')),
+  },
   {
     id: 'aht',
     unit: 'duration',
@@ -71,8 +78,19 @@ const METRICS = [
     better: -1,
     value: sums => ratio(add(sums, 'talk_ms', 'hold_ms', 'wrap_up_ms'), add(sums, 'handled')),
   },
-  {id: 'fcr', unit: 'percent', countedAs: 'resolved', better: 1, value: sums => ratio(add(sums, 'resolved'), add(sums, 'first_contacts'))},
-  {id: 'occupancy', unit: 'percent', countedAs: 'handled', value: sums => ratio(add(sums, 'handling_ms'), add(sums, 'handling_ms', 'available_ms'))},
+  {
+    id: 'fcr',
+    unit: 'percent',
+    countedAs: 'resolved',
+    better: 1,
+    value: sums => ratio(add(sums, 'resolved'), add(sums, 'first_contacts')),
+  },
+  {
+    id: 'occupancy',
+    unit: 'percent',
+    countedAs: 'handled',
+    value: sums => ratio(add(sums, 'handling_ms'), add(sums, 'handling_ms', 'available_ms')),
+  },
 ]
 const BY_ID = Object.fromEntries(METRICS.map(metric => [metric.id, metric]))
 
@@ -102,14 +120,19 @@ export function total(all) {
 /** Adds up rows, with their comparison periods. @param {Row[]} rows */
 export const totalOf = rows => ({sums: total(rows.map(row => row.sums)), earlier: total(rows.map(row => row.earlier))})
 
-/** @param {any} row A row of `/v1/reports/…`. @param {Reason[]} reasons */
-function sumsOf({contacts, repeats, outgoing, not_ready_ms, ready_ms, unreachable_ms, handling_ms, available_ms}, reasons) {
-  const notReady = Object.entries(not_ready_ms).map(([reason, ms]) => ({[isBreak(reason, reasons) ? 'breaks_ms' : 'not_ready_ms']: ms}))
+/** @param {ReportRow} row @param {Reason[]} reasons */
+function sumsOf(
+  {contacts, repeats, outgoing, not_ready_ms, ready_ms, unreachable_ms, handling_ms, available_ms},
+  reasons,
+) {
+  const notReady = Object.entries(not_ready_ms).map(([reason, ms]) => ({
+    [isBreak(reason, reasons) ? 'breaks_ms' : 'not_ready_ms']: ms,
+  }))
   const outbound = {calls: outgoing.calls, reached: outgoing.reached, outbound_talk_ms: outgoing.talk_ms}
   return total([contacts, repeats ?? {}, outbound, {ready_ms, unreachable_ms, handling_ms, available_ms}, ...notReady])
 }
 
-/** @param {any} row A row of `/v1/reports/…`. @param {Reason[]} reasons @returns {Row} */
+/** @param {ReportRow} row @param {Reason[]} reasons @returns {Row} */
 export const parseRow = (row, reasons) => ({
   id: row.id,
   start: row.from_ms,

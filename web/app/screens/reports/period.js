@@ -1,5 +1,6 @@
 /** Report periods and their intervals, in the centre's time zone. */
-import {addDays, dayOf, formatDate, formatDateTime, formatInstant, formatTime, instantOf} from '../../core/format.js'
+import {addDays, dayOf, formatDateTime, formatInstant, formatTime, instantOf} from '../../core/format.js'
+import {LOCALE} from '../../core/i18n.js'
 
 /**
  * @typedef {{from: string, to: string}} Range Days or RFC 3339 times, as the API takes them. `to` is excluded.
@@ -11,6 +12,7 @@ const DAY_MS = 86_400_000
 /** The longest offset of a comparison that the API accepts, in whole weeks. */
 const COMPARE_DAYS_MAX = 399
 const SLOTS_MAX = 3000
+const CALENDAR_DAYS = new Intl.DateTimeFormat(LOCALE, {dateStyle: 'medium', timeZone: 'UTC'})
 /** @type {Record<string, number>} */
 const INTERVAL_MS = {'15m': 900_000, '30m': 1_800_000, '1h': 3_600_000, day: DAY_MS, week: 7 * DAY_MS}
 
@@ -67,8 +69,8 @@ export function dayCount(range) {
 /** @param {Range} range */
 export function formatRange({from, to}) {
   const [start, end] = [instantAt(from), instantAt(to)]
+  if (isDay(from) && isDay(to)) return CALENDAR_DAYS.formatRange(Date.parse(from), Date.parse(to) - 1)
   const isOneDay = dayOf(start) === dayOf(end - 1)
-  if (isDay(from) && isDay(to)) return isOneDay ? formatDate(start) : `${formatDate(start)} – ${formatDate(end - 1)}`
   return `${formatDateTime(start)} – ${isOneDay ? formatTime(end) : formatDateTime(end)}`
 }
 
@@ -120,9 +122,12 @@ export function slotsOf(range, by, now) {
   const afterLast = addDays(daysOf(range).last, 1)
   for (let from = dayOf(start); from < afterLast && instantOf(from) < end; ) {
     const next = by === 'week' ? addDays(mondayOf(from), 7) : addDays(from, 1)
-    const to = next < afterLast ? next : afterLast
+    const [to] = [next, afterLast].sort()
     const at = instantOf(from)
-    const tick = formatInstant(at, by === 'week' ? {day: 'numeric', month: 'short'} : {weekday: 'short', day: 'numeric'})
+    const tick = formatInstant(
+      at,
+      by === 'week' ? {day: 'numeric', month: 'short'} : {weekday: 'short', day: 'numeric'},
+    )
     slots.push({from, to, start: at, label: formatRange({from, to}), tick})
     from = to
   }

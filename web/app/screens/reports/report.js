@@ -38,7 +38,8 @@ export class Report {
     this.period = periodOf(query, 'previous-7-days', now)
     this.by = intervalsFor(this.period).find(name => name === query.get('by')) ?? defaultInterval(this.period)
     // Links of earlier releases select a row per interval and id with `by` alone.
-    this.rows = ['total', 'interval', 'both'].find(name => name === query.get('rows')) ?? (query.has('by') ? 'both' : 'total')
+    this.rows =
+      ['total', 'interval', 'both'].find(name => name === query.get('rows')) ?? (query.has('by') ? 'both' : 'total')
     /** The offset of the comparison period in days, or 0 for none. */
     this.compareDays = parseDays(query.get('compare_days'), 400) ?? comparisonOffset(this.period)
     this.repeatDays = parseDays(query.get('repeat_days'), 31) || REPEAT_DAYS
@@ -84,7 +85,7 @@ export class Report {
     }
   }
 
-  /** @returns {Promise<{id: string, disposition: string | null, contacts: number, resolved: number}[]>} */
+  /** @returns {Promise<import('../../api-types.js').DispositionCount[]>} */
   readDispositions() {
     return this.#read('/v1/reports/dispositions', {group: this.kind})
   }
@@ -95,7 +96,13 @@ export class Report {
    * @param {{id?: string, range?: Range}} [row] The figure's row, unless it is the total.
    */
   drillDown(countedAs, {id, range = this.period} = {}) {
-    const values = {...this.filters, ...(id && {[this.kind]: id}), from: range.from, to: range.to, counted_as: countedAs}
+    const values = {
+      ...this.filters,
+      ...(id && {[this.kind]: id}),
+      from: range.from,
+      to: range.to,
+      counted_as: countedAs,
+    }
     if (STATE_FIGURES.includes(countedAs ?? '')) return urlOf('/reports', {subject: 'states', ...values})
     const isRepeat = countedAs === 'repeat' || countedAs === 'resolved'
     return urlOf('/contacts', {...values, repeat_days: isRepeat && this.repeatDays})

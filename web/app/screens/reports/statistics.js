@@ -15,7 +15,10 @@ const TRAFFIC_COLUMNS = ['offered', 'answered', 'abandoned', 'rejected', 'servic
 const STATE_PARTS = ['handling', 'available', 'breaks', 'not-ready', 'unreachable']
 /** Each subject's metrics. @type {Record<string, {tiles: string[], columns: string[]}>} */
 const LAYOUTS = {
-  queues: {tiles: ['offered', 'service-level', 'abandon-rate', 'asa', 'aht', 'fcr'], columns: [...TRAFFIC_COLUMNS, 'repeats', 'fcr']},
+  queues: {
+    tiles: ['offered', 'service-level', 'abandon-rate', 'asa', 'aht', 'fcr'],
+    columns: [...TRAFFIC_COLUMNS, 'repeats', 'fcr'],
+  },
   sites: {tiles: ['offered', 'answered', 'service-level', 'abandon-rate', 'asa', 'aht'], columns: TRAFFIC_COLUMNS},
   agents: {
     tiles: ['answered', 'aht', 'occupancy', 'transferred', 'declined', 'missed'],
@@ -31,27 +34,37 @@ const stateBarColumn = () => ({
   label: t('reports-share'),
   class: 'report__shares hide-sm',
   cell: ({sums}) =>
-    stateBar(STATE_PARTS.map(id => ({label: labelOf(metric(id)), value: metric(id).value(sums) ?? 0, tone: STATE_TONES[id]})), {format: formatDuration}),
+    stateBar(
+      STATE_PARTS.map(id => ({label: labelOf(metric(id)), value: metric(id).value(sums) ?? 0, tone: STATE_TONES[id]})),
+      {format: formatDuration},
+    ),
 })
 
 const stateKey = () =>
-  h('ul', {class: 'legend hide-sm'}, STATE_PARTS.map(id => h('li', null, h('i', {class: `dot is-${STATE_TONES[id]}`}), labelOf(metric(id)))))
+  h(
+    'ul',
+    {class: 'legend hide-sm'},
+    STATE_PARTS.map(id => h('li', null, h('i', {class: `dot is-${STATE_TONES[id]}`}), labelOf(metric(id)))),
+  )
 
 /** @param {import('./report.js').Report} report @returns {Promise<import('./index.js').View | null>} */
 export async function statisticsView(report) {
   const {subject, kind, by, period, compareDays, directory} = report
   const hasCharts = kind !== 'agent'
-  const rows = await report.readFullRows(report.rows === 'total' ? undefined : by)
-  if (!rows.length) return null
   // A row per agent and interval is too much to read for sparklines alone.
-  const series = report.rows !== 'total' ? byInterval(report, rows) : hasCharts ? byInterval(report, await report.readRows({by})) : []
+  const hasSeries = hasCharts || report.rows !== 'total'
+  const rows = await report.readFullRows(hasSeries ? by : undefined)
+  if (!rows.length) return null
+  const series = hasSeries ? byInterval(report, rows) : []
   const total = totalOf(rows)
   const hasOutbound = subject !== 'states' && (total.sums.calls || total.earlier.calls)
   const hasRepeats = 'repeats' in total.sums
   const ids = [...LAYOUTS[subject].columns, ...(hasOutbound ? OUTBOUND_COLUMNS : [])]
   const metrics = ids.filter(id => hasRepeats || (id !== 'repeats' && id !== 'fcr')).map(metric)
   const table = reportTable(report, linesOf(report, rows), metrics, subject === 'states' ? [stateBarColumn()] : [])
-  const comparison = compareDays > 0 && t('reports-table-comparison', {range: formatRange(earlierRange(period, compareDays, report.now))})
+  const comparison =
+    compareDays > 0 &&
+    t('reports-table-comparison', {range: formatRange(earlierRange(period, compareDays, report.now))})
   const tableCard = card(
     {
       title: t(`reports-table-${report.rows === 'interval' ? 'interval' : kind}`),
@@ -65,7 +78,8 @@ export async function statisticsView(report) {
   return {
     content: [
       tiles(report, LAYOUTS[subject].tiles.map(metric), total, series),
-      hasCharts && h('div', {class: 'report__row report__row--charts'}, volumeCard(report, series, target), heatCard(report)),
+      hasCharts &&
+        h('div', {class: 'report__row report__row--charts'}, volumeCard(report, series, target), heatCard(report)),
       kind === 'queue' ? h('div', {class: 'report__row'}, tableCard, dispositionsCard(report)) : tableCard,
     ],
     csv: () => reportCsv(report, table.sortedRows, metrics),

@@ -1,8 +1,10 @@
 /** A report's table, and its export. */
 import {meter} from '../../charts/bars.js'
 import {dataTable} from '../../components/table.js'
-import {h} from '../../core/dom.js'
+import {avatar} from '../../components/widgets.js'
+import {h, icon} from '../../core/dom.js'
 import {t} from '../../core/i18n.js'
+import {channelIcon} from '../contacts/contact.js'
 import {secondsCell, secondsHeading, timeCell, timeHeading} from './export.js'
 import {formatMetric, labelOf, totalOf} from './metrics.js'
 import {earlierRange, slotAt, slotsOf} from './period.js'
@@ -26,20 +28,40 @@ export function byInterval({period, by, now}, rows) {
   return [...groups].map(([slot, rows]) => ({slot, ...totalOf(rows)}))
 }
 
+/** Adds up rows by queue, agent or site. @param {Row[]} rows */
+function byId(rows) {
+  const groups = new Map(rows.map(({id}) => [id, /** @type {Row[]} */ ([])]))
+  for (const row of rows) groups.get(row.id)?.push(row)
+  return [...groups].map(([id, rows]) => ({id, ...totalOf(rows)}))
+}
+
 /** Returns the lines of the report's table. @param {Report} report @param {Row[]} rows @returns {Line[]} */
 export function linesOf(report, rows) {
-  if (report.rows === 'total') return rows
+  if (report.rows === 'total') return byId(rows)
   if (report.rows === 'interval') return byInterval(report, rows)
   const slots = slotsOf(report.period, report.by, report.now)
   return rows.map(row => ({...row, slot: slotAt(slots, row.start)}))
 }
+
+/** Names a row's queue, agent or site. @param {Report} report @param {string | undefined} id */
+export function nameCell({directory, kind}, id) {
+  const name = directory.name(kind, id)
+  const channel = directory.entries[kind].get(id ?? '')?.channels?.[0]
+  const lead = kind === 'agent' ? avatar(name) : channel && icon(channelIcon(channel), 'muted')
+  return h('span', {class: 'report__name', title: name}, lead, h('bdi', {class: 'truncate'}, name))
+}
+
+/** @param {Metric} metric */
+const hasMeter = ({id}) => id === 'service-level' || id === 'occupancy'
 
 /** @param {Report} report @param {Metric} metric @param {Line} line */
 function figureCell(report, metric, {id, slot, sums, earlier}) {
   const range = slot ?? report.period
   /** @type {(value: number | null, range: import('./period.js').Range) => import('../../core/dom.js').Child} */
   const figure = (value, range) =>
-    value ? h('a', {href: report.drillDown(metric.countedAs, {id, range})}, formatMetric(metric, value)) : formatMetric(metric, value)
+    value
+      ? h('a', {href: report.drillDown(metric.countedAs, {id, range})}, formatMetric(metric, value))
+      : formatMetric(metric, value)
   const value = metric.value(sums)
   const comparison =
     report.compareDays > 0 &&
@@ -49,11 +71,17 @@ function figureCell(report, metric, {id, slot, sums, earlier}) {
       h('span', {class: 'visually-hidden'}, `${t('reports-earlier')} `),
       figure(metric.value(earlier), earlierRange(range, report.compareDays, report.now)),
     )
-  const hasMeter = metric.id === 'service-level'
-  const target = hasMeter && id && report.kind === 'queue' ? report.directory.targetOf([id]) : null
+  const target = hasMeter(metric) && id && report.kind === 'queue' ? report.directory.targetOf([id]) : null
   const isMissed = value !== null && target !== null && value < target
-  const figures = h('span', {class: ['figure', isMissed && 'figure--missed']}, h('span', null, figure(value, range)), comparison)
-  return hasMeter ? h('span', {class: 'level'}, figures, meter(value, {target, tone: isMissed ? 'bad' : 'accent'})) : figures
+  const figures = h(
+    'span',
+    {class: ['figure', isMissed && 'figure--missed']},
+    h('span', null, figure(value, range)),
+    comparison,
+  )
+  return hasMeter(metric)
+    ? h('span', {class: 'level'}, figures, meter(value, {target, tone: isMissed ? 'bad' : 'accent'}))
+    : figures
 }
 
 /**
@@ -70,15 +98,28 @@ export function reportTable(report, lines, metrics, extraColumns = []) {
   /** @type {Column[]} */
   const columns = []
   if (rows !== 'total') {
-    columns.push({id: 'interval', label: t('reports-filter-by'), header: rows === 'interval', cell: ({slot}) => slot?.label, sortBy: ({slot}) => slot?.start})
+    columns.push({
+      id: 'interval',
+      label: t('reports-filter-by'),
+      header: rows === 'interval',
+      cell: ({slot}) => slot?.label,
+      sortBy: ({slot}) => slot?.start,
+    })
   }
-  if (rows !== 'interval') columns.push({id: 'name', label: t(`reports-filter-${kind}`), header: true, cell: name, sortBy: name})
+  if (rows !== 'interval')
+    columns.push({
+      id: 'name',
+      label: t(`reports-filter-${kind}`),
+      header: true,
+      cell: ({id}) => nameCell(report, id),
+      sortBy: name,
+    })
   for (const column of columns) if (column.header) column.footer = () => t('reports-total')
   const figures = metrics.map(metric => ({
     id: metric.id,
     label: labelOf(metric),
     numeric: true,
-    class: metric.id === 'service-level' ? 'level-head' : undefined,
+    class: hasMeter(metric) ? 'level-head' : undefined,
     cell: (/** @type {Line} */ line) => figureCell(report, metric, line),
     sortBy: (/** @type {Line} */ {sums}) => metric.value(sums),
     footer: () => figureCell(report, metric, total),
@@ -101,11 +142,13 @@ export function reportCsv({directory, kind, rows, compareDays}, lines, metrics) 
   /** @type {[string, (line: Line) => import('./export.js').Cell][]} */
   const columns = []
   if (rows !== 'total') columns.push([timeHeading(t('reports-filter-by')), ({slot}) => timeCell(slot?.start ?? null)])
-  if (rows !== 'interval') columns.push([t('reports-id'), ({id}) => id], [t(`reports-filter-${kind}`), ({id}) => directory.name(kind, id)])
+  if (rows !== 'interval')
+    columns.push([t('reports-id'), ({id}) => id], [t(`reports-filter-${kind}`), ({id}) => directory.name(kind, id)])
   for (const metric of metrics) {
     const isDuration = metric.unit === 'duration'
     const label = isDuration ? secondsHeading(labelOf(metric)) : labelOf(metric)
-    const cell = (/** @type {Row['sums']} */ sums) => (isDuration ? secondsCell(metric.value(sums)) : metric.value(sums))
+    const cell = (/** @type {Row['sums']} */ sums) =>
+      isDuration ? secondsCell(metric.value(sums)) : metric.value(sums)
     columns.push([label, ({sums}) => cell(sums)])
     if (compareDays) columns.push([t('reports-earlier-column', {label}), ({earlier}) => cell(earlier)])
   }
