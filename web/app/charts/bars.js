@@ -42,11 +42,15 @@ export function rankedBars(categories, {total = sum(categories)} = {}) {
   return h('ul', {class: 'ranking'}, ...items)
 }
 
-/** Draws categories as the parts of one bar. @param {Category[]} categories */
-export function stateBar(categories) {
+/**
+ * Draws categories as the parts of one bar.
+ * @param {Category[]} categories
+ * @param {{format?: (value: number) => string}} [options] `format` words the values of the text alternative.
+ */
+export function stateBar(categories, {format = formatNumber} = {}) {
   const total = sum(categories)
   const shown = categories.filter(({value}) => value > 0)
-  const describe = (/** @type {Category} */ {label, value}) => `${label}: ${formatNumber(value)}`
+  const describe = (/** @type {Category} */ {label, value}) => `${label}: ${format(value)}`
   const parts = shown.map((category, index) =>
     svg(
       'rect',

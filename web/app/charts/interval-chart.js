@@ -2,7 +2,7 @@
 import {h, svg} from '../core/dom.js'
 import {formatNumber, formatPercent} from '../core/format.js'
 import {t} from '../core/i18n.js'
-import {countTicks, labelStride, length, levelFloor} from './scale.js'
+import {axisMaximum, countTicks, labelStride, length, levelFloor} from './scale.js'
 
 /**
  * @typedef {object} IntervalPoint Missing figures are null or absent.
@@ -91,7 +91,13 @@ function levelPlot(points, target) {
     target != null &&
       svg(
         'text',
-        {class: 'c-label', x: isWorstLate ? 4 : '100%', y: y(target), dy: 14, 'text-anchor': isWorstLate ? null : 'end'},
+        {
+          class: 'c-label',
+          x: isWorstLate ? 4 : '100%',
+          y: y(target),
+          dy: 14,
+          'text-anchor': isWorstLate ? null : 'end',
+        },
         t('charts-target', {target: formatPercent(target)}),
       ),
     worst &&
@@ -112,20 +118,24 @@ function levelPlot(points, target) {
 
 /** @param {IntervalPoint[]} points @param {(index: number) => void} [onSelect] */
 function volumePlot(points, onSelect) {
-  const ticks = countTicks(Math.max(0, ...points.map(point => Math.max(volume(point), point.forecast ?? 0))))
+  const heights = points.map(point => Math.max(volume(point), point.forecast ?? 0))
+  const peak = heights.indexOf(Math.max(...heights))
+  const ticks = countTicks(axisMaximum(heights))
   const top = ticks.at(-1) ?? 1
   const slot = 1 / points.length
   const width = Math.min(BAR_WIDTH * slot, 0.06)
   const stride = labelStride(points.length, AXIS_LABELS_MAX)
   const columns = points.map((point, index) => {
+    // An outlier is drawn at full height, with a break.
+    const full = Math.max(top, heights[index])
     const bar = (/** @type {string} */ kind, /** @type {number} */ base, /** @type {number} */ count) =>
       count > 0 &&
       svg('rect', {
         class: kind,
         x: length((index + 0.5) * slot - width / 2),
         width: length(width),
-        y: length(1 - (base + count) / top),
-        height: length(count / top),
+        y: length(1 - (base + count) / full),
+        height: length(count / full),
       })
     return svg(
       'g',
@@ -135,6 +145,15 @@ function volumePlot(points, onSelect) {
       bar('c-forecast', 0, point.forecast ?? 0),
       bar('c-1', 0, point.answered ?? 0),
       bar('c-2', point.answered ?? 0, point.abandoned ?? 0),
+      full > top &&
+        svg('line', {class: 'c-break', x1: length(index * slot), x2: length((index + 1) * slot), y1: 20, y2: 14}),
+      full > top &&
+        index === peak &&
+        svg(
+          'text',
+          {class: 'c-label', x: length((index + 0.5) * slot), y: -4, 'text-anchor': 'middle'},
+          formatNumber(full),
+        ),
       index % stride === 0 &&
         svg(
           'text',

@@ -5,6 +5,16 @@
 /** Formats a share of the plot as an SVG length, clamped to the plot. @param {number} share */
 export const length = share => `${(100 * Math.min(1, Math.max(0, share || 0))).toFixed(2)}%`
 
+/** A count above this multiple of the upper quartile is an outlier. */
+const OUTLIER_FACTOR = 10
+
+/** Returns the largest count other than outliers, which would flatten all other bars. @param {number[]} counts */
+export function axisMaximum(counts) {
+  const sorted = counts.filter(count => count > 0).sort((one, other) => one - other)
+  const quartile = sorted[Math.floor(0.75 * sorted.length)]
+  return sorted.findLast(count => count <= OUTLIER_FACTOR * quartile) ?? 0
+}
+
 /**
  * Returns round, whole-number ticks from zero to at least `maximum`.
  * @param {number} maximum

@@ -1,4 +1,4 @@
-charts-service-level = Уровень обслуживания
+charts-service-level = Уровень сервиса
 charts-offered = Поступило обращений
 charts-answered = Принято
 charts-abandoned = Потеряно
@@ -7,7 +7,7 @@ charts-below-target = Ниже цели
 charts-target = Цель { $target }
 charts-no-data = Нет данных
 charts-peak = Пик: { $place }, { $value }
-charts-point = поступило { $offered }, потеряно { $abandoned }, уровень обслуживания { $level }
+charts-point = поступило { $offered }, потеряно { $abandoned }, уровень сервиса { $level }
 charts-point-forecast = прогноз { $count }
-charts-summary = Уровень обслуживания и объём по интервалам. Поступило: { $total }. Наибольшая нагрузка: { $interval }, { $peak }.
+charts-summary = Уровень сервиса и объём по интервалам. Поступило: { $total }. Наибольшая нагрузка: { $interval }, { $peak }.
 charts-summary-misses = Интервалов ниже цели { $target }: { $count }.

@@ -1,4 +1,4 @@
-charts-service-level = Рівень обслуговування
+charts-service-level = Рівень сервісу
 charts-offered = Надійшло звернень
 charts-answered = Прийнято
 charts-abandoned = Втрачено
@@ -7,7 +7,7 @@ charts-below-target = Нижче цілі
 charts-target = Ціль { $target }
 charts-no-data = Немає даних
 charts-peak = Пік: { $place }, { $value }
-charts-point = надійшло { $offered }, втрачено { $abandoned }, рівень обслуговування { $level }
+charts-point = надійшло { $offered }, втрачено { $abandoned }, рівень сервісу { $level }
 charts-point-forecast = прогноз { $count }
-charts-summary = Рівень обслуговування та обсяг за інтервалами. Надійшло: { $total }. Найбільше навантаження: { $interval }, { $peak }.
+charts-summary = Рівень сервісу та обсяг за інтервалами. Надійшло: { $total }. Найбільше навантаження: { $interval }, { $peak }.
 charts-summary-misses = Інтервалів нижче цілі { $target }: { $count }.

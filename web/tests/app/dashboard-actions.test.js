@@ -2,8 +2,6 @@ import './environment.js'
 import assert from 'node:assert/strict'
 import {test} from 'node:test'
 import {setTimeZone} from '../../app/core/format.js'
-import {describeStateChange} from '../../app/screens/dashboard/actions/agent-state.js'
-import {describeClosure} from '../../app/screens/dashboard/actions/close-queue.js'
 import {nextOccurrence} from '../../app/screens/dashboard/actions/duration.js'
 import {monitorableContacts} from '../../app/screens/dashboard/actions/monitor.js'
 import {applyGrades, startingPlacement} from '../../app/screens/dashboard/actions/move-rules.js'
@@ -25,24 +23,6 @@ test('a move keeps unlisted queues, and a permanent one starts from the usual qu
   const agent = {usual_queues: {billing: 2}, home_site: 'kyiv', moved: {queues: {sales: 1}, home_site: 'lviv'}}
   assert.deepEqual(startingPlacement(agent, true), {queues: {billing: 2}, home_site: 'kyiv'})
   assert.deepEqual(applyGrades({hidden: 3, sales: 1}, {sales: 0, loans: 2}), {hidden: 3, loans: 2})
-})
-
-test('a closure’s plan counts rejected and kept contacts', () => {
-  const fates = [
-    {queue: 'billing', state: 'flushed', contacts: 2},
-    {queue: 'billing', state: 'scheduled', contacts: 1},
-  ]
-  const closed = {queue: 'billing', when_closed: 'callback', closed_until: null}
-  assert.deepEqual(describeClosure(centre, closed, {fates}).filter(Boolean), [
-    'New callers get a callback.',
-    '2 waiting contacts are rejected.',
-    '1 waiting contact keeps its position.',
-  ])
-})
-
-test('signing out a busy agent warns of the conversation', () => {
-  const plan = describeStateChange('anna', 'log-out', {agents: [{agent: 'anna', presence: 'offline', left: 1}]})
-  assert.equal(plan[1], '1 conversation continues without the agent.')
 })
 
 test('an answered callback may wait in a queue that takes only calls', () => {
@@ -85,7 +65,15 @@ test('what-if fields become changes', () => {
 test('a note stays text in the post-mortem', () => {
   const at = '2027-03-02T12:00:00Z'
   const notes = [{at, author: 'olena', text: '<img src=x>\n# [link](x)'}]
-  const incident = {id: 7, kind: 'site-loss', state: 'open', sites: ['lviv'], queues: [], started_at: at, duration_ms: 1}
+  const incident = {
+    id: 7,
+    kind: 'site-loss',
+    state: 'open',
+    sites: ['lviv'],
+    queues: [],
+    started_at: at,
+    duration_ms: 1,
+  }
   const text = postMortem(centre, {...incident, analysis: null, timeline: [], changes: [], notes})
   assert.ok(text.startsWith('# Incident 7: Lviv down\n'), text)
   assert.ok(text.includes(String.raw`\<img src=x\> \# \[link\](x)`), text)

@@ -1,6 +1,7 @@
 import './environment.js'
 import assert from 'node:assert/strict'
 import {test} from 'node:test'
+import {axisMaximum} from '../../app/charts/scale.js'
 import {filterAgents, watchList} from '../../app/screens/dashboard/agents/roster.js'
 import {CentreBuilder} from '../../app/screens/dashboard/centre.js'
 import {notices} from '../../app/screens/dashboard/notices.js'
@@ -41,6 +42,7 @@ const agent = (id, changes) => ({
 
 const counters = changes => ({
   offered: 0,
+  closed: 0,
   answered: 0,
   answered_in_target: 0,
   abandoned: 0,
@@ -71,7 +73,28 @@ test('e-mails may pile up within their target', () => {
 test('a site and its alarm share one notice', () => {
   const alarm = {id: 'site-lost:lviv', text: 'site lviv is down', texts: {}, critical: true, since_ms: NOON}
   const all = notices({queues: [], sites: [{site: 'lviv', name: 'Lviv', state: 'lost'}], alarms: [alarm]})
-  assert.deepEqual(all.map(notice => notice.alarms), [[alarm]])
+  assert.deepEqual(
+    all.map(notice => notice.alarms),
+    [[alarm]],
+  )
+})
+
+test('a notice names the alarm’s owner and note, and a planned shutdown is only a warning', () => {
+  const alarm = {id: 'site-lost:lviv', critical: false, since_ms: NOON, acknowledged_by: 'olena', note: 'until 18:00'}
+  const [notice] = notices({queues: [], sites: [{site: 'lviv', name: 'Lviv', state: 'lost'}], alarms: [alarm]})
+  assert.equal(notice.tone, 'warn')
+  assert.match(notice.detail, /Acknowledged by olena · until 18:00$/)
+})
+
+test('an unserved queue precedes other critical queues', () => {
+  const queues = [queue({waiting: 19, longest_wait_ms: 60_000}), queue({queue: 'sales', waiting: 1, unserved: 1})]
+  assert.equal(notices({queues, sites: [], alarms: []})[0].key, 'queue:sales')
+})
+
+test('a ready agent at a drained site is not available', () => {
+  const centre = {agents: [agent('a', {site: 'kyiv'})], sites: [{site: 'kyiv', state: 'drained'}]}
+  const count = state => filterAgents(centre, new URLSearchParams({state})).length
+  assert.deepEqual([count('available'), count('out-of-service')], [0, 1])
 })
 
 test('agent changes accumulate until a reset, and namesakes get their ids', () => {
@@ -111,18 +134,33 @@ test('key figures are weighted by contacts, and missing without any', () => {
   assert.deepEqual([figures.serviceLevel, figures.abandonRate, figures.asa], [0.9, 0.05, null])
 })
 
+test('a closure does not lower the service level', () => {
+  assert.equal(keyFigures([counters({offered: 30, closed: 20, answered_in_target: 9})]).serviceLevel, 0.9)
+})
+
 test('the chart keeps quiet intervals, and shows the forecast only ahead', () => {
   const rows = [-2, 0, 0].map(index => ({from_ms: NOON + index * INTERVAL_MS, contacts: counters({offered: 5})}))
   const forecast = [0, 1].map(index => ({from_ms: NOON + index * INTERVAL_MS, contacts: 7}))
   const points = intervalPoints(rows, forecast, NOON + 1).slice(0, 4)
-  assert.deepEqual(points.map(point => point.offered), [5, 0, 10, undefined])
-  assert.deepEqual(points.map(point => point.forecast), [null, null, null, 7])
+  assert.deepEqual(
+    points.map(point => point.offered),
+    [5, 0, 10, undefined],
+  )
+  assert.deepEqual(
+    points.map(point => point.forecast),
+    [null, null, null, 7],
+  )
+})
+
+test('a surge does not flatten the chart, but a daily peak sets its scale', () => {
+  const day = [0, 1, 1, 2, 2, 3, 20, 40, 60]
+  assert.deepEqual([axisMaximum(day), axisMaximum([...day, 9000]), axisMaximum([1, 9000])], [60, 60, 9000])
 })
 
 test('released links lead to the new views', () => {
   assert.equal(translateFragment('#now'), '/floor')
   assert.equal(translateFragment('#now?queue=billing'), '/floor/agents?queue=billing')
   assert.equal(translateFragment('#live?queue=a%2Fb&state=queued'), '/floor/queues/a%2Fb')
-  assert.equal(translateFragment('#states?agent=anna'), '/floor/agents/anna')
+  assert.equal(translateFragment('#states?agent=anna'), '/reports?agent=anna&subject=states&time=today')
   assert.equal(translateFragment('#invitation=x'), null)
 })

@@ -6,14 +6,14 @@ use rustix::process::{Signal, kill_process};
 use serde_json::json;
 use test_support::ClusterPermit;
 
-use super::axe;
 use super::fixture::{WebFixture, start_gateway};
 use super::page::Page;
 use super::pbx::MockPbx;
+use super::{axe, layout};
 use crate::world::reserve_address;
 
 /// Script that checks that nothing scrolls sideways.
-const FITS_WIDTH: &str = "[...document.querySelectorAll('.page, .queue-table, .dialog__body')]
+const FITS_WIDTH: &str = "[...document.querySelectorAll('.page, qc-table')]
     .every(one => one.scrollWidth <= one.clientWidth + 1)";
 /// Script that lets a `move-back` request succeed, but loses its response.
 const LOSE_RESPONSE: &str = "(() => {
@@ -25,6 +25,20 @@ const LOSE_RESPONSE: &str = "(() => {
     }
     return true
 })()";
+/// Script that fails monitoring requests as an unreachable phone does. The mock PBX has no phones.
+const REPORT_SILENT_PHONE: &str = "window.fetch = (send => async (to, how) =>
+    to.endsWith('/listen') ? Response.json({code: 'phone-silent'}, {status: 409}) : send(to, how))(fetch)";
+/// Script that stores the text of the page's next file download in `saved`.
+pub const CAPTURE_DOWNLOAD: &str = "(() => {
+    const create = URL.createObjectURL
+    URL.createObjectURL = file => (file.text().then(text => (window.saved = text)), create.call(URL, file))
+    return true
+})()";
+/// Script that simulates waking from a sleep of ten minutes, and records any warning that follows.
+const WAKE_FROM_SLEEP: &str = "new MutationObserver(() => {
+        window.wasWarned ||= document.querySelector('.live-status .badge').textContent === 'Not live'
+    }).observe(document.body, {subtree: true, characterData: true, childList: true})
+    Date.now = (now => () => now() + 600_000)(Date.now)";
 
 /// Applies a part of `centre.toml`.
 pub fn configure(centre: &WebFixture, toml: &str) {
@@ -37,24 +51,22 @@ pub fn configure(centre: &WebFixture, toml: &str) {
 /// Loads `path` on the page's own gateway, once the user is signed in.
 pub fn visit(page: &Page<'_>, path: &str) {
     page.wait_for_script("document.querySelector('.live-status .badge') !== null");
-    let origin = page.evaluate("window.isOld = true; location.origin");
+    let origin = page.evaluate("location.origin");
     page.navigate(&format!("{}{path}", origin.as_str().expect("an origin")));
-    page.wait_for_script("window.isOld === undefined || location.href.includes('/floor/')");
 }
 
-/// Presses the open dialog's submit button once it is enabled.
+/// Presses the open dialog's submit button once the dialog is idle.
 pub fn submit(page: &Page<'_>) {
     let button = "document.querySelector('dialog:modal [type=submit]')";
-    page.wait_for_script(&format!(
-        "{button}.disabled === false && !{button}.closest('[aria-busy=true]')"
-    ));
+    page.wait_for_script(&format!("!{button}.form.querySelector('[aria-busy=true]')"));
     page.evaluate(&format!("{button}.click()"));
 }
 
-/// Gives a reason, checks the open dialog's accessibility, and submits it.
+/// Gives a reason, checks the open dialog's layout and accessibility, and submits it.
 fn confirm(page: &Page<'_>, reason: &str) {
     page.fill("textbox", "Reason", reason);
-    axe::assert_accessible(page);
+    page.wait_for_actions();
+    layout::assert_usable(page);
     submit(page);
     page.wait_for_script("document.querySelector('dialog:modal') === null");
 }
@@ -76,10 +88,13 @@ fn agent_sees_which_supervisor_changed_their_state() {
     let taras = centre.start_agent("taras", &centre.gateway);
     let olena = centre.onboard("olena", &centre.gateway);
     visit(&olena, "/floor/agents/taras?text=taras");
+    centre.enqueue_email("repair", "repairs", &json!({}));
+    taras.find("button", "Decline");
     olena.click("button", "Change status");
-    olena.wait_for_all(&["The agent gets no new contacts"]);
+    olena.wait_for_all(&["The agent finishes the current contacts first"]);
     confirm(&olena, "training");
     taras.wait_for_all(&["training", "olena"]);
+    taras.click("button", "Decline");
     olena.wait_for_all(&["Set by", "training · olena"]);
 
     olena.click("button", "Change status");
@@ -171,8 +186,9 @@ fn supervisor_action_during_outage_is_not_executed_later() {
         "document.querySelector('.live-status .badge').textContent === 'Not live'",
     );
     // The request has expired when its error appears.
-    polina
-        .wait_for_script("document.querySelector('dialog:modal [role=alert]').textContent !== ''");
+    polina.wait_for_script(
+        "document.querySelector('dialog:modal .dialog__error').textContent !== ''",
+    );
     kill_process(kyiv.pid(), Signal::CONT).expect("the process is running");
     polina.wait_for_script("document.querySelector('.live-status .badge').textContent === 'Live'");
     assert_eq!(centre.get("queues/ferries")["open"], true);
@@ -192,6 +208,9 @@ fn supervisor_moves_and_rejects_waiting_contacts() {
     visit(&ruslana, "/floor#live?queue=tours&state=queued");
     ruslana.wait_for_all(&["Max <b>Example</b>"]);
     axe::assert_accessible(&ruslana);
+    assert_eq!(ruslana.evaluate(CAPTURE_DOWNLOAD), true);
+    ruslana.click("button", "Export CSV");
+    ruslana.wait_for_script("/tour-1.*Max <b>Example.*Waiting/.test(saved)");
     ruslana.click("button", "Move Max");
     ruslana.select_option("New queue", "Example visits");
     ruslana.wait_for_all(&["and keeps its arrival time."]);
@@ -229,6 +248,10 @@ fn supervisor_whispers_with_reason() {
     yana.click("button", "Barge");
     yana.wait_for_value("7001");
     yana.wait_for_script("document.querySelector('dialog [name=site]').value === 'lviv'");
+    yana.evaluate(REPORT_SILENT_PHONE);
+    yana.fill("textbox", "Reason", "again");
+    submit(&yana);
+    yana.wait_for_all(&["This phone is busy or unreachable."]);
 }
 
 #[test]
@@ -236,7 +259,7 @@ fn agent_list_filters_and_shows_todays_states() {
     let centre = WebFixture::shared();
     let _roman = centre.start_agent("roman", &centre.gateway);
     let halyna = centre.onboard("halyna", &centre.gateway);
-    halyna.click("link", "All agents");
+    halyna.click("link", "Agents");
     halyna.fill("searchbox", "Search agents", "Nobody");
     halyna.wait_for_all(&["No agents found"]);
     axe::assert_accessible(&halyna);
@@ -248,23 +271,58 @@ fn agent_list_filters_and_shows_todays_states() {
     halyna.wait_for_all(&["States today", "Just signed in"]);
     axe::assert_accessible(&halyna);
     assert!(!halyna.shows("Change status"), "a viewer has no actions");
+    halyna.press("Escape");
+    assert_eq!(halyna.evaluate(CAPTURE_DOWNLOAD), true);
+    halyna.click("button", "Export CSV");
+    halyna.wait_for_script("/Roman.*Available.*Reviews/.test(saved) && !saved.includes('Zoya')");
 }
 
 #[test]
-fn unstaffed_queue_raises_banner_until_agent_is_available() {
+fn dashboard_warns_after_sleep_and_clears_on_sign_out() {
     let centre = WebFixture::shared();
     let maria = centre.onboard("maria", &centre.gateway);
-    maria.wait_for_script(&queue_has_status("chats", "on-target"));
-    centre.enqueue_chat("parcel-question", "chats");
-    maria.wait_for_script(&queue_has_status("chats", "unserved"));
-    maria.wait_for_all(&["1 in queue, no agents available"]);
-    axe::assert_accessible(&maria);
-    maria.resize(390, 844, 2);
-    maria.wait_for_script(FITS_WIDTH);
-    axe::assert_accessible(&maria);
+    // An offline agent can be given other queues for the next shift.
+    visit(&maria, "/floor/agents/zoya?text=zoya");
+    maria.find("button", "Move to other queues");
+    maria.evaluate(WAKE_FROM_SLEEP);
+    maria.wait_for_script("wasWarned");
 
-    let _danylo = centre.start_agent("danylo", &centre.gateway);
-    maria.wait_for_script(&format!("!({})", queue_has_status("chats", "unserved")));
+    let other_tab = maria.open_tab(&format!("http://{}/floor/incidents", centre.gateway.address));
+    other_tab.find("heading", "Outages");
+    other_tab.open_account_menu();
+    other_tab.click("menuitem", "Sign out");
+    maria.find("heading", "Sign in");
+    maria.wait_for_script("!document.body.textContent.includes('Zoya')");
+}
+
+#[test]
+fn every_screen_warns_of_unstaffed_queue() {
+    let centre = WebFixture::shared();
+    centre.enqueue_chat("parcel-question", "chats");
+    let danylo = centre.onboard("danylo", &centre.gateway);
+    danylo.wait_for_all(&["Customers are waiting in Chats"]);
+    let open = |path: &str| danylo.open_tab(&format!("http://{}/{path}", centre.gateway.address));
+    open("contacts").wait_for_script("document.querySelector('.nav .count--alarm') !== null");
+    let (dashboard, wallboard) = (open("floor?queue=chats"), open("wall#queues=chats"));
+    let is_unserved = queue_has_status("chats", "unserved");
+    for page in [&dashboard, &wallboard] {
+        page.wait_for_script(&is_unserved);
+        page.wait_for_all(&["Chats: 1 in queue, no agents available"]);
+        axe::assert_accessible(page);
+    }
+    dashboard.resize(390, 844, 2);
+    dashboard.wait_for_script(FITS_WIDTH);
+    axe::assert_accessible(&dashboard);
+    centre.world.wait_for_status("a critical alarm", |status| {
+        let mut alarms = status["alarms"].as_array().into_iter().flatten();
+        alarms.any(|alarm| alarm["id"] == "queue-unserved:chats" && alarm["critical"] == true)
+    });
+
+    danylo.press("Alt+R");
+    danylo.find("button", "Decline");
+    for page in [&dashboard, &wallboard] {
+        page.wait_for_script(&format!("!({is_unserved})"));
+    }
 }
 
 #[test]
@@ -282,7 +340,7 @@ fn stream_follows_each_viewers_scope_and_ends_with_the_role() {
     configure(&centre, &format!("{lead}only = {{ queues = [\"billing\"] }}\n"));
     page.wait_for_script(&format!("{queues}.join() === 'billing'"));
     olena.wait_for_script(&format!("{queues}.length > 30"));
-    page.click("link", "All agents");
+    page.click("link", "Agents");
     page.wait_for_script("[...document.querySelectorAll('[data-agent]')].map(row => row.dataset.agent).join() === 'anna'");
 
     page.click("link", "Announcements");
@@ -292,6 +350,7 @@ fn stream_follows_each_viewers_scope_and_ends_with_the_role() {
     axe::assert_accessible(&page);
     submit(&page);
     page.wait_for_all(&["<b>Rates</b> change today", "Expires"]);
+    axe::assert_accessible(&page);
     page.click("button", "Withdraw");
     submit(&page);
     page.wait_for_all(&["No announcements"]);

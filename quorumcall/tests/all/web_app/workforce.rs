@@ -1,29 +1,33 @@
 //! The dashboard's recommendations, planning and incidents, and its speed with a large roster.
 
-use std::time::Instant;
+use std::process::{Child, Command, Stdio};
+use std::time::{Duration, Instant};
 
 use rustix::process::{Signal, kill_process};
 use serde_json::json;
 use test_support::ClusterPermit;
 
 use super::axe;
-use super::dashboards::{configure, submit, visit};
+use super::dashboards::{CAPTURE_DOWNLOAD, submit, visit};
 use super::fixture::{WebFixture, start_gateway};
 use super::page::Page;
-use crate::world::{TEST_TIMEOUT, reserve_address};
+use crate::world::{TEST_TIMEOUT, World, reserve_address};
 
-/// Script that captures the page's next file download as text.
-const CAPTURE_DOWNLOAD: &str = "(() => {
-    const create = URL.createObjectURL
-    URL.createObjectURL = file => (file.text().then(text => (window.saved = text)), create.call(URL, file))
-    return true
-})()";
 /// Script that waits for ten updates of the dashboard's clock.
 const TEN_UPDATES: &str = "new Promise(done => {
     let updates = 0
     new MutationObserver(() => ++updates === 10 && done(true))
         .observe(document.querySelector('.live-status'), {subtree: true, characterData: true, childList: true})
 })";
+/// Script that searches for the load generator's agents, and waits until the result is painted.
+const SEARCH_AGENTS: &str = "new Promise(done => {
+    const input = document.querySelector('main [type=search]')
+    input.value = 'bench'
+    input.dispatchEvent(new Event('input', {bubbles: true}))
+    requestAnimationFrame(() => setTimeout(done, 0, document.body.textContent.includes('2,500 agents')))
+})";
+/// The Core Web Vitals limit for a good Interaction to Next Paint.
+const RESPONSE_TIME_MAX: Duration = Duration::from_millis(200);
 
 /// Submits the open dialog until it closes, as a user would after an outage's error.
 fn submit_until_done(page: &Page<'_>) {
@@ -128,18 +132,42 @@ fn planner_reads_staffing_plan_and_simulates_growth() {
     axe::assert_accessible(&olena);
 }
 
-/// Returns the share of time for which the page's main thread is busy during ten updates. It is
-/// measured in CPU time, so other processes do not count.
-fn main_thread_load(page: &Page<'_>) -> f64 {
+/// Returns the CPU time that the page's main thread uses until `script` resolves to true.
+fn main_thread_time(page: &Page<'_>, script: &str) -> Duration {
     let busy_seconds = || {
         let metrics = page.call("Performance.getMetrics", json!({}));
         let mut metrics = metrics["metrics"].as_array().expect("a list").iter();
         let tasks = metrics.find(|metric| metric["name"] == "TaskDuration").expect("a metric");
         tasks["value"].as_f64().expect("seconds")
     };
-    let (start, before) = (Instant::now(), busy_seconds());
-    assert_eq!(page.evaluate(TEN_UPDATES), true);
-    (busy_seconds() - before) / start.elapsed().as_secs_f64()
+    let before = busy_seconds();
+    assert_eq!(page.evaluate(script), true);
+    Duration::from_secs_f64(busy_seconds() - before)
+}
+
+/// A load generator whose agents sign in and handle contacts until it is dropped.
+struct WorkingAgents(Child);
+
+impl WorkingAgents {
+    fn start(world: &World, count: u32) -> Self {
+        // The load generator expects these identities next to the operator's.
+        for principal in ["bench-desk", "bench-edge"] {
+            let file = world.identity.with_file_name(format!("{principal}.identity"));
+            world.must_run(&["identity", "issue", principal, "--out", &file.display().to_string()]);
+        }
+        let mut bench = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
+        bench.args(["bench", "--path", "sessions", "--in-flight", "1", "--duration", "10m"]);
+        bench.args(["--agents", &count.to_string()]).arg("--identity").arg(&world.identity);
+        Self(bench.stdin(Stdio::null()).spawn().expect("the process starts"))
+    }
+}
+
+impl Drop for WorkingAgents {
+    fn drop(&mut self) {
+        // The process may already have exited.
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
 }
 
 #[test]
@@ -148,36 +176,22 @@ fn dashboard_stays_responsive_with_2500_agents() {
     let _turn = ClusterPermit::acquire_loaded();
     let centre = WebFixture::isolated("dashboard-roster");
     let olena = centre.onboard("olena", &centre.gateway);
-    olena.click("link", "All agents");
-    olena.wait_for_script("document.querySelector('[data-agent]') !== null");
+    olena.resize(1440, 900, 1);
+    let _agents = WorkingAgents::start(&centre.world, 2_500);
+    olena.wait_for_script("document.body.textContent.includes('2,500 signed in')");
     olena.call("Performance.enable", json!({ "timeDomain": "threadTicks" }));
-    let small = main_thread_load(&olena);
-
-    let agent = |number: u32| {
-        format!(
-            "[[agent]]\nid = \"a{number}\"\nname = \"Agent {number}\"\nhome_site = \"kyiv\"\n\
-             queues = {{ billing = 1 }}\nteams = [\"team-{}\"]\n",
-            number % 100
-        )
+    let measure_updates = |view: &str| {
+        let start = Instant::now();
+        let per_update = main_thread_time(&olena, TEN_UPDATES) / 10;
+        println!("{view}: {per_update:.0?} per update, every {:.1?}", start.elapsed() / 10);
+        per_update
     };
-    configure(&centre, &(0..2_500).map(agent).collect::<String>());
-    olena
-        .wait_for_script("/ of 2,5\\d\\d /.test(document.querySelector('.team-tile').textContent)");
-    let large = main_thread_load(&olena);
-    let search_ms = olena.evaluate(
-        "(() => {
-            const [input, start] = [document.querySelector('main [type=search]'), performance.now()]
-            input.value = 'agent 249'
-            input.dispatchEvent(new Event('input', {bubbles: true}))
-            return Math.round(performance.now() - start)
-        })()",
-    );
-    olena.wait_for_script("document.querySelector('[data-agent=a2499]') !== null");
-    println!(
-        "main thread busy: {:.1} % with the test roster, {:.1} % with 2,500 more agents; a search \
-         takes {search_ms} ms",
-        small * 100.0,
-        large * 100.0
-    );
-    assert!(large < 0.2, "the main thread is mostly idle");
+    let overview = measure_updates("overview");
+
+    olena.evaluate("document.querySelector('.nav [href=\"/floor/agents\"]').click()");
+    olena.wait_for_script("document.querySelector('[data-agent]') !== null");
+    let list = measure_updates("agent list");
+    let search = main_thread_time(&olena, SEARCH_AGENTS);
+    println!("search that matches 2,500 agents: {search:.0?}");
+    assert!(overview.max(list).max(search) < RESPONSE_TIME_MAX);
 }

@@ -22,6 +22,8 @@ const TONES = /** @type {const} */ ({
 /** @typedef {keyof typeof TONES} AgentGroup */
 
 export const AGENT_GROUPS = /** @type {AgentGroup[]} */ (Object.keys(TONES))
+/** The groups that are listed even when they are empty. */
+export const MAIN_GROUPS = ['on-contact', 'wrap-up', 'available', 'break']
 
 const CONTACT_STATES = ['talking', 'writing', 'connecting', 'ringing', 'on-hold']
 const AUTOMATIC_REASONS = ['phone-off', 'other-call', 'logged-in']

@@ -1,14 +1,17 @@
 /** Alarms as banners, each with Acknowledge and a next step. */
-import {change, get} from '../../core/api.js'
-import {h, icon, patch} from '../../core/dom.js'
-import {nameOf, t} from '../../core/i18n.js'
+
 import {openDialog} from '../../components/dialog.js'
 import {field} from '../../components/field.js'
 import {announce, toast, toastError} from '../../components/toast.js'
 import {button} from '../../components/widgets.js'
-import {notices} from './notices.js'
+import {change, get} from '../../core/api.js'
+import {h, icon, patch} from '../../core/dom.js'
+import {t} from '../../core/i18n.js'
+import {quorumOf} from './centre.js'
+import {alarmMeaning, notices} from './notices.js'
+import {RETRY, repeat} from './repeat.js'
 import {canRebalance, isOnDuty} from './scope.js'
-import {apiPath, formValue, repeat, urlOf} from './shared.js'
+import {apiPath, formValue, urlOf} from './shared.js'
 import {applyOption} from './workforce/apply-option.js'
 import {describeEffects, optionTitle} from './workforce/options.js'
 
@@ -18,6 +21,7 @@ import {describeEffects, optionTitle} from './workforce/options.js'
  * @typedef {import('../../api-types.js').RebalancingOption} Option
  */
 
+/** The collapsed list has the first banner, and further critical ones up to this total. */
 const SHOWN_MAX = 2
 /** A recommendation takes a node seconds to simulate, so it is reused for this long. */
 const RECOMMENDATION_LIFETIME_MS = 30_000
@@ -33,7 +37,7 @@ async function acknowledge({alarms, title}, note) {
 
 /** Explains an alarm, and lets the duty staff leave a handover note. @param {ActionContext} context @param {Notice} notice */
 function openDetails({user, signal}, notice) {
-  const meanings = notice.alarms.map(({meaning, meanings}) => h('p', null, nameOf({name: meaning, names: meanings})))
+  const meanings = notice.alarms.map(alarm => h('p', null, alarmMeaning(alarm)))
   const note = field({
     label: t('dashboard-handover-note'),
     name: 'note',
@@ -54,23 +58,37 @@ const stepLink = (label, href) => h('a', {class: 'btn btn--primary', href}, labe
 function nextStep(context, {queue, site, alarms}, option) {
   if (option) {
     const label = option.agents.length ? t('dashboard-review-move') : t('dashboard-review-change')
-    return button(label, {kind: 'primary', onclick: () => applyOption(context, option)})
+    return button([label, icon('arrow-right')], {
+      key: 'review',
+      kind: 'primary',
+      onclick: () => applyOption(context, option),
+    })
   }
-  if (queue) return stepLink(t('dashboard-find-agents'), urlOf('/floor/agents', {queue: queue.agents.not_ready ? queue.queue : null}))
+  if (queue)
+    return stepLink(
+      t('dashboard-find-agents'),
+      urlOf('/floor/agents', {queue: queue.agents.not_ready ? queue.queue : null}),
+    )
   if (site) return stepLink(t('dashboard-open-incidents'), '/floor/incidents')
   const page = Object.entries(ADMIN_PAGES).find(([prefix]) => alarms[0]?.id.startsWith(prefix))?.[1]
   return page && context.user.roles.includes('admin') ? stepLink(t('dashboard-open-settings'), `/admin/${page}`) : null
 }
 
-/** @param {ActionContext} context @param {Notice} notice @param {Option | undefined} option */
-function noticeBanner(context, notice, option) {
+/** @param {ActionContext} context @param {Notice} notice @param {Option | undefined} option @param {Node | false} toggle */
+function noticeBanner(context, notice, option, toggle) {
   const centre = context.live.current
-  const isNew = isOnDuty(context.user) && notice.alarms.some(alarm => !alarm.acknowledged_by)
+  const isNew =
+    isOnDuty(context.user) && !quorumOf(centre).isLost && notice.alarms.some(alarm => !alarm.acknowledged_by)
   return h(
     'div',
     {key: notice.key, class: `banner is-${notice.tone}`, role: 'group', 'aria-label': notice.title},
     icon('alert'),
-    h('div', {class: ['lines', !option && 'grow']}, h('b', {class: 'banner__title'}, notice.title), h('small', {class: 'num'}, notice.detail)),
+    h(
+      'div',
+      {class: ['lines', !option && 'grow']},
+      h('b', {class: 'banner__title'}, notice.title),
+      h('small', {class: 'num'}, notice.detail),
+    ),
     option &&
       h(
         'div',
@@ -80,9 +98,25 @@ function noticeBanner(context, notice, option) {
       ),
     h(
       'div',
+      {key: 'extras', class: 'row banner__extras'},
+      toggle,
+      notice.alarms.length > 0 &&
+        button(t('dashboard-details'), {
+          key: 'details',
+          kind: 'ghost',
+          icon: 'info',
+          iconOnly: true,
+          onclick: () => openDetails(context, notice),
+        }),
+    ),
+    h(
+      'div',
       {key: 'actions', class: 'row row--wrap banner__actions'},
-      notice.alarms.length > 0 && button(t('dashboard-details'), {key: 'details', kind: 'ghost', onclick: () => openDetails(context, notice)}),
-      isNew && button(t('dashboard-acknowledge'), {key: 'acknowledge', onclick: () => acknowledge(notice, null).catch(toastError)}),
+      isNew &&
+        button(t('dashboard-acknowledge'), {
+          key: 'acknowledge',
+          onclick: () => acknowledge(notice, null).catch(toastError),
+        }),
       nextStep(context, notice, option),
     ),
   )
@@ -103,17 +137,22 @@ export function alarmBanners(context) {
     const fresh = all.filter(({key, tone}) => tone === 'bad' && !announced.has(key))
     if (fresh.length) announce(fresh.map(({title}) => title).join('. '))
     announced = new Set(all.filter(({tone}) => tone === 'bad').map(({key}) => key))
-    const optionFor = (/** @type {Notice} */ {queue}) => (queue && queue.queue === advice?.queue ? advice.option : undefined)
+    const optionFor = (/** @type {Notice} */ {queue}) =>
+      queue && queue.queue === advice?.queue ? advice.option : undefined
     const toggle = () => {
       isExpanded = !isExpanded
       render()
     }
-    const label = isExpanded ? t('dashboard-fewer-alarms') : t('dashboard-more-alarms', {count: all.length - SHOWN_MAX})
+    const shown = Math.max(1, Math.min(announced.size, SHOWN_MAX))
+    const label = isExpanded ? t('dashboard-fewer-alarms') : t('dashboard-more-alarms', {count: all.length - shown})
+    const more =
+      all.length > shown && button(label, {key: 'toggle', kind: 'ghost', 'aria-expanded': isExpanded, onclick: toggle})
     element.hidden = !all.length
     patch(
       element,
-      ...all.slice(0, isExpanded ? undefined : SHOWN_MAX).map(notice => noticeBanner(context, notice, optionFor(notice))),
-      all.length > SHOWN_MAX && button(label, {key: 'toggle', small: true, 'aria-expanded': String(isExpanded), onclick: toggle}),
+      ...all
+        .slice(0, isExpanded ? undefined : shown)
+        .map((notice, index) => noticeBanner(context, notice, optionFor(notice), index === 0 && more)),
     )
   }
 
@@ -122,15 +161,19 @@ export function alarmBanners(context) {
     if (!queue || (queue === advice?.queue && performance.now() < advice.expiry)) return
     // Without a recommendation, the banner leads to the agents instead.
     const response = await get('/v1/rebalancing', {queue}, {slow: true}).catch(() => null)
-    const option = response?.options.find((/** @type {Option} */ it) => it.recommended)
+    if (!response) return RETRY
+    const option = response.options.find((/** @type {Option} */ it) => it.recommended)
     advice = {queue, option, expiry: performance.now() + RECOMMENDATION_LIFETIME_MS}
   }
 
   live.watch(() => {
     // A move makes the recommendation obsolete.
-    const isApplied = advice?.option?.action === 'move' && live.current.agents.some(
-      ({agent, moved}) => moved && Object.hasOwn(moved.queues, advice?.queue ?? '') && advice?.option?.agents.includes(agent),
-    )
+    const isApplied =
+      advice?.option?.action === 'move' &&
+      live.current.agents.some(
+        ({agent, moved}) =>
+          moved && Object.hasOwn(moved.queues, advice?.queue ?? '') && advice?.option?.agents.includes(agent),
+      )
     if (isApplied && advice) advice.option = undefined
     render()
   }, signal)

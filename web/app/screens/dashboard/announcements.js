@@ -1,16 +1,18 @@
 /** Supervisors' announcements to the agents of a team, queue or site. */
-import {change, get} from '../../core/api.js'
-import {h, icon, patch} from '../../core/dom.js'
-import {formatRecent, isolate, joinParts} from '../../core/format.js'
-import {t} from '../../core/i18n.js'
+
 import {openDialog} from '../../components/dialog.js'
 import {field} from '../../components/field.js'
 import {toast} from '../../components/toast.js'
 import {button, card, emptyState, errorState, loadingState} from '../../components/widgets.js'
+import {change, get} from '../../core/api.js'
+import {h, icon, patch} from '../../core/dom.js'
+import {formatRecent, isolate, joinParts} from '../../core/format.js'
+import {t} from '../../core/i18n.js'
 import {durationFields} from './actions/duration.js'
 import {personName, queueName, siteName, teamsOf} from './centre.js'
+import {repeat} from './repeat.js'
 import {isSupervisor} from './scope.js'
-import {formValue, repeat} from './shared.js'
+import {formValue} from './shared.js'
 
 /**
  * @typedef {import('./centre.js').Centre} Centre
@@ -50,7 +52,14 @@ export function mount({root, controls, live, user, signal}) {
     const options = [{value: '', label: '–'}, ...audienceOptions(live.current, user)]
     const body = [
       field({label: t('dashboard-audience'), name: 'audience', type: 'select', options, required: true}),
-      field({label: t('dashboard-message'), name: 'text', type: 'textarea', rows: 3, required: true, maxlength: TEXT_LENGTH_MAX}),
+      field({
+        label: t('dashboard-message'),
+        name: 'text',
+        type: 'textarea',
+        rows: 3,
+        required: true,
+        maxlength: TEXT_LENGTH_MAX,
+      }),
       duration.element,
     ]
     const onSubmit = async (/** @type {HTMLFormElement} */ form) => {
@@ -71,7 +80,14 @@ export function mount({root, controls, live, user, signal}) {
       refresh()
     }
     const body = [h('p', {class: 'free-text'}, text)]
-    openDialog({title: t('dashboard-withdraw-announcement'), body, submitLabel: t('dashboard-withdraw-announcement'), danger: true, onSubmit, signal})
+    openDialog({
+      title: t('dashboard-withdraw-announcement'),
+      body,
+      submitLabel: t('dashboard-withdraw-announcement'),
+      danger: true,
+      onSubmit,
+      signal,
+    })
   }
 
   /** @param {Announcement} announcement @param {Set<string>} ownAudiences */
@@ -97,13 +113,24 @@ export function mount({root, controls, live, user, signal}) {
   function render({announcements}) {
     const own = new Set(audienceOptions(live.current, user).map(({value}) => value))
     const items = announcements.toReversed().map(announcement => item(announcement, own))
-    const none = emptyState({icon: 'campaigns', title: t('dashboard-no-announcements'), detail: t('dashboard-announcements-hint')})
+    const none = emptyState({
+      icon: 'campaigns',
+      title: t('dashboard-no-announcements'),
+      detail: t('dashboard-announcements-hint'),
+    })
     const list = h('div', {class: 'card__body card__body--list'}, h('ul', {class: 'list'}, ...items))
-    patch(page, card({title: t('dashboard-current-announcements'), subtitle: t('dashboard-newest-first')}, items.length ? list : none))
+    patch(
+      page,
+      card(
+        {title: t('dashboard-current-announcements'), subtitle: t('dashboard-newest-first')},
+        items.length ? list : none,
+      ),
+    )
   }
 
   /** @returns {Promise<void>} */
   const refresh = () => get('/v1/announcements').then(render, error => patch(page, errorState(error, refresh)))
-  if (isSupervisor(user)) controls.append(button(t('dashboard-new-announcement'), {kind: 'primary', icon: 'plus', onclick: compose}))
+  if (isSupervisor(user))
+    controls.append(button(t('dashboard-new-announcement'), {kind: 'primary', icon: 'plus', onclick: compose}))
   repeat(refresh, REFRESH_MS, signal)
 }

@@ -2,6 +2,7 @@
 import {get} from '../../core/api.js'
 import {stream} from '../../core/live.js'
 import {Store} from '../../core/store.js'
+import {RETRY, repeat} from './repeat.js'
 
 /**
  * @typedef {import('../../api-types.js').DashboardSnapshot} Snapshot
@@ -13,6 +14,8 @@ import {Store} from '../../core/store.js'
  *   `time` is `as_of` in milliseconds. Durations are measured against it, so they stop with stale data.
  * @typedef {{readonly current: Centre, watch(render: (centre: Centre) => void, signal: AbortSignal): void}} LiveCentre
  */
+
+const REASONS_REFRESH_MS = 600_000
 
 /**
  * Appends the id to each name that is not unique.
@@ -61,11 +64,13 @@ export class CentreBuilder {
  */
 export function watchCentre(signal) {
   const builder = new CentreBuilder()
-  get('/seat/choices').then(
-    ({reasons}) => Object.assign(builder, {reasons}),
-    // Breaks are then labelled with their ids.
-    () => {},
-  )
+  // Until the reason codes arrive, breaks are labelled with their ids.
+  const readReasons = () =>
+    get('/seat/choices').then(
+      ({reasons}) => Object.assign(builder, {reasons}),
+      () => RETRY,
+    )
+  repeat(readReasons, REASONS_REFRESH_MS, signal)
   return new Promise(resolve => {
     /** @type {Store<{centre: Centre}> | undefined} */
     let shared
@@ -85,6 +90,13 @@ export function watchCentre(signal) {
   })
 }
 
+/** Counts the voters, and those that the responding node can reach. @param {Pick<Centre, 'nodes'>} centre */
+export function quorumOf({nodes}) {
+  const voters = nodes.filter(({voter}) => voter)
+  const up = voters.filter(node => node.up).length
+  return {up, total: voters.length, isLost: voters.length > 0 && up <= voters.length / 2}
+}
+
 /** @param {Pick<Centre, 'queues'>} centre @param {string} id */
 export const queueName = ({queues}, id) => queues.find(({queue}) => queue === id)?.name ?? id
 /** @param {Pick<Centre, 'sites'>} centre @param {string} id */
@@ -95,7 +107,7 @@ export const findAgent = ({agents}, id) => agents.find(({agent}) => agent === id
 export const personName = (centre, id) => findAgent(centre, id)?.name ?? id
 /** Returns the queues that an agent serves now. @param {Agent} agent */
 export const servedQueues = ({queues, moved}) => (moved ? Object.keys(moved.queues) : queues)
-/** Returns an agent's time in the current state. @param {Centre} centre @param {Agent} agent */
+/** Returns an agent's time in the current state. @param {Pick<Centre, 'time'>} centre @param {Pick<Agent, 'since'>} agent */
 export const timeInState = ({time}, {since}) => (since ? Math.max(0, time - Date.parse(since)) : null)
 /** @param {Pick<Centre, 'queues'>} centre */
 export const queueOptions = ({queues}) => queues.map(({queue, name}) => ({value: queue, label: name}))

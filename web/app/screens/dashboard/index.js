@@ -1,11 +1,12 @@
 /** The supervisor's screen. It holds one live stream, and loads the view that the URL names. */
+
+import {badge, errorState, loadingState} from '../../components/widgets.js'
 import {h, patch} from '../../core/dom.js'
 import {formatInstant, timeZone} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {navigate} from '../../core/router.js'
 import {store} from '../../core/store.js'
-import {badge, errorState, loadingState} from '../../components/widgets.js'
-import {watchCentre} from './centre.js'
+import {quorumOf, watchCentre} from './centre.js'
 import {notices} from './notices.js'
 import * as overview from './overview/index.js'
 import {translateFragment} from './released-links.js'
@@ -38,7 +39,7 @@ const CLOCK = {weekday: 'short', day: 'numeric', month: 'short', hour: '2-digit'
 /** @param {HTMLElement} element @param {import('./centre.js').LiveCentre} live @param {AbortSignal} signal */
 function showLiveStatus(element, live, signal) {
   const render = () => {
-    const isLive = store.state.connection === 'online'
+    const isLive = store.state.connection === 'online' && (live.current.island || !quorumOf(live.current).isLost)
     patch(
       element,
       badge(isLive ? t('dashboard-live') : t('dashboard-not-live'), isLive ? 'good' : 'warn', {dot: true}),
@@ -60,7 +61,7 @@ function followReleasedLink() {
 
 /** @param {ScreenContext} context */
 export function mount({root, toolbar, signal, user, onLocation, setTitle}) {
-  const [status, controls] = [h('span', {class: 'row live-status'}), h('span', {class: 'row'})]
+  const [status, controls] = [h('span', {class: 'row live-status'}), h('div', {class: 'row dashboard-controls'})]
   toolbar.append(status, h('span', {class: 'grow'}), controls)
   const connected = watchCentre(signal)
   connected.then(live => signal.aborted || showLiveStatus(status, live, signal))

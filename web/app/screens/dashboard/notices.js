@@ -21,6 +21,11 @@ import {queueStatus, serviceLevel} from './queue-status.js'
 const queueOf = ({id}) => /^queue-\w+:(.+)$/.exec(id)?.[1]
 /** @param {Alarm} alarm */
 const alarmText = ({text, texts}) => nameOf({name: text, names: texts}).replace(/^./u, first => first.toUpperCase())
+/** Returns an alarm's consequences in the user's language. @param {Alarm} alarm */
+export const alarmMeaning = ({meaning, meanings}) => nameOf({name: meaning, names: meanings})
+/** @param {Pick<Site, 'state'>} site */
+export const siteTone = ({state}) =>
+  state === 'active' ? 'good' : state === 'lost' || state === 'suspect' ? 'bad' : 'warn'
 
 /** @param {string} cause @param {Alarm[]} alarms */
 function describe(cause, alarms) {
@@ -39,7 +44,9 @@ function siteNotice(site, sites, all) {
   const active = sites.filter(({state}) => state === 'active').map(({name}) => isolate(name))
   const cause = active.length ? t('status-notice-continues', {sites: active.join(', ')}) : ''
   const title = site.state === 'lost' ? t('status-notice-site-down', values) : t('status-notice-site-state', values)
-  return [{key: `site:${site.site}`, tone: isDown ? 'bad' : 'warn', title, detail: describe(cause, alarms), alarms, site}]
+  return [
+    {key: `site:${site.site}`, tone: isDown ? 'bad' : 'warn', title, detail: describe(cause, alarms), alarms, site},
+  ]
 }
 
 /** @param {Queue} queue @param {Alarm[]} all @returns {Notice[]} */
@@ -65,7 +72,7 @@ function queueNotice(queue, all) {
 export function notices({queues, sites, alarms}) {
   const known = [
     ...sites.flatMap(site => siteNotice(site, sites, alarms)),
-    ...queues.flatMap(queue => queueNotice(queue, alarms)),
+    ...[...queues].sort((one, other) => other.unserved - one.unserved).flatMap(queue => queueNotice(queue, alarms)),
   ]
   const others = alarms
     .filter(alarm => !queueOf(alarm) && !known.some(notice => notice.alarms.includes(alarm)))

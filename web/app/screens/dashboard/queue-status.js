@@ -56,3 +56,9 @@ export function queueStatus(queue) {
   const id = rate(queue)
   return {id, tone: TONES[id], label: t(`status-queue-${id}`), rank: Object.keys(TONES).indexOf(id)}
 }
+
+/** Returns the tone of a queue's waiting figures, if they are a concern. @param {Queue} queue */
+export function waitingTone(queue) {
+  const {tone} = queueStatus(queue)
+  return queue.waiting && (tone === 'bad' || tone === 'warn') ? tone : undefined
+}

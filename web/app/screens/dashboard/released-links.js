@@ -6,10 +6,13 @@ export function translateFragment(hash) {
   if (!view) return null
   const query = new URLSearchParams(text)
   const withQuery = (/** @type {string} */ path) => (text ? `${path}?${query}` : path)
-  const [queue, agent] = [query.get('queue'), query.get('agent')]
-  if (view === 'report') return withQuery('/reports')
+  const queue = query.get('queue')
+  if (view === 'report' || view === 'states') {
+    if (view === 'states') query.set('subject', 'states')
+    if (!query.has('time') && !query.has('from')) query.set('time', 'today')
+    return `/reports?${query}`
+  }
   if (view === 'contacts') return withQuery('/contacts')
   if (view === 'live') return queue ? `/floor/queues/${encodeURIComponent(queue)}` : '/floor'
-  if (view === 'states') return agent ? `/floor/agents/${encodeURIComponent(agent)}` : '/floor/agents'
   return view === 'team' || text ? withQuery('/floor/agents') : '/floor'
 }

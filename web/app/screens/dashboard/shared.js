@@ -1,9 +1,10 @@
 /** Small pieces that several views of the dashboard share. */
+
+import {select} from '../../components/field.js'
+import {badge} from '../../components/widgets.js'
 import {h} from '../../core/dom.js'
 import {t} from '../../core/i18n.js'
 import {setQuery} from '../../core/router.js'
-import {select} from '../../components/field.js'
-import {badge} from '../../components/widgets.js'
 import {agentStatus} from './agent-status.js'
 
 /** @param {string} path @param {Record<string, string | null | undefined>} query Empty values are omitted. */
@@ -26,20 +27,6 @@ export const ratio = (part, whole) => (whole ? part / whole : null)
 
 /** @template T @param {T[]} items @param {(item: T) => number} amountOf */
 export const sum = (items, amountOf) => items.reduce((total, item) => total + amountOf(item), 0)
-
-/**
- * Calls `refresh` now and `intervalMs` after each call has settled, except while the page is hidden.
- * Unlike `poll`, a failure does not mark the connection as lost: the caller shows it in place.
- * @param {() => Promise<unknown>} refresh Must not reject.
- * @param {number} intervalMs
- * @param {AbortSignal} signal
- */
-export async function repeat(refresh, intervalMs, signal) {
-  while (!signal.aborted) {
-    if (!document.hidden) await refresh()
-    await new Promise(resolve => setTimeout(resolve, document.hidden ? 1_000 : intervalMs))
-  }
-}
 
 /**
  * Builds a drop-down list that sets the query parameter `name`.

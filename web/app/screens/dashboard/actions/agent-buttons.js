@@ -1,6 +1,6 @@
+import {button} from '../../../components/widgets.js'
 import {h} from '../../../core/dom.js'
 import {t} from '../../../core/i18n.js'
-import {button} from '../../../components/widgets.js'
 import {canManageAgent} from '../scope.js'
 import {changeAgentState} from './agent-state.js'
 import {MONITOR_MODES, monitorAgent, monitorableContacts} from './monitor.js'

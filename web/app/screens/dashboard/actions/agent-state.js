@@ -1,8 +1,9 @@
 /** Sets an agent to available or not ready, or signs the agent out. */
-import {change} from '../../../core/api.js'
-import {t} from '../../../core/i18n.js'
+
 import {confirmPlan} from '../../../components/plan-dialog.js'
 import {toast} from '../../../components/toast.js'
+import {change} from '../../../core/api.js'
+import {t} from '../../../core/i18n.js'
 import {apiPath, formValue} from '../shared.js'
 import {radioGroup} from './choices.js'
 import {planList, preview} from './preview.js'

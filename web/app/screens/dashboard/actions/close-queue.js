@@ -1,11 +1,12 @@
 /** Closes a queue temporarily, overriding its opening hours, and reopens it. */
-import {change, get, now} from '../../../core/api.js'
-import {formatRecent, isolate} from '../../../core/format.js'
-import {t} from '../../../core/i18n.js'
+
 import {FieldError} from '../../../components/dialog.js'
 import {field} from '../../../components/field.js'
 import {confirmPlan} from '../../../components/plan-dialog.js'
 import {toast, toastError} from '../../../components/toast.js'
+import {change, get, now} from '../../../core/api.js'
+import {formatRecent, isolate} from '../../../core/format.js'
+import {t} from '../../../core/i18n.js'
 import {queueName} from '../centre.js'
 import {apiPath, formValue, sum} from '../shared.js'
 import {radioGroup} from './choices.js'
@@ -29,16 +30,23 @@ function describeArrivals(centre, own, effect) {
   const {queue, channels, fate} = effect
   let text = fate === 'reject' ? t('dashboard-plan-new-rejected') : t('dashboard-plan-new-callback')
   if (isAccepted(effect)) text = t('dashboard-plan-new-accepted')
-  else if (typeof fate !== 'string') text = t('dashboard-plan-new-overflow', {queue: isolate(queueName(centre, fate.queue))})
+  else if (typeof fate !== 'string')
+    text = t('dashboard-plan-new-overflow', {queue: isolate(queueName(centre, fate.queue))})
   const subjects = channels.map(channel => t(`dashboard-channel-${channel}`))
   if (queue !== own) subjects.unshift(isolate(queueName(centre, queue)))
   return subjects.length ? `${subjects.join(', ')}: ${text}` : text
 }
 
 /** @param {Names} centre @param {Pick<Queue, 'queue' | 'when_closed' | 'closed_until'>} closed @param {Preview} predicted */
-export function describeClosure(centre, {queue, when_closed: rule, closed_until: earlier}, {fates = [], newcomers = []}) {
+export function describeClosure(
+  centre,
+  {queue, when_closed: rule, closed_until: earlier},
+  {fates = [], newcomers = []},
+) {
   // Without a prediction, the queue's own rule is the best guess.
-  const arrivals = newcomers.some(it => it.queue === queue) ? newcomers : [{queue, channels: [], fate: rule}, ...newcomers]
+  const arrivals = newcomers.some(it => it.queue === queue)
+    ? newcomers
+    : [{queue, channels: [], fate: rule}, ...newcomers]
   const count = (/** @type {(state: string) => boolean} */ matches) =>
     sum(fates, it => (it.queue === queue && matches(it.state) ? it.contacts : 0))
   const [rejected, waiting] = [count(state => state === 'flushed'), count(state => WAITING_STATES.includes(state))]
@@ -108,7 +116,10 @@ export function closeQueue({live, signal}, queue) {
     async plan(form) {
       const predicted = await predict({close: {queue: queue.queue, until: previewEnd, flush: isFlush(form)}})
       const when = duration.describe(form)
-      return planList([...describeClosure(live.current, queue, predicted), when && t('dashboard-plan-closure-ends', {when})], predicted)
+      return planList(
+        [...describeClosure(live.current, queue, predicted), when && t('dashboard-plan-closure-ends', {when})],
+        predicted,
+      )
     },
     async apply({form, reason}) {
       const flush = isFlush(form)

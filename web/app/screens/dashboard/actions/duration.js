@@ -1,10 +1,11 @@
 /** The fields for how long an action lasts: a length of time, or until a time on the centre's clock. */
+
+import {FieldError} from '../../../components/dialog.js'
+import {field} from '../../../components/field.js'
 import {now} from '../../../core/api.js'
 import {h} from '../../../core/dom.js'
 import {addDays, dayOf, formatRecent, formatSpan, instantOf, timeZone} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
-import {FieldError} from '../../../components/dialog.js'
-import {field} from '../../../components/field.js'
 import {formValue} from '../shared.js'
 
 export const MINUTE_MS = 60_000

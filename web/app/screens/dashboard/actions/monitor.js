@@ -1,12 +1,13 @@
 /** Monitor, whisper and barge: the supervisor's phone rings and joins an agent's call. */
-import {change} from '../../../core/api.js'
-import {h} from '../../../core/dom.js'
-import {joinParts} from '../../../core/format.js'
-import {t} from '../../../core/i18n.js'
+
 import {FieldError} from '../../../components/dialog.js'
 import {field} from '../../../components/field.js'
 import {confirmPlan} from '../../../components/plan-dialog.js'
 import {toast} from '../../../components/toast.js'
+import {change} from '../../../core/api.js'
+import {h} from '../../../core/dom.js'
+import {joinParts} from '../../../core/format.js'
+import {t} from '../../../core/i18n.js'
 import {queueName, siteOptions} from '../centre.js'
 import {hasContact, isSupervisor} from '../scope.js'
 import {apiPath, formValue} from '../shared.js'
@@ -34,7 +35,11 @@ export function monitorAgent({live, user, signal}, agent, mode) {
     value: contact,
     label: joinParts([queueName(live.current, queue), contact]),
   }))
-  const modes = MONITOR_MODES.map(value => ({value, label: t(`dashboard-mode-${value}`), hint: t(`dashboard-heard-${value}`)}))
+  const modes = MONITOR_MODES.map(value => ({
+    value,
+    label: t(`dashboard-mode-${value}`),
+    hint: t(`dashboard-heard-${value}`),
+  }))
   // No site is preselected, because the same extension is another person's phone at another site.
   const sites = [{value: '', label: '–'}, ...siteOptions(live.current)]
   return confirmPlan({
@@ -46,7 +51,14 @@ export function monitorAgent({live, user, signal}, agent, mode) {
         'div',
         {class: 'field-pair'},
         field({label: t('dashboard-your-phone'), name: 'phone', value: last.phone ?? '', required: true}),
-        field({label: t('dashboard-phone-site'), name: 'site', type: 'select', options: sites, value: last.site ?? '', required: true}),
+        field({
+          label: t('dashboard-phone-site'),
+          name: 'site',
+          type: 'select',
+          options: sites,
+          value: last.site ?? '',
+          required: true,
+        }),
       ),
     ],
     submitLabel: t('dashboard-call-my-phone'),
@@ -56,7 +68,11 @@ export function monitorAgent({live, user, signal}, agent, mode) {
     async apply({form, reason}) {
       const phone = {phone: formValue(form, 'phone'), site: formValue(form, 'site')}
       try {
-        await change('POST', `${apiPath('contacts', formValue(form, 'contact'))}/listen`, {...phone, how: formValue(form, 'how'), reason})
+        await change('POST', `${apiPath('contacts', formValue(form, 'contact'))}/listen`, {
+          ...phone,
+          how: formValue(form, 'how'),
+          reason,
+        })
       } catch (error) {
         const {code = ''} = /** @type {{code?: string}} */ (error)
         throw UNREACHABLE_PHONE_CODES.includes(code) ? new FieldError('phone', t('dashboard-phone-unreachable')) : error

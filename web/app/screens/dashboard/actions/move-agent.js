@@ -1,12 +1,13 @@
 /** Moves an agent to other queues, temporarily or permanently, and ends a temporary move. */
-import {change, get} from '../../../core/api.js'
-import {h} from '../../../core/dom.js'
-import {formatRecent, isolate} from '../../../core/format.js'
-import {t} from '../../../core/i18n.js'
+
 import {FieldError} from '../../../components/dialog.js'
 import {field} from '../../../components/field.js'
 import {confirmPlan} from '../../../components/plan-dialog.js'
 import {toast, toastError} from '../../../components/toast.js'
+import {change, get} from '../../../core/api.js'
+import {h} from '../../../core/dom.js'
+import {formatRecent, isolate} from '../../../core/format.js'
+import {t} from '../../../core/i18n.js'
 import {queueName, siteOptions} from '../centre.js'
 import {hasQueue, managesPermanently} from '../scope.js'
 import {apiPath, formValue} from '../shared.js'
@@ -37,7 +38,10 @@ export async function endMove(id, reason) {
 export const undoMoves = agents => ({
   label: t('dashboard-undo'),
   run: () =>
-    Promise.all(agents.map(id => endMove(id, t('dashboard-undo-reason')))).then(() => toast(t('dashboard-undone')), toastError),
+    Promise.all(agents.map(id => endMove(id, t('dashboard-undo-reason')))).then(
+      () => toast(t('dashboard-undone')),
+      toastError,
+    ),
 })
 
 /** @param {Centre} centre @param {Record<string, number>} grades @param {import('./preview.js').Preview} predicted */
@@ -62,11 +66,22 @@ function placementFields({live, user}, agent, isPermanent) {
   const queues = live.current.queues
     .filter(({queue}) => allowed.hasQueue(queue))
     .map(({queue, name}) =>
-      field({label: name, name: GRADE_PREFIX + queue, type: 'select', options, value: String(start.queues[queue] ?? 0)}),
+      field({
+        label: name,
+        name: GRADE_PREFIX + queue,
+        type: 'select',
+        options,
+        value: String(start.queues[queue] ?? 0),
+      }),
     )
   const sites = siteOptions(live.current).filter(({value}) => allowed.hasSite(value))
   return [
-    h('fieldset', null, h('legend', {class: 'label'}, t('dashboard-queue-priorities')), h('div', {class: 'grade-grid'}, ...queues)),
+    h(
+      'fieldset',
+      null,
+      h('legend', {class: 'label'}, t('dashboard-queue-priorities')),
+      h('div', {class: 'grade-grid'}, ...queues),
+    ),
     field({label: t('dashboard-home-site'), name: 'site', type: 'select', options: sites, value: start.home_site}),
   ]
 }
@@ -86,7 +101,8 @@ export async function moveAgent(context, id) {
   let agent = await readAgent(id)
   // A supervisor who has only borrowed the agent cannot keep them.
   const canKeep =
-    managesPermanently(user.supervises, agent) || live.current.queues.some(({queue}) => hasQueue(user.supervises, queue))
+    managesPermanently(user.supervises, agent) ||
+    live.current.queues.some(({queue}) => hasQueue(user.supervises, queue))
   const duration = durationFields(MOVE_MINUTES, canKeep ? [{value: PERMANENT, label: t('dashboard-permanently')}] : [])
   const placement = h('div', {class: 'stack'}, ...placementFields(context, agent, false))
   let isPermanent = false

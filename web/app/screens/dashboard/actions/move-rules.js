@@ -21,11 +21,14 @@ export const startingPlacement = (agent, isPermanent) => (isPermanent ? null : a
  */
 export function moveChoices(scope, agent, isPermanent) {
   const isManager = isPermanent ? managesPermanently(scope, agent) : manages(scope, agent)
-  const known = isManager ? [usualPlacement(agent), startingPlacement(agent, false)] : [startingPlacement(agent, isPermanent)]
+  const known = isManager
+    ? [usualPlacement(agent), startingPlacement(agent, false)]
+    : [startingPlacement(agent, isPermanent)]
   return {
     hasQueue: (/** @type {string} */ queue) =>
       hasQueue(scope, queue) || (isManager && known.some(({queues}) => Object.hasOwn(queues, queue))),
-    hasSite: (/** @type {string} */ site) => (isManager && hasSite(scope, site)) || known.some(it => it.home_site === site),
+    hasSite: (/** @type {string} */ site) =>
+      (isManager && hasSite(scope, site)) || known.some(it => it.home_site === site),
   }
 }
 

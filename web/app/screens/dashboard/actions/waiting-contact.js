@@ -1,10 +1,11 @@
 /** Moves an unanswered contact to another queue, or rejects it. */
-import {change} from '../../../core/api.js'
-import {formatPhone, isolate} from '../../../core/format.js'
-import {t} from '../../../core/i18n.js'
+
 import {field} from '../../../components/field.js'
 import {confirmPlan} from '../../../components/plan-dialog.js'
 import {toast} from '../../../components/toast.js'
+import {change} from '../../../core/api.js'
+import {formatPhone, isolate} from '../../../core/format.js'
+import {t} from '../../../core/i18n.js'
 import {personName, queueName, queueOptions} from '../centre.js'
 import {hasQueue} from '../scope.js'
 import {apiPath, formValue} from '../shared.js'
@@ -45,26 +46,31 @@ export const eligibleQueues = ({queue: own, channel, waits_as: waitsAs}, queues)
   queues.filter(({queue, channels}) => queue !== own && channels.some(it => it === channel || it === waitsAs))
 
 /** @param {Centre} centre @param {LiveContact} contact */
-const withdrawnOffer = (centre, {agent}) => agent && t('dashboard-plan-offer-withdrawn', {name: isolate(personName(centre, agent))})
+const withdrawnOffer = (centre, {agent}) =>
+  agent && t('dashboard-plan-offer-withdrawn', {name: isolate(personName(centre, agent))})
 
 /** @param {Centre} centre @param {LiveContact} contact @param {string} target @param {import('./preview.js').Preview} predicted */
 export function describeContactMove(centre, contact, target, {fates = []}) {
   const effect = fates.find(({first}) => first.includes(contact.contact))
   if (!effect) return [withdrawnOffer(centre, contact)]
-  const isClosed = centre.queues.some(({queue, open}) => queue === target && !open)
+  const reached = centre.queues.find(({queue}) => queue === target && queue === effect.queue)
   return [
     effect.queue !== target && t('dashboard-plan-target-overflows'),
     t('dashboard-plan-waits-in', {queue: isolate(queueName(centre, effect.queue))}),
+    t('dashboard-plan-steps-restart'),
+    reached && t('dashboard-plan-target-load', {waiting: reached.waiting, available: reached.agents.free}),
     effect.state === 'offered' && t('dashboard-plan-offered', {count: 1}),
     withdrawnOffer(centre, contact),
-    effect.queue === target && isClosed && effect.callback && t('dashboard-plan-target-calls-back'),
+    reached?.open === false && effect.callback && t('dashboard-plan-target-calls-back'),
   ]
 }
 
 /** @param {import('../index.js').ActionContext} context @param {LiveContact} contact */
 export function moveContact({live, user, signal}, contact) {
   const [name, predict] = [customerLabel(contact), cached(preview)]
-  const queues = eligibleQueues(contact, live.current.queues).filter(({queue}) => hasQueue(user.supervises, queue))
+  // Live figures would keep changing the plan while it awaits confirmation.
+  const centre = live.current
+  const queues = eligibleQueues(contact, centre.queues).filter(({queue}) => hasQueue(user.supervises, queue))
   const options = [{value: '', label: '–'}, ...queueOptions({queues})]
   return confirmPlan({
     title: t('dashboard-move-named', {name}),
@@ -76,7 +82,7 @@ export function moveContact({live, user, signal}, contact) {
       const queue = formValue(form, 'queue')
       if (!queue) return planList([queues.length ? t('dashboard-plan-choose-queue') : t('dashboard-plan-no-queue')])
       const predicted = await predict({move: {contact: contact.contact, queue}})
-      return planList(describeContactMove(live.current, contact, queue, predicted), predicted)
+      return planList(describeContactMove(centre, contact, queue, predicted), predicted)
     },
     async apply({form, reason}) {
       await change('POST', `${apiPath('contacts', contact.contact)}/move`, {queue: formValue(form, 'queue'), reason})

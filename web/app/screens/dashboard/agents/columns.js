@@ -1,11 +1,11 @@
 /** The columns of the agent table. */
 import {stateTimeline} from '../../../charts/state-timeline.js'
+import {avatar} from '../../../components/widgets.js'
 import {h, icon} from '../../../core/dom.js'
 import {formatDuration, formatNumber, formatTime, isolate} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
-import {avatar} from '../../../components/widgets.js'
 import {agentButtons} from '../actions/agent-buttons.js'
-import {AGENT_GROUPS, agentGroup} from '../agent-status.js'
+import {AGENT_GROUPS, agentGroup, groupStatus} from '../agent-status.js'
 import {queueName, servedQueues, siteName, timeInState} from '../centre.js'
 import {agentBadge, drawerUrl} from '../shared.js'
 import {isLong} from './roster.js'
@@ -14,6 +14,20 @@ import {toSpans} from './state-history.js'
 /** @typedef {import('../centre.js').Agent} Agent */
 
 const TIMELINE_MS = 4 * 3_600_000
+
+/** Explains the colours of the timeline column. */
+export function timelineLegend() {
+  const others = /** @type {const} */ (['break', 'not-ready', 'missed', 'unreachable']).map(groupStatus)
+  const entries = [{tone: 'good', label: t('dashboard-ready-or-busy')}, ...others].map(({tone, label}) =>
+    h('li', null, h('i', {class: `dot is-${tone}`}), label),
+  )
+  return h(
+    'div',
+    {class: 'card__foot hide-sm'},
+    h('small', {class: 'push'}, `${t('dashboard-timeline')}:`),
+    h('ul', {class: 'legend'}, entries),
+  )
+}
 
 /**
  * @param {import('../index.js').ActionContext} context
@@ -25,12 +39,25 @@ export function agentColumns(context, histories) {
   /** @param {Agent} agent */
   const timeline = ({agent}) => {
     const to = live.current.time
-    return stateTimeline({from: to - TIMELINE_MS, to, spans: toSpans(live.current, histories.get(agent) ?? []), formatTime})
+    return stateTimeline({
+      from: to - TIMELINE_MS,
+      to,
+      spans: toSpans(live.current, histories.get(agent) ?? []),
+      formatTime,
+    })
   }
   /** @param {Agent} agent */
   const queues = agent => {
-    const names = servedQueues(agent).map(queue => isolate(queueName(live.current, queue))).join(', ')
-    const moved = agent.moved && h('span', {class: 'row toned is-accent', role: 'img', 'aria-label': t('dashboard-moved-marker')}, icon('transfer', 'icon--sm'))
+    const names = servedQueues(agent)
+      .map(queue => isolate(queueName(live.current, queue)))
+      .join(', ')
+    const moved =
+      agent.moved &&
+      h(
+        'span',
+        {class: 'row toned is-accent', role: 'img', 'aria-label': t('dashboard-moved-marker')},
+        icon('transfer', 'icon--sm'),
+      )
     return h('span', {class: 'row'}, moved, h('span', {class: 'truncate cell-text', title: names}, names || '–'))
   }
   const site = (/** @type {Agent} */ agent) => siteName(live.current, agent.site ?? agent.home_site)
@@ -42,14 +69,20 @@ export function agentColumns(context, histories) {
       header: true,
       sortBy: ({name}) => name,
       cell: ({agent, name}) =>
-        h('a', {class: 'row', href: drawerUrl('agents', agent)}, avatar(name), h('bdi', {class: 'truncate cell-text'}, name)),
+        h(
+          'a',
+          {class: 'row', href: drawerUrl('agents', agent)},
+          avatar(name),
+          h('bdi', {class: 'truncate cell-text'}, name),
+        ),
     },
     {
       id: 'team',
       label: t('dashboard-filter-team'),
       class: 'hide-sm',
       // Agents without a team come last, and so do offline agents within each team.
-      sortBy: ({teams, state, name}) => `${Number(!teams.length)} ${teams.join()} ${Number(state === 'offline')} ${name}`,
+      sortBy: ({teams, state, name}) =>
+        `${Number(!teams.length)} ${teams.join()} ${Number(state === 'offline')} ${name}`,
       cell: ({teams}) => h('span', {class: 'truncate cell-text'}, teams.join(', ') || '–'),
     },
     {
@@ -66,7 +99,13 @@ export function agentColumns(context, histories) {
       sortBy: elapsed,
       cell: agent => h('span', {class: isLong(live.current, agent) && 'toned is-warn'}, formatDuration(elapsed(agent))),
     },
-    {id: 'queues', label: t('dashboard-queues'), class: 'hide-md', sortBy: agent => servedQueues(agent).join(), cell: queues},
+    {
+      id: 'queues',
+      label: t('dashboard-queues'),
+      class: 'hide-md',
+      sortBy: agent => servedQueues(agent).join(),
+      cell: queues,
+    },
     {id: 'site', label: t('dashboard-filter-site'), class: 'hide-md', sortBy: site, cell: site},
     {
       id: 'handled',
@@ -77,6 +116,11 @@ export function agentColumns(context, histories) {
       cell: ({handled}) => formatNumber(handled),
     },
     {id: 'timeline', label: t('dashboard-timeline'), class: 'hide-sm timeline-cell', cell: timeline},
-    {id: 'actions', label: t('dashboard-actions'), class: 'hide-sm actions-cell', cell: agent => agentButtons(context, agent)},
+    {
+      id: 'actions',
+      label: t('dashboard-actions'),
+      class: 'hide-sm actions-cell',
+      cell: agent => agentButtons(context, agent),
+    },
   ]
 }

@@ -1,11 +1,11 @@
 /** An agent's details, today's states and the supervisor's actions. */
 import {stateTimeline, timelineAxis} from '../../../charts/state-timeline.js'
-import {h, patch} from '../../../core/dom.js'
-import {formatDuration, formatNumber, formatRecent, formatTime, isolate, joinParts} from '../../../core/format.js'
-import {t} from '../../../core/i18n.js'
 import {openDrawer} from '../../../components/dialog.js'
 import {toastError} from '../../../components/toast.js'
 import {avatar, button, emptyState} from '../../../components/widgets.js'
+import {h, patch} from '../../../core/dom.js'
+import {formatDuration, formatNumber, formatRecent, formatTime, isolate, joinParts} from '../../../core/format.js'
+import {t} from '../../../core/i18n.js'
 import {monitorButtons} from '../actions/agent-buttons.js'
 import {changeAgentState} from '../actions/agent-state.js'
 import {moveAgent, returnAgent} from '../actions/move-agent.js'
@@ -29,34 +29,59 @@ function agentFacts(centre, agent) {
   return factList([
     [t('dashboard-status'), h('span', {class: 'row'}, agentBadge(centre, agent), agent.state !== 'offline' && time)],
     [t('dashboard-set-by'), agent.set_by && personName(centre, agent.set_by)],
-    [t('dashboard-handling'), queueNames(centre, agent.contacts.map(({queue}) => queue))],
+    [
+      t('dashboard-handling'),
+      queueNames(
+        centre,
+        agent.contacts.map(({queue}) => queue),
+      ),
+    ],
     [t('dashboard-filter-team'), agent.teams.join(', ')],
     [t('dashboard-filter-site'), siteName(centre, agent.site ?? agent.home_site)],
     [t('dashboard-queues'), queueNames(centre, servedQueues(agent)) || '–'],
     [t('dashboard-moved-until'), moved?.until && formatRecent(Date.parse(moved.until))],
     [t('dashboard-usual-queues'), moved && queueNames(centre, agent.queues)],
-    [t('dashboard-handled-today'), handled !== null && h('a', {class: 'text-link', href: contactsUrl}, formatNumber(handled))],
+    [
+      t('dashboard-handled-today'),
+      handled !== null && h('a', {class: 'text-link', href: contactsUrl}, formatNumber(handled)),
+    ],
   ])
 }
 
-/** @param {Centre} centre @param {import('./state-history.js').StateRecord[] | undefined} records */
-function stateSection(centre, records) {
+/** @param {Centre} centre @param {import('./state-history.js').StateRecord[] | undefined} records @param {string} agent */
+function stateSection(centre, records, agent) {
   const spans = toSpans(centre, records ?? [])
   const axis = {from: spans[0]?.from ?? 0, to: centre.time, formatTime}
-  const items = spans.slice(-STATES_LISTED_MAX).reverse().map(({from, to, label, tone, setBy}) =>
-    h(
-      'li',
-      null,
-      h('i', {class: `dot is-${tone}`}),
-      h('span', {class: 'grow'}, joinParts([label, setBy && personName(centre, setBy)])),
-      h('small', {class: 'num'}, formatTime(from)),
-      h('span', {class: 'num state-length'}, formatDuration(Math.max(0, to - from))),
-    ),
-  )
+  const items = spans
+    .slice(-STATES_LISTED_MAX)
+    .reverse()
+    .map(({from, to, label, tone, setBy}) =>
+      h(
+        'li',
+        null,
+        h('i', {class: `dot is-${tone}`}),
+        h('span', {class: 'grow'}, joinParts([label, setBy && personName(centre, setBy)])),
+        h('small', {class: 'num'}, formatTime(from)),
+        h('span', {class: 'num state-length'}, formatDuration(Math.max(0, to - from))),
+      ),
+    )
   const content = spans.length
-    ? [h('div', {class: 'lines'}, stateTimeline({...axis, spans}), timelineAxis(axis)), h('ul', {class: 'list'}, ...items)]
+    ? [
+        h('div', {class: 'lines'}, stateTimeline({...axis, spans}), timelineAxis(axis)),
+        h('ul', {class: 'list'}, ...items),
+      ]
     : [h('p', {class: 'muted'}, records ? t('dashboard-not-signed-in-today') : t('charts-no-data'))]
-  return h('section', {class: 'stack'}, h('h3', null, t('dashboard-states-today')), ...content)
+  const report = h(
+    'a',
+    {class: 'link push', href: urlOf('/reports', {subject: 'states', time: 'today', agent})},
+    t('dashboard-state-report'),
+  )
+  return h(
+    'section',
+    {class: 'stack'},
+    h('div', {class: 'row'}, h('h3', null, t('dashboard-states-today')), report),
+    ...content,
+  )
 }
 
 /** @param {import('../index.js').ActionContext} context @param {Agent} agent */
@@ -66,8 +91,17 @@ function actions(context, agent) {
   return [
     agent.state !== 'offline' &&
       button(t('dashboard-change-status'), {key: 'status', small, onclick: () => changeAgentState(context, agent)}),
-    button(t('dashboard-move-to-queues'), {key: 'move', small, onclick: () => moveAgent(context, agent.agent).catch(toastError)}),
-    agent.moved && button(t('dashboard-end-move'), {key: 'return', small, onclick: () => returnAgent(context, agent.agent).catch(toastError)}),
+    button(t('dashboard-move-to-queues'), {
+      key: 'move',
+      small,
+      onclick: () => moveAgent(context, agent.agent).catch(toastError),
+    }),
+    agent.moved &&
+      button(t('dashboard-end-move'), {
+        key: 'return',
+        small,
+        onclick: () => returnAgent(context, agent.agent).catch(toastError),
+      }),
     monitorButtons(context, agent),
   ]
 }
@@ -86,7 +120,7 @@ export function openAgentDrawer(context, id) {
     patch(buttons, ...(agent ? actions(context, agent) : []))
     if (!agent) return patch(body, emptyState({icon: 'agents', title: t('dashboard-agent-not-found')}))
     histories.want([agent])
-    patch(body, agentFacts(centre, agent), stateSection(centre, histories.get(id)))
+    patch(body, agentFacts(centre, agent), stateSection(centre, histories.get(id), id))
   }
   live.watch(render, signal)
 }

@@ -1,18 +1,19 @@
 /** Agents by team, with filters and each agent's state timeline. */
 import {stateBar} from '../../../charts/bars.js'
+import {dataTable} from '../../../components/table.js'
+import {button, emptyState, searchBox} from '../../../components/widgets.js'
 import {h, patch} from '../../../core/dom.js'
 import {formatNumber} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
 import {setQuery} from '../../../core/router.js'
 import {addShortcut} from '../../../core/shortcuts.js'
-import {dataTable} from '../../../components/table.js'
-import {emptyState, searchBox} from '../../../components/widgets.js'
 import {AGENT_GROUPS, groupStatus} from '../agent-status.js'
 import {alarmBanners} from '../alarm-banners.js'
 import {queueOptions, siteOptions, teamsOf} from '../centre.js'
 import {routeDrawer} from '../drawer-route.js'
+import {exportAgents} from '../exports.js'
 import {queryFilter} from '../shared.js'
-import {agentColumns} from './columns.js'
+import {agentColumns, timelineLegend} from './columns.js'
 import {openAgentDrawer} from './drawer.js'
 import {countByGroup, filterAgents, groupByTeam} from './roster.js'
 import {StateHistories} from './state-history.js'
@@ -35,7 +36,11 @@ function teamTile(centre, team, members, isSelected) {
       onclick: () => setQuery({team}, {replace: true}),
     },
     h('b', {class: 'truncate'}, team ?? t('dashboard-all-agents')),
-    h('small', {class: 'num'}, t('dashboard-signed-in-of', {count: formatNumber(signedIn.length), total: formatNumber(members.length)})),
+    h(
+      'small',
+      {class: 'num'},
+      t('dashboard-signed-in-of', {count: formatNumber(signedIn.length), total: formatNumber(members.length)}),
+    ),
     stateBar(countByGroup(centre, signedIn)),
   )
 }
@@ -44,15 +49,26 @@ function teamTile(centre, team, members, isSelected) {
 function teamTiles(centre, query) {
   const selected = query.get('team')
   const teams = groupByTeam(centre.agents).slice(0, TEAM_TILES_MAX)
-  return [teamTile(centre, null, centre.agents, !selected), ...teams.map(([team, members]) => teamTile(centre, team, members, team === selected))]
+  return [
+    teamTile(centre, null, centre.agents, !selected),
+    ...teams.map(([team, members]) => teamTile(centre, team, members, team === selected)),
+  ]
 }
 
 /** @param {Centre} centre @param {URLSearchParams} query @param {number} count */
 const filterControls = (centre, query, count) => [
-  queryFilter('team', teamsOf(centre).map(team => ({value: team, label: team})), query),
+  queryFilter(
+    'team',
+    teamsOf(centre).map(team => ({value: team, label: team})),
+    query,
+  ),
   queryFilter('site', siteOptions(centre), query),
   queryFilter('queue', queueOptions(centre), query),
-  queryFilter('state', AGENT_GROUPS.map(group => ({value: group, label: groupStatus(group).label})), query),
+  queryFilter(
+    'state',
+    AGENT_GROUPS.map(group => ({value: group, label: groupStatus(group).label})),
+    query,
+  ),
   h('small', {class: 'num push'}, t('dashboard-agent-count', {count})),
 ]
 
@@ -68,7 +84,7 @@ function visibleAgents(table, agents) {
 
 /** @param {import('../index.js').ViewContext} context */
 export function mount(context) {
-  const {root, live, signal, onLocation} = context
+  const {root, controls, live, signal, onLocation} = context
   const histories = new StateHistories(render, signal)
   const table = dataTable({
     label: t('dashboard-view-agents'),
@@ -81,7 +97,8 @@ export function mount(context) {
   })
   const search = searchBox({
     label: t('dashboard-search-agents'),
-    oninput: (/** @type {Event} */ event) => setQuery({text: /** @type {HTMLInputElement} */ (event.target).value || null}, {replace: true}),
+    oninput: (/** @type {Event} */ event) =>
+      setQuery({text: /** @type {HTMLInputElement} */ (event.target).value || null}, {replace: true}),
     onkeydown: (/** @type {KeyboardEvent} */ event) => {
       if (event.key !== 'Enter') return
       event.preventDefault()
@@ -92,7 +109,17 @@ export function mount(context) {
   const teams = h('section', {class: 'stats team-tiles', 'aria-label': t('dashboard-teams')})
   const filters = h('div', {class: 'filters grow'})
   root.append(
-    h('div', {class: 'page'}, alarmBanners(context), teams, h('div', {class: 'filters'}, search, filters), h('div', {class: 'card card--table agent-card'}, table)),
+    h(
+      'div',
+      {class: 'page'},
+      alarmBanners(context),
+      teams,
+      h('div', {class: 'filters'}, search, filters),
+      h('div', {class: 'card card--table agent-card'}, table, timelineLegend()),
+    ),
+  )
+  controls.append(
+    button(t('dashboard-export'), {icon: 'download', onclick: () => exportAgents(live.current, table.sortedRows)}),
   )
   addShortcut({keys: '/', label: t('dashboard-search-agents'), run: () => input.focus(), signal})
   let query = new URLSearchParams()

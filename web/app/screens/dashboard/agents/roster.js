@@ -5,12 +5,18 @@ import {servedQueues} from '../centre.js'
 /** @typedef {import('../centre.js').Centre} Centre @typedef {import('../centre.js').Agent} Agent */
 
 /** Ignores case, accents and the kind of apostrophe. @param {string} text */
-const fold = text => text.normalize('NFD').replace(/[\p{M}'’ʼ]/gu, '').toLowerCase()
+const fold = text =>
+  text
+    .normalize('NFD')
+    .replace(/[\p{M}'’ʼ]/gu, '')
+    .toLowerCase()
 
 /** Applies the parameters `team`, `site`, `queue`, `state` and `text`. @param {Centre} centre @param {URLSearchParams} query */
 export function filterAgents({agents, sites}, query) {
   const [team, site, queue, state] = ['team', 'site', 'queue', 'state'].map(name => query.get(name))
-  const words = fold(query.get('text') ?? '').split(/\s+/).filter(Boolean)
+  const words = fold(query.get('text') ?? '')
+    .split(/\s+/)
+    .filter(Boolean)
   return agents.filter(
     agent =>
       (!team || agent.teams.includes(team)) &&

@@ -89,7 +89,11 @@ export class StateHistories {
     for (;;) {
       const agent = this.#wanted.find(it => this.#isStale(it))
       if (!agent || this.#signal.aborted) break
-      const entry = {records: this.get(agent.agent), presence: presenceOf(agent), expiry: performance.now() + LIFETIME_MS}
+      const entry = {
+        records: this.get(agent.agent),
+        presence: presenceOf(agent),
+        expiry: performance.now() + LIFETIME_MS,
+      }
       this.#entries.set(agent.agent, entry)
       try {
         entry.records = await readStates(agent.agent)

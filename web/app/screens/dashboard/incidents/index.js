@@ -1,10 +1,12 @@
 /** The list of incidents, and the route to one incident. */
+
+import {badge, button, card, emptyState, errorState, loadingState} from '../../../components/widgets.js'
 import {get} from '../../../core/api.js'
 import {h, patch} from '../../../core/dom.js'
 import {formatDuration} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
-import {badge, button, card, emptyState, errorState, loadingState} from '../../../components/widgets.js'
-import {plainTable, repeat} from '../shared.js'
+import {repeat} from '../repeat.js'
+import {plainTable} from '../shared.js'
 import {showIncident} from './detail.js'
 import {formatMoment, incidentTitle, incidentTone} from './wording.js'
 
@@ -52,7 +54,10 @@ function showList({live, signal}, page) {
     const none = emptyState({icon: 'shield', title: t('dashboard-no-incidents'), detail: t('dashboard-incidents-hint')})
     patch(
       page,
-      card({title: t('dashboard-incident-log'), subtitle: t('dashboard-newest-first')}, incidents.length ? incidentTable(live.current, incidents) : none),
+      card(
+        {title: t('dashboard-incident-log'), subtitle: t('dashboard-newest-first')},
+        incidents.length ? incidentTable(live.current, incidents) : none,
+      ),
       isIncomplete && h('small', null, t('dashboard-incident-incomplete')),
       after !== '' && h('div', null, button(t('dashboard-show-earlier'), {onclick: showEarlier})),
     )

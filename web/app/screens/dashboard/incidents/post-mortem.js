@@ -10,9 +10,13 @@ const escapeMarkdown = text => text.replace(/[\\`*_[\]<>|&~#]/g, '\\$&').replace
 
 /** @param {import('./wording.js').Names} centre @param {import('./wording.js').Report} report */
 export function postMortem(centre, report) {
-  const bullets = (/** @type {string[][]} */ pairs) => pairs.map(pair => `- ${escapeMarkdown(pair.join(': '))}`).join('\n')
+  const bullets = (/** @type {string[][]} */ pairs) =>
+    pairs.map(pair => `- ${escapeMarkdown(pair.join(': '))}`).join('\n')
   const section = (/** @type {string} */ title, /** @type {string} */ text) => (text ? `## ${title}\n\n${text}` : '')
-  const timeline = timelineEntries(centre, report).map(({at, text}) => [formatTime(Date.parse(at ?? ''), {seconds: true}), text])
+  const timeline = timelineEntries(centre, report).map(({at, text}) => [
+    formatTime(Date.parse(at ?? ''), {seconds: true}),
+    text,
+  ])
   const notes = report.notes.map(({at, author, text}) => [`${personName(centre, author)}, ${formatMoment(at)}`, text])
   const title = `${t('dashboard-incident-number', {id: String(report.id ?? '–')})}: ${incidentTitle(centre, report)}`
   const blocks = [

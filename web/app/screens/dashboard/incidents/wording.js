@@ -35,10 +35,14 @@ export const formatMoment = time => (time ? formatDateTime(Date.parse(time)) : '
 
 /** @param {Names} centre @param {Incident} incident */
 export const incidentTitle = (centre, {kind, sites, queues}) =>
-  t(`dashboard-incident-${kind}`, {sites: siteNames(centre, sites), queues: queues.map(queue => queueName(centre, queue)).join(', ')})
+  t(`dashboard-incident-${kind}`, {
+    sites: siteNames(centre, sites),
+    queues: queues.map(queue => queueName(centre, queue)).join(', '),
+  })
 
 /** @param {Incident} incident */
-export const incidentTone = ({state, severity}) => (state === 'resolved' ? 'good' : severity === 'critical' ? 'bad' : 'warn')
+export const incidentTone = ({state, severity}) =>
+  state === 'resolved' ? 'good' : severity === 'critical' ? 'bad' : 'warn'
 
 /** @param {Names} centre @param {Report} report */
 export function describeCause(centre, {analysis, state}) {
@@ -52,7 +56,10 @@ export function impactFigures({analysis}) {
   if (!impact) return []
   return [
     [t('dashboard-lowest-level'), formatPercent(impact.lowest_service_level)],
-    [t('dashboard-missed-target'), `${formatNumber(impact.offered - impact.answered_in_target)} / ${formatNumber(impact.offered)}`],
+    [
+      t('dashboard-missed-target'),
+      `${formatNumber(impact.offered - impact.answered_in_target)} / ${formatNumber(impact.offered)}`,
+    ],
     [t('dashboard-abandoned'), formatNumber(impact.abandoned)],
     [t('dashboard-dropped'), formatNumber(impact.lost)],
     [t('dashboard-longest-wait'), formatDuration(impact.longest_wait_ms)],
@@ -65,7 +72,10 @@ export function evidence({analysis}) {
   const [before, after] = [analysis?.baseline, analysis?.onset]
   if (!before || !after) return []
   return [
-    [t('dashboard-arrivals'), `${formatNumber(before.arrivals_per_minute, 1)} → ${formatNumber(after.arrivals_per_minute, 1)}`],
+    [
+      t('dashboard-arrivals'),
+      `${formatNumber(before.arrivals_per_minute, 1)} → ${formatNumber(after.arrivals_per_minute, 1)}`,
+    ],
     [t('dashboard-aht'), `${formatDuration(before.aht_ms)} → ${formatDuration(after.aht_ms)}`],
     [t('dashboard-agents-on-duty'), `${formatNumber(before.agents)} → ${formatNumber(after.agents)}`],
     [t('dashboard-service-level'), `${formatPercent(before.service_level)} → ${formatPercent(after.service_level)}`],
@@ -78,12 +88,19 @@ export function timelineEntries(centre, {timeline, changes}) {
     const tone = EVENT_TONES[kind]
     const name = kind.startsWith('breach') ? queueName(centre, subject ?? '') : siteName(centre, subject ?? '')
     // A later release may report other kinds.
-    const text = tone ? t(`dashboard-event-${kind}`, {name, length: formatDuration(length), contacts: contacts ?? 0}) : kind
+    const text = tone
+      ? t(`dashboard-event-${kind}`, {name, length: formatDuration(length), contacts: contacts ?? 0})
+      : kind
     return {at, text, tone: tone ?? 'neutral', isChange: false}
   })
   const actions = changes.map(({at, principal, command, subject, commands, reason, is_cause: isCause}) => {
     const action = `${personName(centre, principal)}: ${command} ${subject}${commands > 1 ? ` (+${commands - 1})` : ''}`
-    return {at, text: joinParts([action, reason, isCause && t('dashboard-likely-cause')]), tone: isCause ? 'warn' : 'neutral', isChange: true}
+    return {
+      at,
+      text: joinParts([action, reason, isCause && t('dashboard-likely-cause')]),
+      tone: isCause ? 'warn' : 'neutral',
+      isChange: true,
+    }
   })
   return [...events, ...actions].sort((one, other) => Date.parse(one.at ?? '') - Date.parse(other.at ?? ''))
 }

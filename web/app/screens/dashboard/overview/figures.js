@@ -17,14 +17,18 @@ const INTERVALS_MIN = 8
 export function keyFigures(counters) {
   const offered = sum(counters, it => it.offered)
   const answered = sum(counters, it => it.answered)
-  const [waitMs, handlingMs] = [sum(counters, it => it.wait_ms), sum(counters, it => it.talk_ms + it.hold_ms + it.wrap_up_ms)]
+  const [waitMs, handlingMs] = [
+    sum(counters, it => it.wait_ms),
+    sum(counters, it => it.talk_ms + it.hold_ms + it.wrap_up_ms),
+  ]
   const [inTarget, handled] = [sum(counters, it => it.answered_in_target), sum(counters, it => it.handled)]
   const lateAbandons = sum(counters, it => it.abandoned - it.short_abandons)
   return {
     offered,
     answered,
     abandoned: sum(counters, it => it.abandoned),
-    serviceLevel: ratio(inTarget, offered),
+    // Contacts that reached a closed queue do not count.
+    serviceLevel: ratio(inTarget, offered - sum(counters, it => it.closed)),
     abandonRate: ratio(lateAbandons, offered),
     asa: ratio(waitMs, answered),
     aht: ratio(handlingMs, handled),

@@ -1,7 +1,7 @@
 /** Today's intervals, last week's figures and the forecast. They change slowly, so they are polled. */
 import {get} from '../../../core/api.js'
 import {Store} from '../../../core/store.js'
-import {repeat} from '../shared.js'
+import {RETRY, repeat} from '../repeat.js'
 
 /**
  * @typedef {import('../../../api-types.js').ReportRow} ReportRow
@@ -24,13 +24,15 @@ export function watchHistory(signal) {
       history.set({totals: (await get('/v1/reports/queues', {compare_days: '7'}, {slow: true})).rows})
     } catch (error) {
       history.set({error, totals: []})
+      return RETRY
     }
   }
-  const readForecast = async () => {
-    // Scoped users and islands have no forecast, and the chart is complete without one.
-    const plan = await get('/v1/staffing-plan', {}, {slow: true}).catch(() => null)
-    history.set({forecast: plan?.history_days ? plan.rows : []})
-  }
+  const readForecast = () =>
+    get('/v1/staffing-plan', {}, {slow: true}).then(
+      plan => history.set({forecast: plan.history_days ? plan.rows : []}),
+      // Scoped users have no forecast, and the chart is complete without one.
+      ({status}) => (status >= 500 || status === 429) && RETRY,
+    )
   repeat(readReports, REPORT_INTERVAL_MS, signal)
   repeat(readForecast, FORECAST_INTERVAL_MS, signal)
   return history

@@ -1,9 +1,9 @@
 /** The row of key figures for today. */
 import {sparkline} from '../../../charts/sparkline.js'
+import {statTile} from '../../../components/widgets.js'
 import {h, icon} from '../../../core/dom.js'
 import {formatDuration, formatNumber, formatPercent, formatSpan} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
-import {statTile} from '../../../components/widgets.js'
 import {queueStatus} from '../queue-status.js'
 import {ratio, sum, urlOf} from '../shared.js'
 import {commonTarget, keyFigures} from './figures.js'
@@ -20,6 +20,8 @@ import {commonTarget, keyFigures} from './figures.js'
  */
 
 const TREND_INTERVALS = 12
+/** Beyond this factor, last week's volume is easier to read than a percentage. */
+const GROWTH_FACTOR_MAX = 4
 
 /**
  * Describes the change since last week. A rise is bad unless the figure `isNeutral`.
@@ -39,6 +41,13 @@ function comparison(value, before, format, isNeutral = false) {
     format(Math.abs(value - before)),
   )
   return h('span', {class: 'row kpi-note'}, delta, h('span', {class: 'truncate'}, t('dashboard-vs-last-week')))
+}
+
+/** @param {number} offered @param {number | undefined} before */
+function volumeComparison(offered, before) {
+  if (!before) return t('dashboard-today')
+  if (offered > GROWTH_FACTOR_MAX * before) return t('dashboard-last-week-was', {value: before})
+  return comparison(offered, before, count => formatPercent(count / before), true)
 }
 
 /** @param {KpiInputs['queues']} queues */
@@ -61,7 +70,6 @@ export function kpiTiles({centre, queues, queue, intervals, lastWeek, backlogs})
   const backlogTone = /** @type {const} */ (['bad', 'warn']).find(tone => tones.includes(tone))
   const longest = Math.max(0, ...queues.map(it => it.longest_wait_ms ?? 0))
   const points = (/** @type {number} */ share) => t('dashboard-points', {points: formatNumber(share * 100, 1)})
-  const growth = (/** @type {number} */ count) => formatPercent(count / (lastWeek?.offered ?? 1))
   const isBelowTarget = today.serviceLevel !== null && today.serviceLevel < (commonTarget(queues) ?? 0)
   return [
     statTile({
@@ -82,7 +90,7 @@ export function kpiTiles({centre, queues, queue, intervals, lastWeek, backlogs})
     statTile({
       label: t('dashboard-offered'),
       value: formatNumber(today.offered),
-      note: comparison(today.offered, lastWeek?.offered || null, growth, true),
+      note: volumeComparison(today.offered, lastWeek?.offered),
       // The running interval is incomplete, and would always look like a drop.
       chart: sparkline(recent.slice(0, -1).map(it => it.offered)),
       href: contacts('offered'),

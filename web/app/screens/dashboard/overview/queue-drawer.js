@@ -1,16 +1,20 @@
 /** A queue's details, with its waiting and active contacts. */
+
+import {openDrawer} from '../../../components/dialog.js'
+import {toastError} from '../../../components/toast.js'
+import {button, emptyState, errorState, loadingState} from '../../../components/widgets.js'
 import {get} from '../../../core/api.js'
 import {h, patch} from '../../../core/dom.js'
 import {formatDuration, formatNumber, formatPercent, formatRecent, formatSpan, joinParts} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
-import {openDrawer} from '../../../components/dialog.js'
-import {button, emptyState, errorState, loadingState} from '../../../components/widgets.js'
 import {closeQueue, reopenQueue} from '../actions/close-queue.js'
 import {customerLabel, isUnanswered, moveContact, rejectContact} from '../actions/waiting-contact.js'
 import {findAgent, personName, queueName} from '../centre.js'
+import {exportLiveContacts} from '../exports.js'
 import {serviceLevel} from '../queue-status.js'
+import {repeat} from '../repeat.js'
 import {canCloseQueue, hasContact, isSupervisor} from '../scope.js'
-import {factList, repeat, urlOf} from '../shared.js'
+import {factList, urlOf} from '../shared.js'
 import {queueBadge} from './queue-table.js'
 
 /** @typedef {import('../actions/waiting-contact.js').LiveContact} LiveContact */
@@ -25,14 +29,19 @@ function queueFacts(queue) {
     target &&
     t('dashboard-target-within', {target: formatPercent(target.percent / 100), threshold: formatSpan(target.within_ms)})
   const staffing = t('dashboard-queue-agents', {free: agents.free, busy: agents.busy, away: agents.not_ready})
-  const closure = closedUntil ? t('dashboard-closed-until', {time: formatRecent(Date.parse(closedUntil))}) : t('dashboard-outside-hours')
+  const closure = closedUntil
+    ? t('dashboard-closed-until', {time: formatRecent(Date.parse(closedUntil))})
+    : t('dashboard-outside-hours')
   return factList([
     [t('dashboard-status'), h('span', {class: 'row row--wrap'}, queueBadge(queue), !queue.open && closure)],
     [t('dashboard-rolling-level'), joinParts([formatPercent(serviceLevel(queue)), goal])],
     [t('dashboard-in-queue'), formatNumber(queue.waiting)],
     [t('dashboard-longest-wait'), formatDuration(queue.longest_wait_ms)],
     [t('dashboard-expected-wait'), formatDuration(queue.expected_wait_ms)],
-    [t('dashboard-view-agents'), h('a', {class: 'text-link', href: urlOf('/floor/agents', {queue: queue.queue})}, staffing)],
+    [
+      t('dashboard-view-agents'),
+      h('a', {class: 'text-link', href: urlOf('/floor/agents', {queue: queue.queue})}, staffing),
+    ],
   ])
 }
 
@@ -42,7 +51,12 @@ function contactItem(context, contact) {
   const name = customerLabel(contact)
   const age = formatDuration(Math.max(0, live.current.time - Date.parse(contact.arrived_at ?? '')))
   const agent = contact.agent && personName(live.current, contact.agent)
-  const details = joinParts([t(`dashboard-channel-${contact.channel}`), t(`dashboard-stage-${contact.state}`), age, agent])
+  const details = joinParts([
+    t(`dashboard-channel-${contact.channel}`),
+    t(`dashboard-stage-${contact.state}`),
+    age,
+    agent,
+  ])
   const isInScope = hasContact(user.supervises, contact.queue, findAgent(live.current, contact.agent))
   return h(
     'li',
@@ -81,7 +95,10 @@ function contactLists(context, {contacts, total}) {
     )
   return [
     section(t('dashboard-waiting-contacts'), contacts.filter(isUnanswered)),
-    section(t('dashboard-active-contacts'), contacts.filter(contact => !isUnanswered(contact))),
+    section(
+      t('dashboard-active-contacts'),
+      contacts.filter(contact => !isUnanswered(contact)),
+    ),
     total > contacts.length && h('small', null, t('dashboard-shown-of', {shown: contacts.length, total})),
   ]
 }
@@ -89,7 +106,11 @@ function contactLists(context, {contacts, total}) {
 /** @param {import('../drawer-route.js').DrawerContext} context @param {string} id */
 export function openQueueDrawer(context, id) {
   const {live, user, signal, onClose} = context
-  const [facts, lists, footer] = [h('div'), h('div', {class: 'stack'}, loadingState()), h('div', {class: 'row row--wrap grow'})]
+  const [facts, lists, footer] = [
+    h('div'),
+    h('div', {class: 'stack'}, loadingState()),
+    h('div', {class: 'row row--wrap grow'}),
+  ]
   openDrawer({title: queueName(live.current, id), body: [facts, lists], footer, onClose, signal})
   live.watch(centre => {
     const queue = centre.queues.find(it => it.queue === id)
@@ -98,7 +119,14 @@ export function openQueueDrawer(context, id) {
     patch(
       footer,
       canClose && button(t('dashboard-close-queue'), {icon: 'lock', onclick: () => closeQueue(context, queue)}),
-      canClose && !!queue.closed_until && button(t('dashboard-reopen-queue'), {kind: 'primary', onclick: () => reopenQueue(context, queue)}),
+      canClose &&
+        !!queue.closed_until &&
+        button(t('dashboard-reopen-queue'), {kind: 'primary', onclick: () => reopenQueue(context, queue)}),
+      button(t('dashboard-export'), {
+        key: 'export',
+        icon: 'download',
+        onclick: () => exportLiveContacts(centre, id).catch(toastError),
+      }),
       h('a', {class: 'link push', href: urlOf('/contacts', {queue: id})}, t('dashboard-closed-contacts')),
     )
   }, signal)

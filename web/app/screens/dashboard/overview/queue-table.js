@@ -1,11 +1,11 @@
 /** The table of queues, coloured by backlog and longest wait as well as by service level. */
 import {meter} from '../../../charts/bars.js'
+import {dataTable} from '../../../components/table.js'
+import {badge, emptyState} from '../../../components/widgets.js'
 import {h, icon} from '../../../core/dom.js'
 import {formatDuration, formatNumber, formatPercent} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
-import {dataTable} from '../../../components/table.js'
-import {badge, emptyState} from '../../../components/widgets.js'
-import {isBelowTarget, queueStatus, serviceLevel} from '../queue-status.js'
+import {isBelowTarget, queueStatus, serviceLevel, waitingTone} from '../queue-status.js'
 import {drawerUrl, urlOf} from '../shared.js'
 
 /** @typedef {import('../centre.js').Queue} Queue */
@@ -18,12 +18,6 @@ function channelIcon({channels}) {
   if (channels.includes('voice')) return 'phone'
   if (channels.includes('callback')) return 'callback'
   return channels.includes('email') ? 'mail' : 'chat'
-}
-
-/** Returns the tone of a queue's waiting figures, if they are a concern. @param {Queue} queue */
-function waitingTone(queue) {
-  const {tone} = queueStatus(queue)
-  return queue.waiting && (tone === 'bad' || tone === 'warn') ? tone : undefined
 }
 
 /** @param {string} text @param {string | false | undefined} tone */

@@ -1,20 +1,19 @@
 /** The cards beside the queues: agent states with a watch list, and the sites. */
 import {stateBar, stateLegend} from '../../../charts/bars.js'
+import {avatar, badge, card} from '../../../components/widgets.js'
 import {h, icon} from '../../../core/dom.js'
 import {formatDuration, formatNumber, joinParts} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
-import {avatar, badge, card} from '../../../components/widgets.js'
 import {agentButtons} from '../actions/agent-buttons.js'
-import {agentStatus} from '../agent-status.js'
+import {agentStatus, MAIN_GROUPS} from '../agent-status.js'
 import {countByGroup, isLong, watchList} from '../agents/roster.js'
-import {timeInState} from '../centre.js'
+import {quorumOf, timeInState} from '../centre.js'
+import {siteTone} from '../notices.js'
 import {urlOf} from '../shared.js'
 
 /** @typedef {import('../centre.js').Centre} Centre @typedef {import('../centre.js').Agent} Agent */
 
 const WATCHED_MAX = 4
-/** The groups that the legend lists even when they are empty. */
-const MAIN_GROUPS = ['on-contact', 'wrap-up', 'available', 'break']
 
 /** @param {import('../index.js').ActionContext} context @param {Agent} agent */
 function watchedAgent(context, agent) {
@@ -66,11 +65,13 @@ export function agentStatesCard(context, agents, queue) {
 }
 
 /** @param {Centre} centre @param {Centre['sites'][number]} site */
-function siteItem({nodes}, {site, name, state, agents}) {
+function siteItem({nodes}, {site, name, state: recorded, agents}) {
   const own = nodes.filter(node => node.site === site)
   const up = own.filter(node => node.up).length
-  const health = up === own.length ? t('dashboard-nodes', {count: up}) : t('dashboard-nodes-up', {up, total: own.length})
-  const tone = state === 'active' ? 'good' : state === 'lost' || state === 'suspect' ? 'bad' : 'warn'
+  // Without a quorum, the cluster cannot record that a site has failed.
+  const state = recorded === 'active' && own.length && !up ? 'suspect' : recorded
+  const health =
+    up === own.length ? t('dashboard-nodes', {count: up}) : t('dashboard-nodes-up', {up, total: own.length})
   const count = agents.free + agents.busy + agents.not_ready + agents.out_of_service
   return h(
     'li',
@@ -83,17 +84,17 @@ function siteItem({nodes}, {site, name, state, agents}) {
       h('small', null, joinParts([own.some(node => node.leader && node.up) && t('dashboard-leader'), health])),
     ),
     h('a', {class: 'num muted', href: urlOf('/floor/agents', {site})}, t('dashboard-agent-count', {count})),
-    badge(t(`status-site-${state}`), tone, {dot: true}),
+    badge(t(`status-site-${state}`), siteTone({state}), {dot: true}),
   )
 }
 
 /** @param {Centre} centre */
 export function sitesCard(centre) {
-  const voters = centre.nodes.filter(({voter}) => voter)
+  const quorum = quorumOf(centre)
   return card(
     {
       title: t('dashboard-sites'),
-      subtitle: t('dashboard-quorum', {up: voters.filter(({up}) => up).length, total: voters.length}),
+      subtitle: quorum.isLost ? t('dashboard-no-quorum', quorum) : t('dashboard-quorum', quorum),
       actions: h('a', {class: 'link push', href: '/floor/incidents'}, t('dashboard-view-incidents')),
     },
     h(

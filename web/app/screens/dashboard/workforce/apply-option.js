@@ -1,11 +1,12 @@
 /** Reviews and applies one rebalancing option. */
-import {change, describeError, post} from '../../../core/api.js'
-import {h} from '../../../core/dom.js'
-import {isolate} from '../../../core/format.js'
-import {t} from '../../../core/i18n.js'
+
 import {FieldError} from '../../../components/dialog.js'
 import {confirmPlan} from '../../../components/plan-dialog.js'
 import {toast} from '../../../components/toast.js'
+import {change, describeError, get, post} from '../../../core/api.js'
+import {h} from '../../../core/dom.js'
+import {isolate} from '../../../core/format.js'
+import {t} from '../../../core/i18n.js'
 import {queueChanger} from '../actions/close-queue.js'
 import {durationFields} from '../actions/duration.js'
 import {MOVE_MINUTES, undoMoves} from '../actions/move-agent.js'
@@ -30,7 +31,12 @@ const assess = action => post('/v1/rebalancing/preview', action, {slow: true})
 const describeAssessment = (centre, {option: {verdict, effects}}) => [
   t('dashboard-plan-verdict', {verdict: t(`dashboard-verdict-${verdict}`)}),
   ...effects.map(({queue, before, after, agents_before: from, agents_after: to}) =>
-    t('dashboard-plan-effect', {queue: isolate(queueName(centre, queue)), levels: levelChange(before, after), from, to}),
+    t('dashboard-plan-effect', {
+      queue: isolate(queueName(centre, queue)),
+      levels: levelChange(before, after),
+      from,
+      to,
+    }),
   ),
 ]
 
@@ -38,7 +44,12 @@ const describeAssessment = (centre, {option: {verdict, effects}}) => [
 function agentChecklist(centre, ids) {
   const rows = ids.map(id => {
     const agent = findAgent(centre, id)
-    const box = h('label', {class: 'row'}, h('input', {type: 'checkbox', name: 'agent', value: id, checked: true}), agent?.name ?? id)
+    const box = h(
+      'label',
+      {class: 'row'},
+      h('input', {type: 'checkbox', name: 'agent', value: id, checked: true}),
+      agent?.name ?? id,
+    )
     if (!agent) return [box, '', '', '']
     const queues = servedQueues(agent).map(queue => isolate(queueName(centre, queue)))
     return [box, siteName(centre, agent.site ?? agent.home_site), agentBadge(centre, agent), queues.join(', ')]
@@ -117,12 +128,22 @@ function applyRerouting({live, signal}, option) {
   const target = live.current.queues.find(it => it.queue === queue)
   if (!target) return Promise.resolve(false)
   const [title, predict, send] = [optionTitle(live.current, option), cached(assess), queueChanger(target)]
+  const isOwnedByFile = get('/v1/config').then(
+    ({owners}) => owners.queue === 'file',
+    () => false,
+  )
   return confirmPlan({
     title,
     submitLabel: t('dashboard-change-routing'),
     reasonRequired: true,
     signal,
-    plan: async () => planList([...describeAssessment(live.current, await predict({action, queue, helper})), t('dashboard-plan-rerouting')]),
+    async plan() {
+      const effects = describeAssessment(live.current, await predict({action, queue, helper}))
+      return planList([
+        ...effects,
+        (await isOwnedByFile) ? t('dashboard-plan-rerouting-file') : t('dashboard-plan-rerouting'),
+      ])
+    },
     async apply({reason}) {
       await send('reroute', {helper, reason})
       toast(t('dashboard-option-applied'), {detail: title})
@@ -131,4 +152,5 @@ function applyRerouting({live, signal}, option) {
 }
 
 /** Resolves to whether the option was applied. @param {ActionContext} context @param {Option} option */
-export const applyOption = (context, option) => (option.agents.length ? applyMoves(context, option) : applyRerouting(context, option))
+export const applyOption = (context, option) =>
+  option.agents.length ? applyMoves(context, option) : applyRerouting(context, option)

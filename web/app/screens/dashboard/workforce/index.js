@@ -1,7 +1,8 @@
 /** Workforce management: rebalancing, the staffing plan and what-if. */
+
+import {tabs} from '../../../components/widgets.js'
 import {h, patch} from '../../../core/dom.js'
 import {t} from '../../../core/i18n.js'
-import {tabs} from '../../../components/widgets.js'
 import {mountRebalancing} from './rebalancing.js'
 import {mountStaffingPlan} from './staffing-plan.js'
 import {mountWhatIf} from './what-if.js'
@@ -19,7 +20,11 @@ export function mount({root, live, user, signal, onLocation}) {
   signal.addEventListener('abort', () => controller?.abort())
   onLocation(({segments: [name = ''], query}) => {
     const current = Object.hasOwn(TABS, name) ? name : 'rebalancing'
-    const links = Object.keys(TABS).map(id => ({label: t(`dashboard-tab-${id}`), href: `/floor/workforce/${id}`, current: id === current}))
+    const links = Object.keys(TABS).map(id => ({
+      label: t(`dashboard-tab-${id}`),
+      href: `/floor/workforce/${id}`,
+      current: id === current,
+    }))
     patch(subbar, tabs(t('dashboard-view-workforce'), links))
     controller?.abort()
     controller = new AbortController()

@@ -27,4 +27,5 @@ export function describeEffects(centre, {effects}) {
 }
 
 /** @param {Option} option */
-export const verdictTone = ({verdict, recommended}) => (recommended ? 'good' : verdict === 'harms-donor' ? 'bad' : 'neutral')
+export const verdictTone = ({verdict, recommended}) =>
+  recommended ? 'good' : verdict === 'harms-donor' ? 'bad' : 'neutral'

@@ -1,12 +1,22 @@
 /** Each queue's demand and capacity, and the options to rebalance them. */
+
+import {badge, button, card, emptyState, loadingState} from '../../../components/widgets.js'
 import {get} from '../../../core/api.js'
 import {h, icon, patch} from '../../../core/dom.js'
-import {formatDuration, formatNumber, formatPercent, formatSpan, formatTime, isolate, joinParts} from '../../../core/format.js'
+import {
+  formatDuration,
+  formatNumber,
+  formatPercent,
+  formatSpan,
+  formatTime,
+  isolate,
+  joinParts,
+} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
-import {badge, button, card, emptyState, loadingState} from '../../../components/widgets.js'
 import {queueName} from '../centre.js'
+import {repeat} from '../repeat.js'
 import {canRebalance} from '../scope.js'
-import {plainTable, repeat, sum, urlOf} from '../shared.js'
+import {plainTable, sum, urlOf} from '../shared.js'
 import {applyOption} from './apply-option.js'
 import {describeEffects, optionTitle, verdictTone} from './options.js'
 import {failureState, incompleteNotice} from './states.js'
@@ -30,7 +40,11 @@ function balanceCard(centre, {queues, horizon_ms: horizon}) {
   const level = (/** @type {number | null} */ value, /** @type {number} */ target) =>
     h('span', {class: value !== null && value < target && 'toned is-bad'}, formatPercent(value))
   const rows = queues.map(it => [
-    h('a', {class: 'text-link', href: urlOf('/floor/workforce/rebalancing', {queue: it.queue})}, queueName(centre, it.queue)),
+    h(
+      'a',
+      {class: 'text-link', href: urlOf('/floor/workforce/rebalancing', {queue: it.queue})},
+      queueName(centre, it.queue),
+    ),
     formatNumber(sum(it.sites, ({waiting}) => waiting)),
     formatNumber(it.arrivals_per_minute, 1),
     formatDuration(it.aht_ms),
@@ -44,7 +58,11 @@ function balanceCard(centre, {queues, horizon_ms: horizon}) {
   const title = t('dashboard-demand-capacity')
   return card(
     {title, subtitle: t('dashboard-horizon', {span: formatSpan(horizon)})},
-    plainTable(title, ids.map(id => t(`dashboard-${id}`)), rows),
+    plainTable(
+      title,
+      ids.map(id => t(`dashboard-${id}`)),
+      rows,
+    ),
   )
 }
 
@@ -63,17 +81,27 @@ export function mountRebalancing(context) {
       h('span', {class: `glyph is-${verdictTone(option)}`}, icon(option.agents.length ? 'agents' : 'transfer')),
       h('span', {class: 'lines grow'}, h('b', null, title), h('small', null, describeEffects(live.current, option))),
       badge(t(`dashboard-verdict-${option.verdict}`), verdictTone(option), {dot: true}),
-      canRebalance(user) && button(t('dashboard-review'), {kind, 'aria-label': `${t('dashboard-review')}: ${title}`, onclick: review}),
+      canRebalance(user) &&
+        button(t('dashboard-review'), {kind, 'aria-label': `${t('dashboard-review')}: ${title}`, onclick: review}),
     )
   }
 
   /** @param {Rebalancing} rebalancing */
   function optionsCard({queue, options, automatic, as_of: asOf}) {
-    const title = queue ? t('dashboard-options-for', {queue: isolate(queueName(live.current, queue))}) : t('dashboard-recommendations')
-    const subtitle = joinParts([t('dashboard-as-of', {time: formatTime(Date.parse(asOf), {seconds: true})}), automatic && t('dashboard-automatic-on')])
+    const title = queue
+      ? t('dashboard-options-for', {queue: isolate(queueName(live.current, queue))})
+      : t('dashboard-recommendations')
+    const subtitle = joinParts([
+      t('dashboard-as-of', {time: formatTime(Date.parse(asOf), {seconds: true})}),
+      automatic && t('dashboard-automatic-on'),
+    ])
     const none = queue
       ? emptyState({icon: 'info', title: t('dashboard-no-options')})
-      : emptyState({icon: 'check-circle', title: t('dashboard-all-on-target'), detail: t('dashboard-choose-queue-for-options')})
+      : emptyState({
+          icon: 'check-circle',
+          title: t('dashboard-all-on-target'),
+          detail: t('dashboard-choose-queue-for-options'),
+        })
     const list = h('div', {class: 'card__body card__body--list'}, h('ul', {class: 'list'}, ...options.map(optionItem)))
     return card({title, subtitle}, options.length ? list : none)
   }
@@ -81,7 +109,9 @@ export function mountRebalancing(context) {
   async function refresh() {
     try {
       /** @type {Rebalancing} */
-      const rebalancing = await get('/v1/rebalancing', query.has('queue') ? {queue: query.get('queue')} : {}, {slow: true})
+      const rebalancing = await get('/v1/rebalancing', query.has('queue') ? {queue: query.get('queue')} : {}, {
+        slow: true,
+      })
       patch(page, incompleteNotice(rebalancing), optionsCard(rebalancing), balanceCard(live.current, rebalancing))
     } catch (error) {
       patch(page, failureState(error, refresh))

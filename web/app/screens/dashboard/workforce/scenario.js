@@ -1,9 +1,10 @@
 /** The changes of a what-if scenario: their form fields, API form and wording. */
+
+import {FieldError} from '../../../components/dialog.js'
+import {field} from '../../../components/field.js'
 import {h} from '../../../core/dom.js'
 import {isolate, joinParts} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
-import {FieldError} from '../../../components/dialog.js'
-import {field} from '../../../components/field.js'
 import {queueName, queueOptions, siteName, siteOptions} from '../centre.js'
 
 /** @typedef {Record<string, string>} Values A change's form values. @typedef {import('../centre.js').Centre} Centre */
@@ -47,9 +48,16 @@ export function changeFields(centre, kind) {
     growth: () => field({...number, label: t('dashboard-growth'), name: 'percent', min: -100, max: 900, value: '20'}),
     share: () => field({...number, label: t('dashboard-skill-share'), name: 'percent', min: 1, max: 100, value: '20'}),
     site: () => field({label: t('dashboard-filter-site'), name: 'site', type: 'select', options: siteOptions(centre)}),
-    queue: () => field({label: t('dashboard-queue'), name: 'queue', type: 'select', options: [{value: '', label: t('dashboard-all-queue')}, ...queues]}),
+    queue: () =>
+      field({
+        label: t('dashboard-queue'),
+        name: 'queue',
+        type: 'select',
+        options: [{value: '', label: t('dashboard-all-queue')}, ...queues],
+      }),
     target: () => field({label: t('dashboard-queue'), name: 'queue', type: 'select', options: queues, required: true}),
-    other: () => field({label: t('dashboard-absorbed-queue'), name: 'other', type: 'select', options: queues, required: true}),
+    other: () =>
+      field({label: t('dashboard-absorbed-queue'), name: 'other', type: 'select', options: queues, required: true}),
     period: () => h('div', {class: 'field-pair'}, ...periodFields()),
   }
   return CHANGE_FIELDS[kind].flatMap(name => builders[name]?.() ?? [])

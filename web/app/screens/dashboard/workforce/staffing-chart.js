@@ -20,14 +20,40 @@ export function staffingChart(slots, summary) {
   ])
   const columns = slots.map(({from, required, present, isShort}, index) => {
     const x = (/** @type {number} */ share) => length((index + share) * width)
-    const label = {class: (index / stride) % 2 === 1 && 'c-minor', x: x(0.5), y: '100%', dy: 18, 'text-anchor': 'middle'}
+    const label = {
+      class: (index / stride) % 2 === 1 && 'c-minor',
+      x: x(0.5),
+      y: '100%',
+      dy: 18,
+      'text-anchor': 'middle',
+    }
     return svg(
       'g',
       null,
       svg('title', null, t('dashboard-slot', {time: formatTime(from), required, present: formatNumber(present, 1)})),
-      svg('rect', {class: isShort ? 'c-2' : 'c-1', x: x(0.17), width: length(0.66 * width), y: y(present), height: length(present / top)}),
+      isShort &&
+        svg('rect', {
+          class: 'c-shortfall',
+          x: x(0.17),
+          width: length(0.66 * width),
+          y: y(required),
+          height: length((required - present) / top),
+        }),
+      svg('rect', {
+        class: 'c-1',
+        x: x(0.17),
+        width: length(0.66 * width),
+        y: y(present),
+        height: length(present / top),
+      }),
       svg('line', {class: 'c-line', x1: x(0), x2: x(1), y1: y(required), y2: y(required)}),
-      svg('line', {class: 'c-line', x1: x(1), x2: x(1), y1: y(required), y2: y(slots[index + 1]?.required ?? required)}),
+      svg('line', {
+        class: 'c-line',
+        x1: x(1),
+        x2: x(1),
+        y1: y(required),
+        y2: y(slots[index + 1]?.required ?? required),
+      }),
       index % stride === 0 && svg('text', label, formatTime(from)),
     )
   })
@@ -45,7 +71,7 @@ export function staffingLegend() {
     'ul',
     {class: 'legend push'},
     entry('key', t('dashboard-present')),
-    entry('key key--2', t('dashboard-understaffed')),
+    entry('key key--shortfall', t('dashboard-understaffed')),
     entry('key key--line', t('dashboard-required')),
   )
 }

@@ -1,10 +1,11 @@
 /** The staffing plan: forecast contacts, and required and scheduled agents by half-hour. */
+
+import {field, validate} from '../../../components/field.js'
+import {card, emptyState, loadingState, statTile} from '../../../components/widgets.js'
 import {get, now} from '../../../core/api.js'
 import {h, patch} from '../../../core/dom.js'
 import {dayOf, formatNumber, formatPercent, formatTime, joinParts, timeZone} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
-import {field, validate} from '../../../components/field.js'
-import {card, emptyState, loadingState, statTile} from '../../../components/widgets.js'
 import {queueOptions} from '../centre.js'
 import {formValue, plainTable, ratio, sum} from '../shared.js'
 import {staffingChart, staffingLegend} from './staffing-chart.js'
@@ -13,7 +14,11 @@ import {failureState, incompleteNotice} from './states.js'
 /** @typedef {import('../../../api-types.js').StaffingPlan} StaffingPlan */
 
 /** Returns the service level of several rows, weighted by their contacts. @param {StaffingPlan['rows']} rows */
-const weightedLevel = rows => ratio(sum(rows, it => it.contacts * (it.service_level ?? 0)), sum(rows, it => it.contacts))
+const weightedLevel = rows =>
+  ratio(
+    sum(rows, it => it.contacts * (it.service_level ?? 0)),
+    sum(rows, it => it.contacts),
+  )
 
 /** Sums the queues of each half-hour. It is short if any of its queues would miss the target. @param {StaffingPlan['rows']} rows */
 export function halfHours(rows) {
@@ -37,13 +42,27 @@ function planView(plan) {
   if (!slots.length) return [emptyState({icon: 'calendar', title: t('dashboard-no-forecast')})]
   const peak = slots.reduce((most, slot) => (slot.required > most.required ? slot : most))
   const short = slots.filter(({isShort}) => isShort).length
-  const basis = plan.history_days ? t('dashboard-history-days', {count: plan.history_days}) : t('dashboard-current-rate')
-  const shrinkage = plan.presence === null ? t('dashboard-no-shrinkage') : t('dashboard-shrinkage-is', {share: formatPercent(1 - plan.presence)})
+  const basis = plan.history_days
+    ? t('dashboard-history-days', {count: plan.history_days})
+    : t('dashboard-current-rate')
+  const shrinkage =
+    plan.presence === null
+      ? t('dashboard-no-shrinkage')
+      : t('dashboard-shrinkage-is', {share: formatPercent(1 - plan.presence)})
   const tiles = [
-    statTile({label: t('dashboard-forecast-contacts'), value: formatNumber(Math.round(sum(slots, it => it.contacts))), note: basis}),
+    statTile({
+      label: t('dashboard-forecast-contacts'),
+      value: formatNumber(Math.round(sum(slots, it => it.contacts))),
+      note: basis,
+    }),
     statTile({label: t('dashboard-peak-required'), value: formatNumber(peak.required), note: formatTime(peak.from)}),
     statTile({label: t('dashboard-expected-level'), value: formatPercent(weightedLevel(plan.rows)), note: shrinkage}),
-    statTile({label: t('dashboard-short-intervals'), value: formatNumber(short), tone: short ? 'warn' : undefined, note: t('dashboard-of', {total: slots.length})}),
+    statTile({
+      label: t('dashboard-short-intervals'),
+      value: formatNumber(short),
+      tone: short ? 'warn' : undefined,
+      note: t('dashboard-of', {total: slots.length}),
+    }),
   ]
   const rows = slots.map(it => [
     formatTime(it.from),
@@ -53,7 +72,9 @@ function planView(plan) {
     formatNumber(it.present, 1),
     h('span', {class: it.isShort && 'toned is-warn'}, formatPercent(it.level)),
   ])
-  const headings = ['interval', 'forecast-contacts', 'required', 'scheduled', 'present', 'expected-level'].map(id => t(`dashboard-${id}`))
+  const headings = ['interval', 'forecast-contacts', 'required', 'scheduled', 'present', 'expected-level'].map(id =>
+    t(`dashboard-${id}`),
+  )
   const summary = t('dashboard-staffing-summary', {peak: peak.required, time: formatTime(peak.from), short})
   const subtitle = joinParts([t(`dashboard-shifts-${plan.shifts}`), timeZone()])
   return [
@@ -69,10 +90,22 @@ export function mountStaffingPlan({page, live}) {
   const queues = [{value: '', label: t('dashboard-all-queue')}, ...queueOptions(live.current)]
   const form = h(
     'form',
-    {class: 'filters planning-form', novalidate: true, onchange: load, onsubmit: (/** @type {Event} */ event) => event.preventDefault()},
+    {
+      class: 'filters planning-form',
+      novalidate: true,
+      onchange: load,
+      onsubmit: (/** @type {Event} */ event) => event.preventDefault(),
+    },
     field({label: t('dashboard-day'), name: 'date', type: 'date', value: dayOf(now()), required: true}),
     field({label: t('dashboard-queue'), name: 'queue', type: 'select', options: queues}),
-    field({label: t('dashboard-shrinkage'), name: 'shrinkage', type: 'number', min: 0, max: 90, placeholder: t('dashboard-learned')}),
+    field({
+      label: t('dashboard-shrinkage'),
+      name: 'shrinkage',
+      type: 'number',
+      min: 0,
+      max: 90,
+      placeholder: t('dashboard-learned'),
+    }),
   )
   const result = h('div', {class: 'stack'})
   page.append(form, result)
@@ -84,7 +117,9 @@ export function mountStaffingPlan({page, live}) {
     const query = {date, ...(queue ? {queue} : {}), ...(shrinkage ? {shrinkage: String(Number(shrinkage) / 100)} : {})}
     const request = ++latest
     patch(result, loadingState())
-    const view = await get('/v1/staffing-plan', query, {slow: true}).then(planView, error => [failureState(error, load)])
+    const view = await get('/v1/staffing-plan', query, {slow: true}).then(planView, error => [
+      failureState(error, load),
+    ])
     if (request === latest) patch(result, ...view)
   }
   load()

@@ -1,7 +1,8 @@
 /** The failure and incompleteness notices of the workforce tabs. */
+
+import {emptyState, errorState} from '../../../components/widgets.js'
 import {h, icon} from '../../../core/dom.js'
 import {t} from '../../../core/i18n.js'
-import {emptyState, errorState} from '../../../components/widgets.js'
 
 /** @param {unknown} error @param {() => void} [retry] */
 export const failureState = (error, retry) =>

@@ -1,12 +1,22 @@
 /** What-if: simulates a past or a forecast day without and with changes. */
-import {now, post} from '../../../core/api.js'
-import {h, patch} from '../../../core/dom.js'
-import {addDays, dayOf, formatDuration, formatNumber, formatPercent, formatTime, joinParts, timeZone} from '../../../core/format.js'
-import {t} from '../../../core/i18n.js'
+
 import {FieldError, openDialog} from '../../../components/dialog.js'
 import {field, setFieldError, validate} from '../../../components/field.js'
 import {announce} from '../../../components/toast.js'
 import {button, card, emptyState, loadingState, statTile} from '../../../components/widgets.js'
+import {now, post} from '../../../core/api.js'
+import {h, patch} from '../../../core/dom.js'
+import {
+  addDays,
+  dayOf,
+  formatDuration,
+  formatNumber,
+  formatPercent,
+  formatTime,
+  joinParts,
+  timeZone,
+} from '../../../core/format.js'
+import {t} from '../../../core/i18n.js'
 import {queueName} from '../centre.js'
 import {plainTable} from '../shared.js'
 import {levelChange} from './options.js'
@@ -60,14 +70,41 @@ function resultView(centre, result) {
     h(
       'div',
       {class: 'stats'},
-      statTile({label: t('dashboard-service-level'), value: formatPercent(after.service_level), tone: changeTone(all), note: baseline(formatPercent(before.service_level))}),
-      statTile({label: t('dashboard-abandoned'), value: formatPercent(after.abandoned, 1), note: baseline(formatPercent(before.abandoned, 1))}),
-      statTile({label: t('dashboard-asa'), value: formatDuration(after.asa_ms), note: baseline(formatDuration(before.asa_ms))}),
-      statTile({label: t('dashboard-offered'), value: formatNumber(Math.round(after.contacts)), note: baseline(formatNumber(Math.round(before.contacts)))}),
+      statTile({
+        label: t('dashboard-service-level'),
+        value: formatPercent(after.service_level),
+        tone: changeTone(all),
+        note: baseline(formatPercent(before.service_level)),
+      }),
+      statTile({
+        label: t('dashboard-abandoned'),
+        value: formatPercent(after.abandoned, 1),
+        note: baseline(formatPercent(before.abandoned, 1)),
+      }),
+      statTile({
+        label: t('dashboard-asa'),
+        value: formatDuration(after.asa_ms),
+        note: baseline(formatDuration(before.asa_ms)),
+      }),
+      statTile({
+        label: t('dashboard-offered'),
+        value: formatNumber(Math.round(after.contacts)),
+        note: baseline(formatNumber(Math.round(before.contacts))),
+      }),
     ),
     h('small', null, basis),
-    comparisonCard(t('dashboard-by-queue'), t('dashboard-queue'), groups.filter(row => row.queue), row => queueName(centre, row.queue ?? '')),
-    comparisonCard(t('dashboard-by-hour'), t('dashboard-interval'), groups.filter(row => row.from_ms), row => formatTime(row.from_ms ?? 0)),
+    comparisonCard(
+      t('dashboard-by-queue'),
+      t('dashboard-queue'),
+      groups.filter(row => row.queue),
+      row => queueName(centre, row.queue ?? ''),
+    ),
+    comparisonCard(
+      t('dashboard-by-hour'),
+      t('dashboard-interval'),
+      groups.filter(row => row.from_ms),
+      row => formatTime(row.from_ms ?? 0),
+    ),
   ]
 }
 
@@ -93,12 +130,20 @@ export function mountWhatIf({page, live, signal}) {
         'li',
         null,
         h('span', {class: 'lines grow'}, h('b', null, item.title), h('small', null, item.detail)),
-        button(t('dashboard-remove-change', {change: item.title}), {icon: 'close', iconOnly: true, small: true, kind: 'ghost', onclick: remove}),
+        button(t('dashboard-remove-change', {change: item.title}), {
+          icon: 'close',
+          iconOnly: true,
+          small: true,
+          kind: 'ghost',
+          onclick: remove,
+        }),
       )
     })
     const kinds = /** @type {import('./scenario.js').ChangeKind[]} */ (Object.keys(CHANGE_FIELDS))
     const disabled = changes.length >= CHANGES_MAX
-    const adders = kinds.map(kind => button(t(`dashboard-change-${kind}`), {icon: 'plus', small: true, disabled, onclick: () => addChange(kind)}))
+    const adders = kinds.map(kind =>
+      button(t(`dashboard-change-${kind}`), {icon: 'plus', small: true, disabled, onclick: () => addChange(kind)}),
+    )
     patch(list, h('div', {class: 'row row--wrap'}, ...adders), items.length > 0 && h('ul', {class: 'list'}, ...items))
     resetResult()
   }
@@ -108,9 +153,18 @@ export function mountWhatIf({page, live, signal}) {
     const title = t(`dashboard-change-${kind}`)
     const onSubmit = (/** @type {HTMLFormElement} */ filled) => {
       const values = valuesOf(filled)
-      setChanges([...changes, {title, change: toChange(kind, values), detail: describeChange(live.current, kind, values)}])
+      setChanges([
+        ...changes,
+        {title, change: toChange(kind, values), detail: describeChange(live.current, kind, values)},
+      ])
     }
-    openDialog({title, body: changeFields(live.current, kind), submitLabel: t('dashboard-add-change'), onSubmit, signal})
+    openDialog({
+      title,
+      body: changeFields(live.current, kind),
+      submitLabel: t('dashboard-add-change'),
+      onSubmit,
+      signal,
+    })
   }
 
   /** @param {Event} event */
@@ -131,11 +185,23 @@ export function mountWhatIf({page, live, signal}) {
     }
   }
 
-  const day = field({label: t('dashboard-day'), name: 'date', type: 'date', value: addDays(dayOf(now()), 1), required: true})
+  const day = field({
+    label: t('dashboard-day'),
+    name: 'date',
+    type: 'date',
+    value: addDays(dayOf(now()), 1),
+    required: true,
+  })
   const form = h(
     'form',
     {class: 'card__body', novalidate: true, onsubmit: simulate, oninput: resetResult},
-    h('div', {class: 'filters planning-form'}, day, ...periodFields(), button(t('dashboard-simulate'), {kind: 'primary', type: 'submit'})),
+    h(
+      'div',
+      {class: 'filters planning-form'},
+      day,
+      ...periodFields(),
+      button(t('dashboard-simulate'), {kind: 'primary', type: 'submit'}),
+    ),
     list,
   )
   page.append(card({title: t('dashboard-scenario'), subtitle: t('dashboard-scenario-hint')}, form), result)
