@@ -39,7 +39,7 @@ export const badge = (text, tone, {dot} = {}) =>
 export function avatar(name, {large} = {}) {
   const hash = [...name].reduce((sum, letter) => sum + letter.charCodeAt(0), 0)
   const classes = ['avatar', large && 'avatar--lg', toneClass(AVATAR_TONES[hash % AVATAR_TONES.length])]
-  return h('span', {class: classes, 'aria-hidden': 'true'}, initials(name))
+  return h('span', {class: classes, 'aria-hidden': 'true', 'data-initials': initials(name)})
 }
 
 /** @param {{label: Child, value: Child, note?: Child, tone?: OptionalTone, href?: string | false | null, chart?: Child} & Record<string, any>} options */

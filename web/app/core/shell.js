@@ -16,7 +16,7 @@ import {watchForUpgrade} from './upgrade.js'
 
 /**
  * @typedef {import('../components/menu.js').MenuItem} MenuItem
- * @typedef {import('./router.js').NavEntry & {standalone?: boolean}} Destination
+ * @typedef {import('./router.js').NavEntry & {standalone?: boolean, atFoot?: boolean}} Destination
  * @typedef {import('./store.js').User} User
  */
 
@@ -36,10 +36,16 @@ export function addAccountItems(items, signal) {
   signal?.addEventListener('abort', () => accountItems.delete(items))
 }
 
-/** Returns the user's destinations, the standalone ones last. @returns {Destination[]} */
+/** Returns the user's destinations. A standalone one is first while open, and otherwise last. @returns {Destination[]} */
 function destinations() {
-  const all = routes.filter(canOpen).flatMap(({nav, standalone}) => nav.map(entry => ({...entry, standalone})))
-  const rank = (/** @type {Destination} */ {standalone, secondary}) => (standalone ? 2 : Number(secondary ?? 0))
+  const all = routes.filter(canOpen).flatMap(({nav, standalone, path}) => {
+    const atFoot = standalone && path !== location.pathname
+    return nav.map(entry => ({...entry, standalone, atFoot}))
+  })
+  const rank = (/** @type {Destination} */ {standalone, atFoot, secondary}) => {
+    if (standalone) return atFoot ? 2 : -1
+    return secondary ? 1 : 0
+  }
   return all.filter(canOpen).sort((one, other) => rank(one) - rank(other))
 }
 
@@ -59,14 +65,14 @@ const showHelp = () => import('../components/shortcut-help.js').then(module => m
 const itemContent = (name, label) => [icon(name), h('span', {class: 'sidebar__text truncate'}, label)]
 
 /** @param {Destination} destination @param {number} index */
-function navItem({href, label, icon: name, standalone}, index) {
+function navItem({href, label, icon: name, standalone, atFoot}, index) {
   const {alarms} = store.state
   const isCurrent = href === currentEntry()?.href
   return h(
     'a',
     {
       key: href,
-      class: ['nav__item', standalone && 'nav__item--foot', index >= PHONE_ITEMS_MAX && 'hide-sm'],
+      class: ['nav__item', atFoot && 'nav__item--foot', index >= PHONE_ITEMS_MAX && 'hide-sm'],
       href,
       target: targetOf(href),
       title: t(label),
@@ -137,7 +143,7 @@ function sidebarContent(user) {
     ),
     user.notice && h('small', {class: 'sidebar__notice'}, user.notice),
     menu({
-      label: t('account-menu', {name: user.name}),
+      label: t('account-menu', {name: role ? `${user.name}, ${t(`account-role-${role}`)}` : user.name}),
       class: 'account hide-sm',
       trigger: [
         avatar(user.name),
@@ -145,6 +151,7 @@ function sidebarContent(user) {
           'span',
           {class: 'lines sidebar__text'},
           h('b', {class: 'truncate'}, user.name),
+          ' ',
           role && h('small', null, t(`account-role-${role}`)),
         ),
       ],
