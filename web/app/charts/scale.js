@@ -6,7 +6,7 @@
 export const length = share => `${(100 * Math.min(1, Math.max(0, share || 0))).toFixed(2)}%`
 
 /** A count above this multiple of the upper quartile is an outlier. */
-const OUTLIER_FACTOR = 10
+const OUTLIER_FACTOR = 4
 
 /** Returns the largest count other than outliers, which would flatten all other bars. @param {number[]} counts */
 export function axisMaximum(counts) {

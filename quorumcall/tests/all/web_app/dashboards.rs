@@ -40,10 +40,11 @@ const WAKE_FROM_SLEEP: &str = "new MutationObserver(() => {
     }).observe(document.body, {subtree: true, characterData: true, childList: true})
     Date.now = (now => () => now() + 600_000)(Date.now)";
 
-/// Applies a part of `centre.toml`.
+/// Applies the fixture's `centre.toml` with `toml` appended.
 pub fn configure(centre: &WebFixture, toml: &str) {
     let file = centre.world.data_path("dashboard.toml");
-    fs::write(&file, toml).expect("writable");
+    let base = fs::read_to_string(centre.world.data_path("centre.toml")).expect("readable");
+    fs::write(&file, base + toml).expect("writable");
     let file = file.display().to_string();
     centre.world.must_run(&["apply", "-f", &file, "--yes", "--reason", "test"]);
 }
@@ -93,15 +94,16 @@ fn agent_sees_which_supervisor_changed_their_state() {
     olena.click("button", "Change status");
     olena.wait_for_all(&["The agent finishes the current contacts first"]);
     confirm(&olena, "training");
-    taras.wait_for_all(&["training", "olena"]);
+    taras.wait_for_all(&["Next: training"]);
     taras.click("button", "Decline");
+    taras.wait_for_all(&["Status set by olena."]);
     olena.wait_for_all(&["Set by", "training · olena"]);
 
     olena.click("button", "Change status");
     olena.click("radio", "Offline");
     olena.wait_for_all(&["The agent goes offline."]);
     confirm(&olena, "the shift is over");
-    centre.wait_for_resource("agents/taras", |agent| agent["state"] == "offline");
+    taras.wait_for_all(&["olena ended your session."]);
     olena.wait_for_script(
         "document.querySelector('[data-agent=taras]').dataset.state === 'offline'",
     );
@@ -323,6 +325,7 @@ fn every_screen_warns_of_unstaffed_queue() {
     for page in [&dashboard, &wallboard] {
         page.wait_for_script(&format!("!({is_unserved})"));
     }
+    wallboard.wait_for_script("document.querySelector('[data-group=on-contact] li') !== null");
 }
 
 #[test]

@@ -13,9 +13,9 @@ const SHORTEN_INTERVALS: &str =
 const ADVANCE_ONE_DAY: &str = "window.isOld = true
     performance.now = (now => () => now() + 86_400_000)(performance.now.bind(performance))";
 /// Script that supplies what a young test centre lacks: half an hour of history, and hundreds of
-/// agents in every state. Advancing the clock makes the page fetch the history immediately.
+/// agents in every state.
 const MOCK_BUSY_CENTRE: &str = "(() => {
-    const [now, send] = [performance.now.bind(performance), fetch]
+    const send = fetch
     const at = ago => new Date(Date.now() - ago).toISOString()
     const parcels = [{at: at(1_800_000), level: 0.5}, {at: at(0), level: 0.9}]
     const states = [['talking'], ['wrap-up'], ['ready'], ['unreachable'], ['not-ready'], ['not-ready', 'said'], ['not-ready', 'rona']]
@@ -27,8 +27,6 @@ const MOCK_BUSY_CENTRE: &str = "(() => {
         if (to.includes('/v1/curves')) return Response.json({queues: {parcels}})
         return to.includes('/v1/agents') ? Response.json({agents}) : send(to, how)
     }
-    performance.now = () => now() + 60_000
-    return true
 })()";
 /// Script that checks that no figure or label is cut off. Sizes are rounded.
 const NOTHING_IS_CLIPPED: &str = "[...document.querySelectorAll('.wall, .wall-queue, .wall-group')]
@@ -91,6 +89,7 @@ fn wallboard_shows_labelled_figures_and_warns_of_stale_data() {
     let gateway = start_gateway(&centre.world, "kyiv", &address, &address);
     let wallboard = centre.onboard("board", &gateway);
     wallboard.find("heading", "Queues");
+    wallboard.call("Page.addScriptToEvaluateOnNewDocument", json!({ "source": MOCK_BUSY_CENTRE }));
     wallboard.navigate(&format!("http://{address}/wall#queues=parcels"));
     for contact in ["parcel-1", "parcel-2"] {
         centre.enqueue_email(contact, "parcels", &json!({}));
@@ -98,7 +97,6 @@ fn wallboard_shows_labelled_figures_and_warns_of_stale_data() {
     wallboard.wait_for_script(TWO_ARE_WAITING);
     wallboard.wait_for_all(&["Parcels", "In queue", "Longest wait", "Service level", "Etc/GMT"]);
 
-    assert_eq!(wallboard.evaluate(MOCK_BUSY_CENTRE), true);
     wallboard.wait_for_script(
         "/^M.+L/.test(document.querySelector('.wall-trend__level').getAttribute('d'))",
     );

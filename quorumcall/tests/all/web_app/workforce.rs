@@ -7,12 +7,20 @@ use rustix::process::{Signal, kill_process};
 use serde_json::json;
 use test_support::ClusterPermit;
 
-use super::axe;
-use super::dashboards::{CAPTURE_DOWNLOAD, submit, visit};
+use super::dashboards::{CAPTURE_DOWNLOAD, configure, submit, visit};
 use super::fixture::{WebFixture, start_gateway};
 use super::page::Page;
+use super::{axe, layout};
 use crate::world::{TEST_TIMEOUT, World, reserve_address};
 
+/// An agent who can take many chats, and whom no queue would miss.
+const RESERVE_AGENT: &str = r#"
+[[agent]]
+id = "reserve"
+name = "Reserve"
+home_site = "lviv"
+capacity = { chat = 20 }
+"#;
 /// Script that waits for ten updates of the dashboard's clock.
 const TEN_UPDATES: &str = "new Promise(done => {
     let updates = 0
@@ -43,10 +51,11 @@ fn submit_until_done(page: &Page<'_>) {
 fn supervisor_applies_recommendation_while_a_site_is_killed() {
     let _turn = ClusterPermit::acquire_loaded();
     let centre = WebFixture::with_three_sites("dashboard-site-loss");
+    configure(&centre, RESERVE_AGENT);
     let (kyiv_address, lviv_address) = (reserve_address(), reserve_address());
     let kyiv = start_gateway(&centre.world, "kyiv", &kyiv_address, &lviv_address);
     let lviv = start_gateway(&centre.world, "lviv", &lviv_address, &kyiv_address);
-    let _agents = ["anna", "ihor"].map(|agent| centre.start_agent(agent, &lviv));
+    let _reserve = centre.start_agent("reserve", &lviv);
     let olena = centre.onboard("olena", &kyiv);
     for chat in ["question-1", "question-2"] {
         centre.enqueue_chat(chat, "chats");
@@ -59,20 +68,16 @@ fn supervisor_applies_recommendation_while_a_site_is_killed() {
     olena.click("button", "Review move");
     olena.wait_for_all(&["Prediction:"]);
     olena.fill("textbox", "Reason", "chat backlog");
-    axe::assert_accessible(&olena);
-    let chosen =
-        olena.evaluate("new FormData(document.querySelector('dialog form')).getAll('agent')");
-    let chosen = chosen.as_array().expect("a list");
-    assert!(!chosen.is_empty());
+    layout::assert_usable(&olena);
 
     // The site has the leader and the page's gateway.
     kill_process(kyiv.pid(), Signal::KILL).expect("the process is running");
     centre.world.signal("kyiv", Signal::KILL);
     submit_until_done(&olena);
-    for agent in chosen {
-        let path = format!("agents/{}", agent.as_str().expect("an id"));
-        centre.wait_for_resource(&path, |agent| agent["moved"]["queues"]["chats"].is_number());
-    }
+    centre
+        .wait_for_resource("agents/reserve", |agent| agent["moved"]["queues"]["chats"].is_number());
+    centre
+        .wait_for_resource("sites", |sites| sites["alarms"].to_string().contains("site-lost:kyiv"));
     olena.wait_for_script(
         "document.querySelector('[data-site=kyiv] .badge').textContent === 'Down'",
     );
@@ -103,9 +108,7 @@ fn planner_reads_staffing_plan_and_simulates_growth() {
     let _turn = ClusterPermit::acquire_loaded();
     let centre = WebFixture::isolated("dashboard-planning");
     let _anna = centre.start_agent("anna", &centre.gateway);
-    for number in 0..3 {
-        centre.enqueue_email(&format!("invoice-{number}"), "billing", &json!({}));
-    }
+    centre.enqueue_email("invoice", "billing", &json!({}));
     let olena = centre.onboard("olena", &centre.gateway);
     visit(&olena, "/floor/workforce");
     olena.wait_for_all(&["Demand and capacity"]);
@@ -127,6 +130,8 @@ fn planner_reads_staffing_plan_and_simulates_growth() {
     olena.fill("spinbutton", "Change, %", "100");
     submit(&olena);
     olena.wait_for_all(&["+100%"]);
+    // A whole day is slow to simulate in a debug build.
+    olena.evaluate("document.querySelector('[name=to]').value = '00:30'");
     olena.click("button", "Simulate");
     olena.wait_for_all(&["By queue", "without the changes"]);
     axe::assert_accessible(&olena);

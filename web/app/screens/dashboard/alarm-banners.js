@@ -4,16 +4,16 @@ import {openDialog} from '../../components/dialog.js'
 import {field} from '../../components/field.js'
 import {announce, toast, toastError} from '../../components/toast.js'
 import {button} from '../../components/widgets.js'
-import {change, get} from '../../core/api.js'
+import {change} from '../../core/api.js'
 import {h, icon, patch} from '../../core/dom.js'
 import {t} from '../../core/i18n.js'
 import {quorumOf} from './centre.js'
 import {alarmMeaning, notices} from './notices.js'
-import {RETRY, repeat} from './repeat.js'
-import {canRebalance, isOnDuty} from './scope.js'
+import {isOnDuty} from './scope.js'
 import {apiPath, formValue, urlOf} from './shared.js'
 import {applyOption} from './workforce/apply-option.js'
 import {describeEffects, optionTitle} from './workforce/options.js'
+import {watchRecommendations} from './workforce/recommendations.js'
 
 /**
  * @typedef {import('./notices.js').Notice} Notice
@@ -23,8 +23,6 @@ import {describeEffects, optionTitle} from './workforce/options.js'
 
 /** The collapsed list has the first banner, and further critical ones up to this total. */
 const SHOWN_MAX = 2
-/** A recommendation takes a node seconds to simulate, so it is reused for this long. */
-const RECOMMENDATION_LIFETIME_MS = 30_000
 const NOTE_LENGTH_MAX = 200
 /** The administration page that resolves an alarm, by the prefix of its id. */
 const ADMIN_PAGES = {webhook: 'webhooks', calendar: 'hours', 'api-key': 'keys'}
@@ -124,21 +122,18 @@ function noticeBanner(context, notice, option, toggle) {
 
 /** Builds the list of banners, which stays current until the context's signal is aborted. @param {ActionContext} context */
 export function alarmBanners(context) {
-  const {live, user, signal} = context
+  const {live, signal} = context
   const element = h('section', {class: 'stack alarm-banners', 'aria-label': t('dashboard-alarms')})
   let isExpanded = false
   /** @type {Set<string>} */
   let announced = new Set()
-  /** @type {{queue: string, option?: Option, expiry: number} | undefined} */
-  let advice
+  const recommendationFor = watchRecommendations(context)
 
   function render() {
     const all = notices(live.current)
     const fresh = all.filter(({key, tone}) => tone === 'bad' && !announced.has(key))
     if (fresh.length) announce(fresh.map(({title}) => title).join('. '))
     announced = new Set(all.filter(({tone}) => tone === 'bad').map(({key}) => key))
-    const optionFor = (/** @type {Notice} */ {queue}) =>
-      queue && queue.queue === advice?.queue ? advice.option : undefined
     const toggle = () => {
       isExpanded = !isExpanded
       render()
@@ -152,31 +147,12 @@ export function alarmBanners(context) {
       element,
       ...all
         .slice(0, isExpanded ? undefined : shown)
-        .map((notice, index) => noticeBanner(context, notice, optionFor(notice), index === 0 && more)),
+        .map((notice, index) =>
+          noticeBanner(context, notice, recommendationFor(notice.queue?.queue), index === 0 && more),
+        ),
     )
   }
 
-  async function refreshAdvice() {
-    const queue = notices(live.current).find(notice => notice.queue)?.queue?.queue
-    if (!queue || (queue === advice?.queue && performance.now() < advice.expiry)) return
-    // Without a recommendation, the banner leads to the agents instead.
-    const response = await get('/v1/rebalancing', {queue}, {slow: true}).catch(() => null)
-    if (!response) return RETRY
-    const option = response.options.find((/** @type {Option} */ it) => it.recommended)
-    advice = {queue, option, expiry: performance.now() + RECOMMENDATION_LIFETIME_MS}
-  }
-
-  live.watch(() => {
-    // A move makes the recommendation obsolete.
-    const isApplied =
-      advice?.option?.action === 'move' &&
-      live.current.agents.some(
-        ({agent, moved}) =>
-          moved && Object.hasOwn(moved.queues, advice?.queue ?? '') && advice?.option?.agents.includes(agent),
-      )
-    if (isApplied && advice) advice.option = undefined
-    render()
-  }, signal)
-  if (canRebalance(user)) repeat(refreshAdvice, 1_000, signal)
+  live.watch(render, signal)
   return element
 }

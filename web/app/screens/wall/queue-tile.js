@@ -8,6 +8,8 @@ import {TREND_HOURS, trendOf} from './feed.js'
 /** @typedef {import('./feed.js').Queue} Queue */
 
 const TREND_MS = TREND_HOURS * 3_600_000
+/** A shorter trend is only a dot, so the figures get its space. */
+const TREND_MIN_MS = 1_800_000
 
 /**
  * Returns the path of a trend in a 100 × 100 box. An interval without contacts breaks the line.
@@ -74,7 +76,7 @@ export function queueTile(queue, now) {
   const concern = waitingTone(queue)
   const level = id === 'closed' ? null : serviceLevel(queue)
   const points = trendOf(queue.queue)
-  const hasTrend = points.filter(point => point.level !== null).length > 1
+  const hasTrend = points.some(point => point.level !== null && now - Date.parse(point.at) >= TREND_MIN_MS)
   const isBelow = level !== null && isBelowTarget(queue)
   return h(
     'article',

@@ -1,4 +1,5 @@
 /** The row of key figures for today. */
+import {meter} from '../../../charts/bars.js'
 import {sparkline} from '../../../charts/sparkline.js'
 import {statTile} from '../../../components/widgets.js'
 import {h, icon} from '../../../core/dom.js'
@@ -69,7 +70,9 @@ export function kpiTiles({centre, queues, queue, intervals, lastWeek, backlogs})
   const tones = queues.filter(it => it.waiting).map(it => queueStatus(it).tone)
   const backlogTone = /** @type {const} */ (['bad', 'warn']).find(tone => tones.includes(tone))
   const longest = Math.max(0, ...queues.map(it => it.longest_wait_ms ?? 0))
-  const points = (/** @type {number} */ share) => t('dashboard-points', {points: formatNumber(share * 100, 1)})
+  const points = (/** @type {number} */ share) =>
+    t('dashboard-points', {points: formatNumber(share * 100, share < 0.1 ? 1 : 0)})
+  const occupancy = ratio(centre.handling_ms, centre.handling_ms + centre.available_ms)
   const isBelowTarget = today.serviceLevel !== null && today.serviceLevel < (commonTarget(queues) ?? 0)
   return [
     statTile({
@@ -118,7 +121,8 @@ export function kpiTiles({centre, queues, queue, intervals, lastWeek, backlogs})
     }),
     statTile({
       label: t('dashboard-occupancy'),
-      value: formatPercent(ratio(centre.handling_ms, centre.handling_ms + centre.available_ms)),
+      value: formatPercent(occupancy),
+      chart: occupancy !== null && meter(occupancy),
       note: t('dashboard-all-agents-today'),
       href: '/floor/agents',
     }),

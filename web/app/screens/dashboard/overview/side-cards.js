@@ -13,7 +13,7 @@ import {urlOf} from '../shared.js'
 
 /** @typedef {import('../centre.js').Centre} Centre @typedef {import('../centre.js').Agent} Agent */
 
-const WATCHED_MAX = 4
+const WATCHED_MAX = 5
 
 /** @param {import('../index.js').ActionContext} context @param {Agent} agent */
 function watchedAgent(context, agent) {
@@ -46,7 +46,7 @@ export function agentStatesCard(context, agents, queue) {
       title: t('dashboard-agent-states'),
       subtitle: t('dashboard-signed-in', {count: formatNumber(signedIn.length)}),
       actions: h('a', {class: 'link push', href: urlOf('/floor/agents', {queue})}, t('dashboard-all-agents')),
-      class: 'grow',
+      class: 'grow agent-states',
     },
     h(
       'div',

@@ -1,14 +1,17 @@
 /** The failure and incompleteness notices of the workforce tabs. */
 
-import {emptyState, errorState} from '../../../components/widgets.js'
+import {button, emptyState, errorState} from '../../../components/widgets.js'
 import {h, icon} from '../../../core/dom.js'
 import {t} from '../../../core/i18n.js'
 
 /** @param {unknown} error @param {() => void} [retry] */
-export const failureState = (error, retry) =>
-  /** @type {{status?: number}} */ (error).status === 403
-    ? emptyState({icon: 'lock', title: t('dashboard-needs-whole-centre')})
-    : errorState(error, retry)
+export function failureState(error, retry) {
+  const {status} = /** @type {{status?: number}} */ (error)
+  if (status === 403) return emptyState({icon: 'lock', title: t('dashboard-needs-whole-centre')})
+  if (status !== 504) return errorState(error, retry)
+  const action = retry ? button(t('action-retry'), {onclick: () => retry()}) : t('dashboard-shorten-period')
+  return emptyState({icon: 'clock', title: t('dashboard-simulation-timeout'), action})
+}
 
 /** @param {{incomplete: boolean}} response */
 export const incompleteNotice = ({incomplete}) =>
