@@ -136,7 +136,7 @@ export function openEditor(edition, options) {
       footer,
       h('span', {class: 'row grow'}, dot, t('admin-unsaved', {count})),
       button(t('admin-discard'), {disabled: !count, onclick: options.onDiscard}),
-      button(t('admin-review'), {kind: 'primary', type: 'submit', form: form.id, disabled: !count}),
+      button(t('admin-review'), {kind: 'primary', type: 'submit', form: 'admin-person', disabled: !count}),
     )
   }
 

@@ -196,7 +196,7 @@ export function openEditor(webhook, {queues, taken, signal, onClose}) {
     'div',
     {class: 'row grow'},
     webhook && button(t('admin-remove-webhook'), {onclick: () => finish(remove(webhook.webhook))}),
-    button(t('admin-review'), {kind: 'primary', class: 'push', type: 'submit', form: form.id}),
+    button(t('admin-review'), {kind: 'primary', class: 'push', type: 'submit', form: 'admin-webhook'}),
   )
   openDrawer({
     title: webhook?.webhook ?? t('admin-add-webhook'),
