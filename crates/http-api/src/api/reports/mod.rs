@@ -306,9 +306,11 @@ async fn list_closed_contacts(
     let wanted = records_request(&query)?;
     let (from_ms, to_ms) = context.resolve_period(Period::parse(&query)?).await?;
     let request = api::ListRecordsRequest { from_ms, to_ms, ..wanted };
+    // A search with few matches reads thousands of records for one page.
+    let client = context.client.clone().with_deadline(REPORT_TIMEOUT);
     let page = match query.parse_bool("export")? {
-        true => context.query(client::Export(request.clone())).await,
-        false => context.query(request.clone()).await,
+        true => client.ask_for(&context.key, client::Export(request.clone())).await,
+        false => client.ask_for(&context.key, request.clone()).await,
     };
     let page = page.map_err(|error| match error {
         // The other parameters were accepted for the first page, so `after` must be at fault.
