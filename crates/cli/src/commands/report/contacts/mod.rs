@@ -2,10 +2,10 @@
 
 mod number_suffix;
 
-use acd::text::Notes;
 use std::mem;
 
 use acd::ids::{AgentId, QueueId, SiteId};
+use acd::text::Notes;
 use acd::time::Millis;
 use clap::Args;
 use client::record::{Amendment, ClosedContact};
@@ -364,7 +364,6 @@ impl ContactRecords {
             ("recording", ColumnType::Text),
             ("attributes", ColumnType::Text),
             ("number", ColumnType::Text),
-            ("notes", ColumnType::Text),
         ];
         let interval = self.has_intervals.then_some(("from", ColumnType::Time));
         let cells = |recorded: &RecordRow| {
@@ -394,12 +393,13 @@ impl ContactRecords {
                 Cell::text(record.recording.as_deref()),
                 Cell::text(Some(attributes.join("; ")).filter(|text| !text.is_empty())),
                 Cell::text(recorded.number.as_deref()),
-                Cell::text(recorded.notes()),
             ];
             cells.extend(recorded.from_ms.map(Cell::Time));
+            cells.push(Cell::text(recorded.notes()));
             cells
         };
-        let columns = columns.into_iter().chain(interval);
+        // New columns go last, because scripts may select the others by position.
+        let columns = columns.into_iter().chain(interval).chain([("notes", ColumnType::Text)]);
         let columns = columns.map(|(name, kind)| Heading::new(name, kind)).collect();
         let rows = self.contacts.iter().map(cells).collect();
         Sheet {
