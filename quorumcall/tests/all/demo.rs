@@ -60,6 +60,12 @@ fn dir(name: &str) -> PathBuf {
     test_support::folder(env!("CARGO_TARGET_TMPDIR"), name)
 }
 
+/// Returns the web app's URL in the demo's output, without `http://`.
+fn web_app_address(output: &str) -> &str {
+    let (_, rest) = output.split_once("Take calls in a browser: http://").expect("a link");
+    rest.split_whitespace().next().expect("an address")
+}
+
 /// Answers a call through the demo's web app, as a browser would. `address` is the URL that the
 /// demo prints, without `http://`.
 fn take_a_call(address: &str) {
@@ -212,7 +218,10 @@ fn generated_history_is_labelled_reported_and_planned() {
     let _turn = ClusterPermit::acquire_loaded();
     let directory = dir("demo-history");
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
-    command.args(["demo", "--profile", "wan", "--agents", "20", "--history", "2"]);
+    command.args(["demo", "--profile", "wan"]);
+    if !web_app::demo::screenshots_enabled() {
+        command.args(["--agents", "20", "--history", "2"]);
+    }
     command.args(["--headless", "--duration", "5m", "--data"]).arg(&directory);
     let demo = command.stdout(Stdio::null()).stderr(Stdio::piped()).spawn();
     let mut demo = demo.expect("the binary starts");
@@ -221,19 +230,25 @@ fn generated_history_is_labelled_reported_and_planned() {
     while !printed.contains("is generated.") {
         assert!(stderr.read_line(&mut printed).expect("UTF-8") > 0, "the demo ended: {printed}");
     }
-    let identity = directory.join("cluster/operator.identity");
-    let run = |args: &[&str]| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
-        let output = command.arg("--identity").arg(&identity).args(args).output();
-        let output = output.expect("the binary starts");
-        assert!(output.status.success(), "{args:?}: {}", text(&output.stderr));
-        text(&output.stdout).to_owned()
-    };
+    let operator = Operator::at(directory.join("cluster/operator.identity"));
+    let run = |args: &[&str]| operator.run_ok(args);
     let csv = run(&["report", "contacts", "--from", "yesterday", "--to", "today", "--file", "-"]);
-    assert!(csv.lines().next().is_some_and(|heading| heading.ends_with(",notes")), "{csv}");
     assert!(csv.contains("generated=demo history") && csv.contains("the doorbell is broken."));
     let plan = run(&["plan", "yesterday"]);
     assert!(plan.to_lowercase().contains("billing"), "{plan}");
+    // Replaying two hours unchanged reproduces them, and agrees with the whole day's replay.
+    let replay = |hours: &[&str]| {
+        let json = run(&[&["plan", "yesterday", "--volume", "+0%", "-o", "json"], hours].concat());
+        let json: Value = serde_json::from_str(&json).expect("JSON");
+        json["rows"].as_array().expect("rows").clone()
+    };
+    let (part, day) = (replay(&["--hours", "10-12"]), replay(&[]));
+    let level = |kind: &str| part[0][kind]["service_level"].as_f64().expect("a service level");
+    assert!((level("before") - level("actual")).abs() < 0.1, "{}", part[0]);
+    let hour = part.last().expect("the second hour");
+    let same_hour = day.iter().find(|row| row["from_ms"] == hour["from_ms"]).expect("that hour");
+    assert_eq!(hour["before"]["contacts"], same_hour["before"]["contacts"]);
+    web_app::demo::browse_history(&directory, web_app_address(&printed));
 
     kill_process(Pid::from_child(&demo), Signal::INT).expect("the process is running");
     stderr.read_to_string(&mut printed).expect("UTF-8");
@@ -422,9 +437,7 @@ fn interactive_demo_covers_call_site_loss_and_partition() {
         let count = reading.and_then(|count| count.parse::<usize>().ok());
         count >= Some(10)
     });
-    let (_, address) =
-        screen.split_once("Take calls in a browser: http://").expect("a valid address");
-    let address = address.split_whitespace().next().expect("a valid address");
+    let address = web_app_address(&screen);
     web_app::demo::take_a_call(&directory, address);
     // An HTTP client does the same, or continues that call.
     take_a_call(address);

@@ -2,19 +2,54 @@
 
 use std::path::Path;
 
+use super::axe::assert_accessible;
 use super::browser::Browser;
-use super::page::{Page, screenshots_enabled};
-
-/// Script that checks whether a queue's chart has been drawn, which takes a few seconds.
-const IS_CHART_DRAWN: &str =
-    "[...document.querySelectorAll('path + path')].some(path => path.getAttribute('d'))";
+use super::page::Page;
+pub use super::page::screenshots_enabled;
 
 /// Answers a call in the demo's web app and checks the wallboard. `address` is the URL that the
 /// demo prints, without `http://`. Browser files are stored in `dir`.
 pub fn take_a_call(dir: &Path, address: &str) {
-    // A centre without a time zone uses UTC days.
     let browser = Browser::start(&dir.join("browser"), "UTC");
     let agent = Page::open(&browser, &format!("http://{address}"));
+    answer_next_call(&agent);
+    agent.open_tab(&format!("http://{address}/wall")).wait_for_all(&["Support", "On contact"]);
+}
+
+/// Checks that the reports show the generated history and label it, and takes the manual's
+/// screenshots if they are enabled. The parameters are those of [`take_a_call`].
+pub fn browse_history(dir: &Path, address: &str) {
+    let browser = Browser::start(&dir.join("browser"), "UTC");
+    let agent = Page::open(&browser, &format!("http://{address}"));
+    agent.find("button", "Go available");
+    let (host, _) = address.split_once('/').expect("a path");
+    let open = |name: &str, texts: &[&str]| {
+        let page = agent.open_tab(&format!("http://{host}/{name}"));
+        page.resize(1440, 900, 1);
+        page.wait_for_all(texts);
+        page.screenshot(name);
+        page
+    };
+    let reports = open("reports", &["is generated.", "Busiest interval:", "Peak:", "Complaint"]);
+    assert_accessible(&reports);
+    reports.click("link", "Complaint");
+    reports.wait_for_script("document.querySelector('.contacts__customer button').click() ?? true");
+    reports.wait_for_all(&["demo history", "refund", "Offered to an agent"]);
+    reports.screenshot("contacts");
+    drop(reports);
+
+    if screenshots_enabled() {
+        agent.resize(1440, 900, 1);
+        answer_next_call(&agent);
+        agent.fill("textbox", "Notes", "Wants a copy of the bill.");
+        agent.wait_for_all(&["Saved"]);
+        agent.screenshot("agent");
+        open("floor", &["Support", "Busiest interval:", "Forecast"]);
+        open("wall", &["Support", "On contact"]);
+    }
+}
+
+fn answer_next_call(agent: &Page<'_>) {
     agent.click("button", "Go available");
     // A customer may abandon just now, and some calls fail to connect. In either case, take the
     // next call.
@@ -29,25 +64,4 @@ pub fn take_a_call(dir: &Path, address: &str) {
         }
         shows("heading", "On call")
     });
-    agent.open_tab(&format!("http://{address}/wall")).wait_for_all(&["Support", "in conversation"]);
-    if screenshots_enabled() {
-        agent.fill("textbox", "Notes", "Wants a copy of the bill.");
-        save_screenshots(&agent, address);
-    }
-}
-
-/// Takes the web app screenshots for the user manual.
-fn save_screenshots(agent: &Page<'_>, address: &str) {
-    let keep = |page: &Page<'_>, name: &str| {
-        page.resize(1280, 720, 1);
-        page.screenshot(name);
-    };
-    keep(agent, "agent");
-    let (host, _) = address.split_once('/').expect("a path");
-    for name in ["floor", "wall"] {
-        let page = agent.open_tab(&format!("http://{host}/{name}"));
-        page.wait_for_all(&["Support", "in conversation"]);
-        page.wait_for_script(IS_CHART_DRAWN);
-        keep(&page, name);
-    }
 }

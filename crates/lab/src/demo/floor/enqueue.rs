@@ -5,10 +5,11 @@ use std::time::Duration;
 use prost::Message;
 use proto::stored::v1 as stored;
 
-use crate::demo::scenario::traffic::Customer;
+use crate::demo::scenario::traffic::{Customer, fake_name};
 
 /// Number of distinct customers per site, who call repeatedly.
 pub(super) const CUSTOMERS: u64 = 200;
+const PLANS: [&str; 3] = ["Fibre 100", "Fibre 500", "Mobile Unlimited"];
 
 /// Contact attribute read by the desktop: the talk time in milliseconds.
 pub(super) const TALK_MS: &str = "demo.talk-ms";
@@ -21,8 +22,14 @@ pub(super) const HOLD: &str = "demo.hold";
 
 pub(super) fn enqueue(contact: &str, from: String, customer: &Customer) -> stored::Enqueue {
     let ms = |duration: Duration| duration.as_millis().to_string();
+    let number = customer.number % CUSTOMERS;
+    let account = format!("A-{}", &from[from.len().saturating_sub(6)..]);
     let mut items = vec![
         attribute("from", from),
+        attribute("name", fake_name(number)),
+        attribute("account", account),
+        attribute("plan", PLANS[number as usize % PLANS.len()].to_owned()),
+        attribute("language", if customer.english { "English" } else { "Ukrainian" }.to_owned()),
         attribute(TALK_MS, ms(customer.talk)),
         attribute(WRAP_UP_MS, ms(customer.wrap_up)),
     ];

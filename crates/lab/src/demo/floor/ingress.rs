@@ -26,8 +26,7 @@ use super::reachability::Reachability;
 use crate::demo::scenario::plan::USER_AGENT_ID;
 use crate::demo::scenario::rng::Rng;
 use crate::demo::scenario::surge::SURGE_WAITING_MAX;
-use crate::demo::scenario::traffic::Customer;
-use crate::demo::scenario::traffic::fake_phone_number;
+use crate::demo::scenario::traffic::{Customer, fake_phone_number};
 use crate::demo::tracking::shared_state::{Phase, SharedState};
 
 /// The timeout of a simulated ingress's commands, long enough to span elections and node failures.

@@ -6,15 +6,16 @@ use super::day::Day;
 use crate::demo::scenario::rng::Rng;
 
 /// Mean contacts on each weekday, from Monday.
-const DAILY_CONTACTS: [f64; 7] = [250.0, 220.0, 205.0, 200.0, 185.0, 115.0, 85.0];
-/// Percentage of a day's contacts in each hour, with peaks before and after lunch.
+const DAILY_CONTACTS: [f64; 7] = [620.0, 570.0, 540.0, 520.0, 490.0, 330.0, 270.0];
+/// Percentage of a day's contacts in each hour, with peaks before and after lunch. Nights are busy
+/// enough for today's chart to have data whenever the demo starts.
 const HOURLY_PERCENT: [f64; 24] = [
-    0.6, 0.4, 0.3, 0.3, 0.3, 0.4, 0.8, 1.8, 4.6, 8.4, 10.6, 10.8, 8.4, 7.2, 8.8, 8.6, 7.2, 5.8,
-    4.6, 3.4, 2.5, 1.9, 1.4, 0.9,
+    2.0, 1.8, 1.6, 1.6, 1.7, 2.0, 2.5, 3.2, 5.0, 6.8, 7.8, 7.9, 6.6, 6.0, 6.9, 6.8, 6.0, 5.0, 4.3,
+    3.7, 3.2, 2.8, 2.5, 2.3,
 ];
 /// The day on which a billing error raises the volume, in days before today, and by how much.
-const SURGE: (u8, f64) = (4, 1.5);
-/// Distinct customers per site. About one contact in six is then a repeat within a week.
+const SURGE: (u8, f64) = (4, 1.4);
+/// Distinct customers per site, few enough for some contacts to be repeats.
 const CUSTOMERS: f64 = 700.0;
 const TALK_MAX: Millis = Millis::minutes(14);
 
@@ -93,8 +94,6 @@ const CONCLUSIONS: [(f64, Conclusion); 5] = [
         },
     ),
 ];
-const NAMES: [&str; 10] =
-    ["Olena", "Taras", "Iryna", "Andrii", "Sofiia", "Maksym", "Oksana", "Denys", "Marta", "Yurii"];
 
 /// One contact, as its customer and agent will conduct it.
 pub(super) struct Customer {
@@ -116,12 +115,6 @@ pub(super) struct Customer {
 impl Customer {
     pub fn is_chat(&self) -> bool {
         self.queue == "web"
-    }
-
-    /// Returns a fictitious name, which is the same for each of the customer's contacts.
-    pub fn name(&self) -> String {
-        let initial = char::from(b"BDHKLMPSTV"[(self.number / 10 % 10) as usize]);
-        format!("{} {initial}.", NAMES[self.number as usize % NAMES.len()])
     }
 }
 

@@ -20,7 +20,7 @@ use super::customers::{Customer, customers, seconds};
 use super::shifts::{Shift, shifts};
 use crate::demo::scenario::plan::{Agent, DESKTOPS, SITES, ingress_principal};
 use crate::demo::scenario::rng::Rng;
-use crate::demo::scenario::traffic::fake_phone_number;
+use crate::demo::scenario::traffic::{fake_name, fake_phone_number};
 
 /// How long before the end of a day the last customer arrives, so that conversations finish in it.
 const LAST_ARRIVAL_BEFORE_END: Millis = Millis::minutes(15);
@@ -160,7 +160,7 @@ impl Simulation {
     ) -> Result<(), Rejection> {
         let attributes = Attributes::default()
             .with_appended("from", &fake_phone_number(SITES[customer.site], customer.number))?
-            .with_appended("name", &customer.name())?
+            .with_appended("name", &fake_name(customer.number))?
             .with_appended("generated", "demo history")?;
         let channel = if customer.is_chat() { Channel::Chat } else { Channel::Voice };
         let queue = QueueId::new(customer.queue)?;

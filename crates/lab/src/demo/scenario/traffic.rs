@@ -167,6 +167,17 @@ pub fn fake_phone_number(site: &str, customer: u64) -> String {
     format!("+380{code}{:07}", customer * 7_919 % 1_000_000)
 }
 
+/// Returns a fictitious name, which is the same for each of a customer's contacts.
+pub fn fake_name(customer: u64) -> String {
+    const GIVEN: [&str; 10] = [
+        "Olena", "Taras", "Iryna", "Andrii", "Sofiia", "Maksym", "Oksana", "Denys", "Marta",
+        "Yurii",
+    ];
+    const FAMILY: [&str; 7] = ["Bondar", "Koval", "Lysenko", "Melnyk", "Moroz", "Savchuk", "Tkach"];
+    let at = customer as usize;
+    format!("{} {}", GIVEN[at % GIVEN.len()], FAMILY[at % FAMILY.len()])
+}
+
 fn pick(mut at: f64) -> ContactKind {
     for kind in KINDS {
         if at < kind.share {
