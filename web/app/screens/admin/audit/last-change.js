@@ -5,8 +5,8 @@ import {h, setText} from '../../../core/dom.js'
 import {formatRecent} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
 
-/** Enough entries to look past a few rejected commands. */
-const ENTRIES = 5
+/** Enough entries to look past rejected commands and the nodes' own. */
+const ENTRIES = 30
 
 /** @param {AbortSignal} signal */
 export function lastChangeLink(signal) {
@@ -15,7 +15,7 @@ export function lastChangeLink(signal) {
     // The open section reports an outage or a lack of permission.
     /** @type {import('./entries.js').AuditPage | null} */
     const page = await get('/v1/admin/audit', {category: 'change', limit: ENTRIES}, {slow: true}).catch(() => null)
-    const entry = page?.entries.find(entry => !entry.rejection)
+    const entry = page?.entries.find(entry => !entry.rejection && !entry.principal.startsWith('node-'))
     link.hidden = !entry
     if (entry) setText(link, t('admin-last-change', {time: formatRecent(entry.at), user: entry.principal}))
   }
