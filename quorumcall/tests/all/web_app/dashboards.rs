@@ -170,6 +170,14 @@ fn queue_closes_for_waiting_contacts_and_reopens() {
     confirm(&bohdan, "the next fair begins");
     assert_eq!(centre.get("queues/fairs")["open"], true);
     assert_audited(&centre, &["the fair is over", "the next fair begins"]);
+
+    assert_eq!(bohdan.evaluate(CAPTURE_DOWNLOAD), true);
+    bohdan.click("button", "Export queues");
+    bohdan.wait_for_script("/In queue[^]*Example fairs/.test(saved)");
+    bohdan.press("Ctrl+K");
+    bohdan.type_text("stand");
+    bohdan.press("Enter");
+    bohdan.wait_for_script("location.href.endsWith('/contacts?text=stand')");
 }
 
 #[test]

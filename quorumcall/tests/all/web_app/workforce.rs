@@ -69,6 +69,7 @@ fn supervisor_applies_recommendation_while_a_site_is_killed() {
     olena.wait_for_all(&["Prediction:"]);
     olena.fill("textbox", "Reason", "chat backlog");
     layout::assert_usable(&olena);
+    olena.screenshot("recommendation");
 
     // The site has the leader and the page's gateway.
     kill_process(kyiv.pid(), Signal::KILL).expect("the process is running");
@@ -104,15 +105,23 @@ fn supervisor_applies_recommendation_while_a_site_is_killed() {
 }
 
 #[test]
-fn planner_reads_staffing_plan_and_simulates_growth() {
+fn planner_overflows_queue_reads_staffing_plan_and_simulates_growth() {
     let _turn = ClusterPermit::acquire_loaded();
     let centre = WebFixture::isolated("dashboard-planning");
     let _anna = centre.start_agent("anna", &centre.gateway);
-    centre.enqueue_email("invoice", "billing", &json!({}));
+    centre.enqueue_chat("question", "chats");
     let olena = centre.onboard("olena", &centre.gateway);
-    visit(&olena, "/floor/workforce");
-    olena.wait_for_all(&["Demand and capacity"]);
+    visit(&olena, "/floor/workforce?queue=chats");
+    olena.wait_for_all(&["Demand and capacity", "Harms another queue"]);
+    layout::assert_usable(&olena);
+    olena.screenshot("rebalancing");
+    olena.click("button", "Overflow Chats to the agents of Billing");
+    olena.wait_for_all(&["Prediction:"]);
+    olena.fill("textbox", "Reason", "chat backlog");
     axe::assert_accessible(&olena);
+    submit(&olena);
+    olena.wait_for_script("document.querySelector('dialog:modal') === null");
+    centre.wait_for_resource("contacts/question", |contact| contact["agent"] == "anna");
 
     olena.click("link", "Staffing plan");
     olena.find("image", "Required and expected agents by half-hour");

@@ -10,6 +10,10 @@ import {TREND_HOURS, trendOf} from './feed.js'
 const TREND_MS = TREND_HOURS * 3_600_000
 /** A shorter trend is only a dot, so the figures get its space. */
 const TREND_MIN_MS = 1_800_000
+/** Longer texts are set in smaller type. */
+const NAME_LENGTH_MAX = 16
+const NUMBER_LENGTH_MAX = 4
+const DURATION_LENGTH_MAX = 5
 
 /**
  * Returns the path of a trend in a 100 × 100 box. An interval without contacts breaks the line.
@@ -64,7 +68,13 @@ const figure = (id, value, tone, marker) =>
     h('dt', null, t(`wall-figure-${id}`)),
     h(
       'dd',
-      {class: ['num', tone && `toned is-${tone}`, value.length > 5 && 'wall-queue__long']},
+      {
+        class: [
+          'num',
+          tone && `toned is-${tone}`,
+          value.length > (id === 'longest' ? DURATION_LENGTH_MAX : NUMBER_LENGTH_MAX) && 'wall-queue__long',
+        ],
+      },
       value,
       marker && h('small', null, marker),
     ),
@@ -86,7 +96,12 @@ export function queueTile(queue, now) {
       'data-queue': queue.queue,
       'data-status': id,
     },
-    h('header', null, h('h2', {class: 'truncate'}, queue.name), h('b', null, label)),
+    h(
+      'header',
+      null,
+      h('h2', {class: ['truncate', queue.name.length > NAME_LENGTH_MAX && 'wall-queue__long']}, queue.name),
+      h('b', null, label),
+    ),
     h(
       'dl',
       null,

@@ -114,7 +114,7 @@ export function mount(context) {
       {class: 'page'},
       alarmBanners(context),
       teams,
-      h('div', {class: 'filters'}, search, filters),
+      h('div', {class: 'filters agent-filters'}, search, filters),
       h('div', {class: 'card card--table agent-card'}, table, timelineLegend()),
     ),
   )
