@@ -1,10 +1,13 @@
 //! Event blocks, the unit of reading, checksumming and transfer to peers.
 
+use std::borrow::Cow;
 use std::mem::take;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use acd::codec::{encode_events, event_from_stored};
+use acd::event::{ContactEvent, Event};
+use acd::text::DtmfDigits;
 use acd::time::LogTime;
 use bytes::{Buf, BufMut, Bytes};
 use prost::Message;
@@ -186,7 +189,7 @@ impl BlockWriter {
             bytes.reserve(room + events.len() * EVENT_BYTES);
             // Encoding into a `Vec` cannot fail.
             let _ = head.encode(bytes);
-            encode_events(events, EVENTS_FIELD, bytes);
+            encode_events(&mask_dtmf(events), EVENTS_FIELD, bytes);
         });
     }
 
@@ -221,4 +224,18 @@ pub(super) fn encode_blocks<'a>(
     }
     all.push(writer.finish(*range.end()));
     all
+}
+
+/// Replaces DTMF digits, which may be a PIN, with `*`. The events keep their positions, because a
+/// watch can resume within an entry.
+fn mask_dtmf(events: &[Event]) -> Cow<'_, [Event]> {
+    let mut masked = Cow::Borrowed(events);
+    for (at, event) in events.iter().enumerate() {
+        if let Event::Contact { contact, what: ContactEvent::DtmfRequested { id, .. } } = event {
+            let digits = DtmfDigits::new("*").expect("`*` is a DTMF digit");
+            let what = ContactEvent::DtmfRequested { digits, id: *id };
+            masked.to_mut()[at] = Event::Contact { contact: contact.clone(), what };
+        }
+    }
+    masked
 }

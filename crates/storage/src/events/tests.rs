@@ -11,7 +11,7 @@ use acd::erasure::Erasures;
 use acd::event::ContactEvent;
 use acd::ids::{ContactId, PrincipalId, QueueId, SiteId};
 use acd::limits::CLUSTER_VERSION_MAX;
-use acd::text::Label;
+use acd::text::{DtmfDigits, Label};
 use proto::erased::hashed;
 
 use super::*;
@@ -84,6 +84,20 @@ fn events_are_read_in_order_from_any_cursor_across_restarts() {
     buffer_entries(&store, 1_501..=3_100);
     assert_eq!(read(&store, 10).unwrap(), (11..=3_100).collect::<Vec<_>>());
     assert_eq!(store.gaps(NOW), []);
+}
+
+#[test]
+fn dtmf_digits_are_not_written() {
+    let with_tones = |digits| {
+        let what = ContactEvent::DtmfRequested { digits: DtmfDigits::new(digits).unwrap(), id: 7 };
+        let tones = Event::Contact { contact: ContactId::new("call").unwrap(), what };
+        EntryEvents::of(1, NOW, vec![tones, entry(1).events[0].clone()]).unwrap()
+    };
+    let dir = tempfile::tempdir().unwrap();
+    let store = open(&dir, RETENTION);
+    store.buffer(&with_tones("7391#"));
+    store.write(1).unwrap();
+    assert_eq!(store.read_after(0).unwrap(), [with_tones("*")]);
 }
 
 #[test]
