@@ -112,7 +112,6 @@ agent-consult-conference = In conference with you and the customer
 
 ## Notes and disposition
 
-agent-notes-and-disposition = Notes and disposition
 agent-notes = Notes
 agent-notes-placeholder = Start typing. Colleagues see these notes too.
 agent-notes-saved = Saved
@@ -122,6 +121,7 @@ agent-notes-truncated = The notes are full, so the end was removed
 agent-disposition = Disposition
 agent-resolved = Resolved
 agent-complete = Complete
+agent-complete-hint = End the conversation to complete
 
 ## Customer
 
@@ -248,6 +248,7 @@ agent-target-slow = The search was slow. Check the list and press Enter again.
 ## Errors
 
 agent-error-unknown = No site responded. The action may have succeeded, so check before you repeat it.
+agent-error-not-loaded = This part of the workspace did not load. Reload the page; your contacts and notes are kept.
 agent-error-too-late = No site responded in time. The action was not performed.
 agent-error-stale-token = You no longer have this contact.
 agent-error-wrong-state = The contact’s current state does not allow this action.

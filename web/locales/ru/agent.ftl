@@ -112,7 +112,6 @@ agent-consult-conference = В конференции с вами и клиент
 
 ## Notes and disposition
 
-agent-notes-and-disposition = Заметки и результат
 agent-notes = Заметки
 agent-notes-placeholder = Начните писать. Эти заметки видят и коллеги.
 agent-notes-saved = Сохранено
@@ -122,6 +121,7 @@ agent-notes-truncated = Заметки заполнены, поэтому кон
 agent-disposition = Результат обращения
 agent-resolved = Вопрос закрыт
 agent-complete = Готово
+agent-complete-hint = Сначала завершите разговор
 
 ## Customer
 
@@ -248,6 +248,7 @@ agent-target-slow = Поиск занял много времени. Прове�
 ## Errors
 
 agent-error-unknown = Ни одна площадка не ответила. Действие могло выполниться, поэтому проверьте, прежде чем повторять.
+agent-error-not-loaded = Эта часть рабочего места не загрузилась. Обновите страницу: обращения и заметки сохранятся.
 agent-error-too-late = Ни одна площадка не ответила вовремя. Действие не выполнено.
 agent-error-stale-token = Это обращение уже не у вас.
 agent-error-wrong-state = Текущее состояние обращения не допускает этого действия.

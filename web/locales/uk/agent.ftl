@@ -112,7 +112,6 @@ agent-consult-conference = У конференції з вами та клієн
 
 ## Notes and disposition
 
-agent-notes-and-disposition = Нотатки й результат
 agent-notes = Нотатки
 agent-notes-placeholder = Почніть писати. Ці нотатки бачать і колеги.
 agent-notes-saved = Збережено
@@ -122,6 +121,7 @@ agent-notes-truncated = Нотатки заповнено, тому кінець
 agent-disposition = Результат звернення
 agent-resolved = Питання закрито
 agent-complete = Готово
+agent-complete-hint = Спочатку завершіть розмову
 
 ## Customer
 
@@ -248,6 +248,7 @@ agent-target-slow = Пошук тривав довго. Перевірте сп�
 ## Errors
 
 agent-error-unknown = Жоден майданчик не відповів. Дію могло бути виконано, тож перевірте, перш ніж повторювати.
+agent-error-not-loaded = Ця частина робочого місця не завантажилася. Оновіть сторінку: звернення та нотатки збережуться.
 agent-error-too-late = Жоден майданчик не відповів вчасно. Дію не виконано.
 agent-error-stale-token = Це звернення вже не у вас.
 agent-error-wrong-state = Поточний стан звернення не дозволяє цієї дії.

@@ -74,3 +74,13 @@ test('a manual page opens only through its link', () => {
   pop.open()
   assert.deepEqual(shown, ['a'])
 })
+
+test('a framed or missing page opens no window', () => {
+  openEmptyWindow()
+  for (const page of [null, {url: 'https://crm.example/', framed: true, by_hand: false}]) {
+    const pop = Object.assign(new CrmPop({isActive: true}), {page, frame: {}})
+    pop.update(null, true)
+    pop.onAnswer()
+  }
+  assert.deepEqual([shown, tabs], [[], []])
+})

@@ -4,6 +4,7 @@ import {h, icon} from '../../core/dom.js'
 import {formatDuration, formatPhone, joinParts} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {keyHint} from '../../core/shortcuts.js'
+import {lazy} from './lazy.js'
 import {
   addressOf,
   channelIcon,
@@ -33,8 +34,7 @@ export function stateTimer({session}, {contact, screenPop}, attributes) {
 }
 
 /** @param {Interaction} interaction @param {'consult' | 'transfer'} purpose */
-const chooseTarget = async (interaction, purpose) =>
-  (await import('./dialogs/target.js')).chooseTarget(interaction, purpose)
+const chooseTarget = async (interaction, purpose) => (await lazy.target()).chooseTarget(interaction, purpose)
 
 /** Lists the controls of a conversation. They keep their places from connecting to the end. @param {Interaction} interaction */
 function controlsOf(interaction) {
@@ -124,7 +124,8 @@ function conversationControls(workspace, interaction) {
         'aria-expanded': id === 'keypad' ? String(active) : null,
         disabled: !enabled,
         ...bind(key),
-        ...workspace.trigger(`${id} ${interaction.key}`, run),
+        // By label, so that Resume works even if the response to Hold is still on its way.
+        ...workspace.trigger(`${label} ${interaction.key}`, run),
       },
       icon(name),
       label,
@@ -248,7 +249,7 @@ export function callCard(workspace, interaction) {
       ),
       h(
         'div',
-        {class: 'row row--wrap'},
+        {class: 'row row--wrap call__state'},
         isRecording &&
           (interaction.saved.isPaused
             ? badge(t('agent-recording-paused'), 'neutral')

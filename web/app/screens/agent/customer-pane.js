@@ -5,6 +5,7 @@ import {formatDuration, formatNumber, formatPhone, formatRecent, joinParts} from
 import {t} from '../../core/i18n.js'
 import {keyHint} from '../../core/shortcuts.js'
 import {isAutomatic, setAutomatic} from './crm-window.js'
+import {lazy} from './lazy.js'
 import {
   addressOf,
   channelIcon,
@@ -25,7 +26,7 @@ import {bind} from './shortcuts.js'
 
 /** Opens the customer search. @param {Workspace} workspace @param {string} [text] */
 export const openSearch = (workspace, text) =>
-  workspace.perform('search', async () => (await import('./search.js')).openSearch(workspace, text))
+  workspace.perform('search', async () => (await lazy.search()).openSearch(workspace, text))
 
 /** Describes who handled a closed contact, or how long it waited. @param {Workspace} workspace @param {import('./model.js').PastContact} past */
 export function pastDetails(workspace, {channel, queue, agent, outcome, waited_ms}) {
@@ -108,8 +109,8 @@ export function customerPane(workspace, interaction) {
   const facts = [...(address ? [[addressLabel, formatPhone(address)]] : []), ...listedAttributes(contact)]
   const count = screenPop ? screenPop.past.length + screenPop.more : 0
   const badges = [
-    isUnverified(contact) && badge(t('agent-unverified'), 'warn'),
-    count > 0 && badge(t('agent-repeat-contact'), 'neutral'),
+    isUnverified(contact) && badge(t('agent-unverified'), 'bad'),
+    count > 0 && badge(t('agent-repeat-contact'), 'warn'),
   ].filter(Boolean)
   const reason = !interaction.isOffered && routingReason(screenPop?.why ?? '', contact.channel)
   return [

@@ -3,6 +3,7 @@ import {isInDoubt, Refusal} from '../../../link.js'
 import {toast} from '../../components/toast.js'
 import {describeError} from '../../core/api.js'
 import {t} from '../../core/i18n.js'
+import {LoadError} from './lazy.js'
 
 /** Rejection codes that have a message of their own. */
 const EXPLAINED = [
@@ -25,6 +26,7 @@ export const codeOf = error => (error instanceof Refusal ? error.code : '')
 
 /** @param {unknown} error from a session action */
 export function describeFailure(error) {
+  if (error instanceof LoadError) return t('agent-error-not-loaded')
   if (isInDoubt(error)) return t('agent-error-unknown')
   const code = codeOf(error)
   return EXPLAINED.includes(code) ? t(`agent-error-${code}`) : describeError(error)

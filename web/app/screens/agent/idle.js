@@ -4,6 +4,7 @@ import {h, icon, patch} from '../../core/dom.js'
 import {isolate} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {keyHint} from '../../core/shortcuts.js'
+import {lazy} from './lazy.js'
 import {presenceStatus} from './model.js'
 import {announcementSource} from './notices.js'
 import {canRing} from './ring.js'
@@ -55,7 +56,7 @@ function summary(workspace, unservedQueue) {
   const action = button(t('agent-go-available'), {
     key: 'available',
     kind: 'primary',
-    ...workspace.trigger('status', () => workspace.goAvailable()),
+    ...workspace.trigger('available', () => workspace.goAvailable()),
   })
   action.append(keyHint('Alt+R'))
   const need = unservedQueue ? t('agent-queue-unserved', {queue: isolate(unservedQueue)}) : ''
@@ -71,6 +72,7 @@ export class IdleView {
   #recentContacts
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timeout
+  #wasOffline = false
 
   /** @param {Workspace} workspace */
   constructor(workspace) {
@@ -96,6 +98,10 @@ export class IdleView {
       ),
       action,
     )
+    const isOffline = Boolean(workspace.session.over)
+    // Otherwise, Enter would reopen the status menu instead of going online.
+    if (isOffline && !this.#wasOffline) this.#status.querySelector('button')?.focus()
+    this.#wasOffline = isOffline
     const items = announcements.map(one =>
       h(
         'li',
@@ -119,7 +125,7 @@ export class IdleView {
 
   async #loadRecent() {
     // Without a connection the list is left out, and the shell explains why.
-    const module = await import('./contact-list.js').catch(() => undefined)
+    const module = await lazy.contactList().catch(() => undefined)
     this.#recentContacts ??= module && new module.RecentContacts(this.workspace, this.#recent)
     this.#recentContacts?.load()
   }

@@ -1,5 +1,6 @@
 /** The keypad, which sends DTMF tones to the other party of a call. */
 import {h, setText} from '../../core/dom.js'
+import {isolate} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {DtmfSender} from './dtmf.js'
 import {reportFailure} from './errors.js'
@@ -30,7 +31,7 @@ export class Keypad {
       interaction.isKeypadOpen = false
       workspace.invalidate()
     })
-    this.recipient = h('small', {class: 'truncate'})
+    this.recipient = h('small')
     const keys = KEYS.map(key =>
       h(
         'button',
@@ -42,8 +43,8 @@ export class Keypad {
     this.element = h(
       'div',
       {class: 'card keypad-card', role: 'group', 'aria-label': t('agent-keypad'), hidden: true},
-      h('div', {class: 'card__head'}, h('h3', null, t('agent-keypad')), this.recipient),
-      h('div', {class: 'card__body'}, this.display, h('div', {class: 'keypad'}, ...keys)),
+      h('div', {class: 'card__head'}, h('h3', null, t('agent-keypad'))),
+      h('div', {class: 'card__body'}, this.display, h('div', {class: 'keypad'}, ...keys), this.recipient),
     )
   }
 
@@ -73,7 +74,7 @@ export class Keypad {
   render(isOpen) {
     const isOpening = isOpen && this.element.hidden
     this.element.hidden = !isOpen
-    setText(this.recipient, t('agent-keypad-recipient', {party: customerName(this.#recipient().contact)}))
+    setText(this.recipient, t('agent-keypad-recipient', {party: isolate(customerName(this.#recipient().contact))}))
     if (isOpening) this.display.focus()
   }
 }

@@ -19,7 +19,7 @@ import {nameOf, t} from '../../core/i18n.js'
  * @typedef {{state?: SessionState, city?: string, lost?: number, over?: string, by?: string | null, ahead: number}} Session
  *   `city` is the gateway's site, `lost` the time of disconnection, `over` the reason why the session ended, and
  *   `ahead` the gateway's clock minus the browser's.
- * @typedef {{id: string, name: string, names?: Record<string, string>, key?: string | null, queues?: string[]}} Code
+ * @typedef {{id: string, name: string, names?: Record<string, string>, key?: string | null, queues?: string[], is_work?: boolean}} Code
  * @typedef {{reasons: Code[], dispositions: Code[], cities: string[], has_window: boolean, home: string}} Choices
  * @typedef {{
  *   arrived_at: string | null, channel: string, queue: string, outcome: string, agent: string | null,

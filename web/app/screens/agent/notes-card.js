@@ -1,9 +1,7 @@
-/** An interaction's notes, disposition and completion. */
-import {button} from '../../components/widgets.js'
+/** An interaction's notes, and whether they are saved. */
 import {h, icon, patch} from '../../core/dom.js'
-import {nameOf, t} from '../../core/i18n.js'
+import {t} from '../../core/i18n.js'
 import {keyHint} from '../../core/shortcuts.js'
-import {isCall, withDigits} from './model.js'
 import {bind} from './shortcuts.js'
 
 /** While the agent types, something is always unsaved. Only a longer delay is worth a warning. */
@@ -29,14 +27,11 @@ export class NotesCard {
     this.field.onclick = () => this.field.focus()
     this.field.onblur = workspace.invalidate
     this.status = h('small', {class: 'row push'})
-    this.dispositions = h('div')
-    this.foot = h('div', {class: 'card__foot'})
     this.element = h(
       'div',
       {class: 'card notes-card'},
-      h('div', {class: 'card__head'}, h('h3', null, t('agent-notes-and-disposition')), keyHint('Alt+W'), this.status),
-      h('div', {class: 'card__body'}, this.field, this.dispositions),
-      this.foot,
+      h('div', {class: 'card__head'}, h('h3', null, t('agent-notes')), keyHint('Alt+W'), this.status),
+      h('div', {class: 'card__body'}, this.field),
     )
   }
 
@@ -49,8 +44,6 @@ export class NotesCard {
     }
     if (this.field.value !== notes.text) this.field.value = notes.text
     patch(this.status, ...this.#saveStatus())
-    patch(this.dispositions, this.#dispositionChoices())
-    patch(this.foot, ...this.#actions())
   }
 
   #saveStatus() {
@@ -67,81 +60,6 @@ export class NotesCard {
       h('span', {key: 'warning', class: 'toned is-warn', role: 'status'}, warning),
       isSaved && icon('check', 'icon--sm'),
       isSaved ? t('agent-notes-saved') : !warning && !notes.isSent && t('agent-notes-saving'),
-    ]
-  }
-
-  #dispositionChoices() {
-    const {workspace, interaction} = this
-    const codes = workspace.choices.dispositions.filter(
-      ({queues}) => !queues?.length || queues.includes(interaction.contact.queue),
-    )
-    const chosen = interaction.saved.disposition
-    const choices = withDigits(codes).map(code => {
-      const {onclick: onchange, ...busy} = workspace.trigger(`disposition ${interaction.key} ${code.id}`, () =>
-        interaction.setDisposition(code.id),
-      )
-      const attributes = {type: 'radio', name: interaction.key, checked: code.id === chosen, onchange, ...busy}
-      return h(
-        'label',
-        {key: code.id, class: 'choice'},
-        h('input', {...attributes, ...(code.digit ? bind(code.digit) : {})}),
-        h('bdi', null, nameOf(code)),
-        code.digit && keyHint(`Alt+${code.digit}`),
-      )
-    })
-    return (
-      choices.length > 0 &&
-      h(
-        'fieldset',
-        null,
-        h('legend', {class: 'label'}, t('agent-disposition')),
-        h('div', {class: 'choices choices--3'}, ...choices),
-      )
-    )
-  }
-
-  #actions() {
-    const {workspace, interaction} = this
-    const {contact, key, isLive, saved} = interaction
-    const isWrapUp = contact.state === 'wrap-up'
-    const schedule = async () => (await import('./dialogs/callback.js')).scheduleCallback(interaction)
-    const callback = button(t('agent-schedule-callback'), {
-      key: 'callback',
-      icon: 'callback',
-      disabled: !isLive,
-      ...bind('B'),
-      ...workspace.trigger(`callback ${key}`, schedule),
-    })
-    const complete = button(t('agent-complete'), {
-      key: 'complete',
-      kind: isWrapUp ? 'primary' : undefined,
-      disabled: !isWrapUp,
-      ...bind('F'),
-      ...workspace.trigger(`complete ${key}`, () => interaction.complete()),
-    })
-    callback.append(keyHint('Alt+B'))
-    if (isWrapUp) complete.append(keyHint('Alt+F'))
-    const onchange = (/** @type {Event} */ {target}) => {
-      const {checked} = /** @type {HTMLInputElement} */ (target)
-      workspace.perform(`resolved ${key} ${checked}`, () => interaction.setResolved(checked))
-    }
-    const isSaving = workspace.isBusy(`resolved ${key} ${saved.isSolved}`)
-    return [
-      isCall(contact) && !contact.consult_of && interaction.acceptsCallbacks && callback,
-      h(
-        'label',
-        {key: 'resolved', class: 'row resolved push'},
-        h('input', {
-          type: 'checkbox',
-          checked: saved.isSolved === true,
-          onchange,
-          'aria-busy': isSaving ? 'true' : null,
-          ...bind('S'),
-        }),
-        t('agent-resolved'),
-        keyHint('Alt+S'),
-      ),
-      complete,
     ]
   }
 }

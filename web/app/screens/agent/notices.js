@@ -86,10 +86,14 @@ export class Notices {
     const outage = !lost && !state?.island && state?.outages?.[home]
     const site = outage && workspace.name('sites', home)
     if (!site) return null
-    if (outage === 'returning') return banner({key: 'outage', tone: 'accent', title: t('agent-site-returning', {site})})
+    if (outage === 'returning')
+      return banner({key: 'outage', tone: 'accent', title: t('agent-site-returning', {site: isolate(site)})})
     // A session that is still on the lost site is about to move.
     const other = state?.through && state.through !== home && workspace.name('sites', state.through)
-    return other && banner({key: 'outage', tone: 'warn', title: t('agent-site-down', {site, other})})
+    return (
+      other &&
+      banner({key: 'outage', tone: 'warn', title: t('agent-site-down', {site: isolate(site), other: isolate(other)})})
+    )
   }
 
   #closedMedia() {
@@ -122,7 +126,7 @@ export class Notices {
         this.#onDismissed()
       }
       return banner({
-        key: key,
+        key,
         tone: 'warn',
         title: joinParts([customerName(found), channelName(found.channel)]),
         detail: found.colleague ? t('agent-reassigned-colleague', values) : t('agent-reassigned-queue', values),

@@ -3,6 +3,7 @@ import {toast} from '../../components/toast.js'
 import {h, patch} from '../../core/dom.js'
 import {t} from '../../core/i18n.js'
 import {callCard} from './call-card.js'
+import {dispositionCard} from './disposition-card.js'
 import {Keypad} from './keypad.js'
 import {isTalking} from './model.js'
 import {NotesCard} from './notes-card.js'
@@ -26,7 +27,8 @@ class Panel {
     this.notes = new NotesCard(workspace, interaction)
     this.keypad = new Keypad(workspace, interaction)
     this.tools = h('div', {class: 'call__tools'}, this.notes.element, this.keypad.element)
-    this.element = h('div', {class: 'panel'}, this.card, this.tools)
+    this.disposition = h('div', {class: 'card disposition-card'})
+    this.element = h('div', {class: 'panel'}, this.card, this.tools, this.disposition)
   }
 
   render() {
@@ -37,6 +39,8 @@ class Panel {
     element.classList.toggle('panel--selected', isSelected)
     element.classList.toggle('panel--offer', isOffered)
     this.tools.hidden = !isSelected || (isOffered && !interaction.isAnswering)
+    this.disposition.hidden = this.tools.hidden
+    patch(this.disposition, dispositionCard(workspace, interaction))
     patch(this.card, ...callCard(workspace, interaction))
     this.notes.render()
     this.keypad.render(interaction.isKeypadOpen && isTalking(interaction.contact))

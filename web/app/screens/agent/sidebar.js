@@ -49,7 +49,9 @@ export class Sidebar {
   element = h('section', {class: 'pane pane--queue', 'aria-label': t('agent-interactions')})
   /** @type {{own: Figures, team: Figures | null, incomplete: boolean} | undefined} */
   #day
-  #activity = ''
+  /** @type {string | undefined} */
+  #status
+  #answered = 0
 
   /** @param {import('./workspace.js').Workspace} workspace @param {AbortSignal} signal */
   constructor(workspace, signal) {
@@ -62,18 +64,19 @@ export class Sidebar {
       this.#day = await get('/seat/day')
       workspace.invalidate()
     }
-    this.refreshers = [
-      refreshEvery(readQueues, QUEUES_INTERVAL_MS, signal),
-      refreshEvery(readDay, DAY_INTERVAL_MS, signal),
-    ]
+    this.refreshQueues = refreshEvery(readQueues, QUEUES_INTERVAL_MS, signal)
+    this.refreshDay = refreshEvery(readDay, DAY_INTERVAL_MS, signal)
   }
 
   render() {
     const {interactions, session} = this.workspace
-    // A change of status or contacts changes the figures too.
-    const activity = `${session.state?.presence.state} ${interactions.filter(({isOffered}) => !isOffered).length}`
-    if (activity !== this.#activity) for (const refresh of this.refreshers) refresh()
-    this.#activity = activity
+    const status = session.state?.presence.state ?? session.over
+    const answered = interactions.filter(({isOffered}) => !isOffered).length
+    const hasNewStatus = status !== this.#status
+    if (hasNewStatus || answered > this.#answered) this.refreshQueues()
+    if (hasNewStatus || answered < this.#answered) this.refreshDay()
+    this.#status = status
+    this.#answered = answered
     patch(
       this.element,
       h(

@@ -8,6 +8,7 @@ import {nameOf, t} from '../../core/i18n.js'
 import {addShortcut, keyHint} from '../../core/shortcuts.js'
 import {openSearch} from './customer-pane.js'
 import {statusCause} from './idle.js'
+import {lazy} from './lazy.js'
 import {contactStatus, mostUrgent, presenceStatus, withDigits} from './model.js'
 import {bind} from './shortcuts.js'
 import {timer} from './timer.js'
@@ -19,7 +20,7 @@ const dot = tone => h('i', {class: `dot is-${tone}`})
 
 /** Opens the Dial dialog. @param {Workspace} workspace @param {Parameters<typeof import('./dialogs/dial.js').openDial>[1]} [preset] */
 export const dial = (workspace, preset = {}) =>
-  workspace.perform('dial', async () => (await import('./dialogs/dial.js')).openDial(workspace, preset))
+  workspace.perform('dial', async () => (await lazy.dial()).openDial(workspace, preset))
 
 export class Toolbar {
   /** The agent's current activity, for screen readers. */
@@ -47,7 +48,7 @@ export class Toolbar {
       await workspace.choicesLoaded
       this.menu.click()
     }
-    const goAvailable = () => workspace.session.state && workspace.perform('status', () => workspace.goAvailable())
+    const goAvailable = () => workspace.session.state && workspace.perform('available', () => workspace.goAvailable())
     addShortcut({keys: 'Alt+R', label: t('agent-go-available'), run: goAvailable, signal})
     addShortcut({keys: 'Alt+P', label: t('agent-status-menu'), run: openMenu, signal})
     addShortcut({keys: 'Ctrl+K', label: t('agent-search'), run: () => openSearch(workspace), signal})
@@ -64,10 +65,11 @@ export class Toolbar {
     const {state} = workspace.session
     if (!state) return [{label: t('agent-go-online'), lead: dot('good'), run: () => workspace.goOnline()}]
     const next = state.pending ? {state: 'not-ready', ...state.pending} : state.presence
-    const change = (/** @type {() => unknown} */ action) => () => workspace.perform('status', action)
+    /** @param {string} id @param {() => unknown} action */
+    const change = (id, action) => () => workspace.perform(id, action)
     const choosePhone = async () => {
-      await (await import('./dialogs/phone.js')).choosePhone(workspace)
-      await this.#loadPhone()
+      await (await lazy.phone()).choosePhone(workspace)
+      this.#loadPhone()
     }
     return [
       workspace.interactions.length > 0 && {title: t('agent-status-after-contacts')},
@@ -75,19 +77,19 @@ export class Toolbar {
         label: t('agent-available'),
         lead: dot('good'),
         current: next.state === 'ready',
-        run: change(() => workspace.goAvailable()),
+        run: change('available', () => workspace.goAvailable()),
       },
       '-',
       ...this.#reasons().map(reason => ({
         label: nameOf(reason),
-        lead: dot('warn'),
+        lead: dot(reason.is_work ? 'neutral' : 'warn'),
         hint: reason.digit && keyHint(reason.digit),
         current: next.state === 'not-ready' && next.reason === reason.id,
-        run: change(() => act({do: 'not-ready', reason: reason.id})),
+        run: change(`break ${reason.id}`, () => act({do: 'not-ready', reason: reason.id})),
       })),
       '-',
       {label: t('agent-my-phone'), icon: 'phone', run: () => workspace.perform('phone', choosePhone)},
-      {label: t('agent-go-offline'), icon: 'close', run: change(() => workspace.goOffline())},
+      {label: t('agent-go-offline'), icon: 'close', run: change('offline', () => workspace.goOffline())},
     ]
   }
 
@@ -114,7 +116,7 @@ export class Toolbar {
     this.hadSession = Boolean(state)
     const site = city && workspace.name('sites', city)
     const connection = joinParts([
-      site ? t('agent-connected-to', {site}) : '',
+      site ? t('agent-connected-to', {site: isolate(site)}) : '',
       this.#phone ? t('agent-extension-number', {phone: this.#phone}) : '',
     ])
     const isReconnecting = Boolean(lost && state)

@@ -5,10 +5,12 @@ import {sendRest} from '../../../notes.js'
 import {act, begin, isFirst, sit} from '../../../seat.js'
 import {announce} from '../../components/toast.js'
 import {get} from '../../core/api.js'
+import {isolate} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {openEmptyWindow} from './crm-window.js'
 import {reportFailure} from './errors.js'
 import {delay, Interaction} from './interaction.js'
+import {prefetch} from './lazy.js'
 import {contactStatus, customerName, isCall, mostUrgent} from './model.js'
 import {notify, requestNotifications, ring, stopRinging} from './ring.js'
 
@@ -145,6 +147,7 @@ export class Workspace {
 
   /** @param {import('./model.js').Session} session */
   #onSession(session) {
+    if (session.state && !this.session.state) prefetch()
     this.session = session
     const contacts = session.state?.contacts ?? []
     const before = this.interactions
@@ -185,8 +188,8 @@ export class Workspace {
     if (!offer.isActive) return
     const text = t('agent-offer-announcement', {
       status: contactStatus(contact).label,
-      customer: customerName(contact),
-      queue,
+      customer: isolate(customerName(contact)),
+      queue: isolate(queue),
     })
     announce(text)
     if (isFirst()) notify(text)
