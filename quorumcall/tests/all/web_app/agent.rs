@@ -2,6 +2,7 @@
 
 use i18n::Language;
 use serde_json::json;
+use test_support::ClusterPermit;
 
 use super::axe;
 use super::fixture::WebFixture;
@@ -35,8 +36,18 @@ pub fn choose_status(page: &Page<'_>, label: &str) {
 
 /// Selects Sign out in the account menu.
 pub fn sign_out(page: &Page<'_>) {
-    page.evaluate("document.querySelector('.account').click()");
+    page.open_account_menu();
     page.click("menuitem", "Sign out");
+}
+
+/// Turns the keyboard shortcuts off or on.
+fn toggle_shortcuts(page: &Page<'_>) {
+    page.open_account_menu();
+    page.click("menuitem", "Keyboard shortcuts");
+    page.click("switch", "Use keyboard shortcuts");
+    axe::assert_accessible(page);
+    page.press("Escape");
+    page.wait_for_script("!document.querySelector('dialog')");
 }
 
 /// Waits until the timer that matches `selector` has moved up (`>`) or down (`<`).
@@ -72,9 +83,8 @@ fn run_working_day(
     let until = |state: &str| anna.wait_for_exact_text("state", state);
 
     until("Not ready");
-    // The figures load after the reason codes.
     anna.wait_for_all(&["My day"]);
-    activate("Alt+P", "Status");
+    activate("Alt+P", "Status:");
     anna.find("menuitemradio", lunch);
     activate_role("1", "menuitemradio", lunch);
     until(lunch);
@@ -156,7 +166,7 @@ fn agent_workflow_on_three_screens_in_three_languages() {
         println!("a day in {language:?} at {width}×{height}");
         anna.resize(width, height, scale);
         if language != Language::English {
-            anna.set_language(language);
+            anna.set_language_from_other_tab(language);
             centre.sign_in(&anna, "anna");
             // Her daily statistics include the earlier work.
             anna.wait_for_script("Number(document.querySelector('.my-day b')?.textContent) > 0");
@@ -234,6 +244,11 @@ fn agent_declines_timed_offer_logs_out_and_resumes_elsewhere() {
     solomia.find("button", "Decline");
     solomia.wait_for_all(&["If the timer runs out"]);
     wait_for_timer(&solomia, ".call__timer", '<');
+    toggle_shortcuts(&solomia);
+    solomia.press("Alt+N");
+    assert!(solomia.shows("Decline"), "keyboard shortcuts are disabled");
+    assert_eq!(centre.agent_state("solomia")["contacts"][0]["state"], "offered");
+    toggle_shortcuts(&solomia);
     solomia.press("Alt+N");
     solomia.find("heading", "Available");
     assert_eq!(centre.agent_state("solomia")["contacts"], json!([]));
@@ -242,7 +257,7 @@ fn agent_declines_timed_offer_logs_out_and_resumes_elsewhere() {
     solomia.find("heading", "Offline");
     solomia.wait_for_all(&["You are offline"]);
     assert_usable(&solomia);
-    solomia.press("Alt+Enter");
+    solomia.press("Enter");
     solomia.find("heading", "Not ready");
     solomia.wait_for_all(&["Your session has just started."]);
 
@@ -335,6 +350,7 @@ fn offer_rings_and_notifies_in_background() {
 
 #[test]
 fn shortcuts_and_typing_affect_only_the_selected_interaction() {
+    let _turn = ClusterPermit::acquire_loaded();
     let centre = WebFixture::isolated("pages-two-contacts");
     let bohdana = centre.start_agent("bohdana", &centre.gateway);
     for (contact, name) in [("first", "Ann Example"), ("second", "Max Example")] {

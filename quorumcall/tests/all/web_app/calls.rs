@@ -1,17 +1,24 @@
 //! Voice workflows in the agent workspace, against a mock PBX that receives the call-control
 //! events.
 
-use proto::stored::v1::contact_command::{Bridged, Command, HangUp, SetRecording};
+use client::watch::Watch;
+use client::{Client, Identity};
+use proto::stored::v1::contact_command::{Bridged, Command, HangUp, Interrupted, SetRecording};
 use proto::stored::v1::contact_event::{Event, Ring};
 use proto::stored::v1::{Channel, Phone};
 use serde_json::json;
+use test_support::ClusterPermit;
+use tokio::runtime::Runtime;
+use tokio::time::timeout;
 
 use super::agent::choose_status;
 use super::axe;
+use super::controls::assert_reachable;
 use super::fixture::WebFixture;
 use super::layout::assert_usable;
 use super::page::Page;
 use super::pbx::MockPbx;
+use crate::world::TEST_TIMEOUT;
 
 /// An external phone number, in display format and in dial format.
 const EXTERNAL_NUMBER: [&str; 2] = ["+380 44 123 45 67", "+380441234567"];
@@ -82,7 +89,7 @@ fn inspect_dialog(page: &Page<'_>) {
 fn cycle_session(page: &Page<'_>) {
     page.press("Alt+P");
     page.find("menuitemradio", "Lunch");
-    assert_usable(page);
+    assert_reachable(page, "in the status menu");
     page.press("1");
     page.find("heading", "Lunch");
     choose_status(page, "Go offline");
@@ -340,4 +347,82 @@ fn agent_dials_out_consults_and_transfers() {
         EXTERNAL_NUMBER[1]
     );
     severyn.find("heading", "Wrap-up");
+}
+
+#[test]
+fn redial_is_shown_as_unverified_with_earlier_notes() {
+    let _turn = ClusterPermit::acquire_loaded();
+    let centre = WebFixture::isolated("pages-redial");
+    let mut pbx = MockPbx::start(&centre.world, "telephones");
+    let lev = centre.start_agent("lev", &centre.gateway);
+    pbx.enqueue_call("interrupted", "hotline", CUSTOMERS[0]);
+    answer_call(&lev);
+    let contact = pbx.connect();
+    lev.find("heading", "On call");
+    assert!(!lev.shows("Unverified"));
+    lev.type_text("Refund promised.");
+    centre.wait_for_resource("contacts/interrupted", |it| it["notes"] == "Refund promised.");
+    pbx.send_command(Command::Interrupted(Interrupted { contact }));
+    lev.find("heading", "Wrap-up");
+    lev.press("Alt+F");
+    lev.find("heading", "Available");
+
+    pbx.enqueue_call("redial", "hotline", CUSTOMERS[0]);
+    lev.wait_for_all(&["Redial, identity unverified.", "Notes so far:", "Refund promised."]);
+    axe::assert_accessible(&lev);
+    answer_call(&lev);
+    pbx.connect();
+    lev.find("heading", "On call");
+    lev.wait_for_all(&["Redial, identity unverified.", "Unverified"]);
+    lev.wait_for_value("Refund promised.");
+    assert_usable(&lev);
+}
+
+#[test]
+fn keypad_digits_reach_only_the_pbx() {
+    const PIN: &str = "73*91#";
+    let _turn = ClusterPermit::acquire_loaded();
+    let centre = WebFixture::isolated("pages-keypad");
+    let mut pbx = MockPbx::start(&centre.world, "telephones");
+    let lev = centre.start_agent("lev", &centre.gateway);
+    // Webhooks and `/v1/events` are fed by such a watch.
+    let runtime = Runtime::new().expect("threads");
+    let mut watch = runtime.block_on(async {
+        let identity = Identity::load(&centre.world.data_path("gateway.identity"));
+        let client =
+            Client::new(&identity.expect("an identity"), &[], TEST_TIMEOUT).expect("a node");
+        let (_, channel) = client.nodes().next().expect("a node");
+        let mut watch = Watch::open(channel.clone(), None, &[]).await.expect("a watch");
+        watch.started().await.expect("the watch starts");
+        watch
+    });
+    pbx.enqueue_call("bank", "hotline", CUSTOMERS[0]);
+    answer_call(&lev);
+    pbx.connect();
+    lev.find("heading", "On call");
+    lev.press("Alt+K");
+    // Pasted digits are sent in one command.
+    lev.fill("textbox", "Tones sent", PIN);
+    assert_eq!(pbx.wait_for_dtmf(PIN.len()), PIN);
+    assert_usable(&lev);
+    lev.press("Alt+E");
+    lev.find("heading", "Wrap-up");
+    lev.press("Alt+F");
+
+    let mut events = String::new();
+    while !events.contains("Closed(") {
+        let entry = runtime.block_on(async { timeout(TEST_TIMEOUT, watch.next()).await });
+        events += &format!("{:?}", entry.expect("the contact closes").expect("an entry").events);
+    }
+    centre.wait_for_resource("contacts/bank/records", |it| it.to_string().contains("hotline"));
+    let outputs = [
+        events,
+        centre.get("contacts/bank/records").to_string(),
+        centre.world.must_run(&["contact", "show", "bank", "-o", "json"]),
+        centre.world.must_run(&["audit", "list", "-o", "json"]),
+        lev.evaluate("JSON.stringify([localStorage, sessionStorage])").to_string(),
+    ];
+    for output in outputs {
+        assert!(!output.contains(PIN), "{output}");
+    }
 }
