@@ -1,20 +1,25 @@
-//! Simulated browsers, with their connections, requests, cookies and cached files.
+//! Simulated browsers, with their HTTP/2 connections, requests, cookies and cached files.
 
 use std::io::{self, ErrorKind};
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
 
+use bytes::{Bytes, BytesMut};
+use http_body_util::{BodyExt, Full};
+use hyper::body::Incoming;
+use hyper::client::conn::http2;
+use hyper::header::{ACCEPT_ENCODING, CONTENT_TYPE, HeaderValue, ORIGIN, SET_COOKIE};
+use hyper::{HeaderMap, Request, Response};
+use hyper_util::rt::{TokioExecutor, TokioIo};
 use rustls::crypto::ring::default_provider;
 use rustls::pki_types::ServerName;
 use rustls::version::TLS13;
 use rustls::{ClientConfig, RootCertStore};
 use serde_json::Value;
-use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
-use tokio::net::{TcpSocket, TcpStream};
+use tokio::net::TcpSocket;
 use tokio::time::{Instant, sleep};
 use tokio_rustls::TlsConnector;
-use tokio_rustls::client::TlsStream;
 
 use crate::centre::{BenchCentre, HOST_NAME};
 
@@ -25,28 +30,28 @@ const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// connections per address.
 const USERS_PER_ADDRESS: usize = 500;
 
-type Connection = BufReader<TlsStream<TcpStream>>;
+type Connection = http2::SendRequest<Full<Bytes>>;
 
 /// Gateway connection details shared by all browsers.
 pub struct Gateway {
     at: SocketAddr,
-    /// Host name and port.
-    host: String,
+    origin: String,
     tls: TlsConnector,
-    /// The agent workspace's files and their ETags.
-    files: Vec<(String, String)>,
+    /// The paths of the assets that the workspace's document links to.
+    assets: Vec<String>,
 }
 
 pub struct HttpResponse {
     pub status: u16,
-    head: String,
-    body: Vec<u8>,
+    headers: HeaderMap,
+    body: Bytes,
 }
 
 impl HttpResponse {
-    fn headers(&self, name: &str) -> impl Iterator<Item = &str> {
-        let lines = self.head.lines().filter_map(|line| line.split_once(": "));
-        lines.filter(move |(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, value)| value)
+    async fn read(response: Response<Incoming>) -> io::Result<Self> {
+        let (head, body) = response.into_parts();
+        let body = body.collect().await.map_err(io::Error::other)?.to_bytes();
+        Ok(Self { status: head.status.as_u16(), headers: head.headers, body })
     }
 
     /// Fails unless the status is 2xx or 3xx.
@@ -67,30 +72,28 @@ impl Gateway {
         roots.add(centre.certificate.clone()).map_err(io::Error::other)?;
         let config = ClientConfig::builder_with_provider(Arc::new(default_provider()));
         let config = config.with_protocol_versions(&[&TLS13]).map_err(io::Error::other)?;
-        let config = config.with_root_certificates(roots).with_no_client_auth();
+        let mut config = config.with_root_certificates(roots).with_no_client_auth();
+        config.alpn_protocols = vec![b"h2".to_vec()];
         let at = centre.address;
-        let host = format!("{HOST_NAME}:{}", at.port());
+        let origin = format!("https://{HOST_NAME}:{}", at.port());
         let tls = TlsConnector::from(Arc::new(config));
-        let mut gateway = Self { at, host, tls, files: Vec::new() };
+        let mut gateway = Self { at, origin, tls, assets: Vec::new() };
         let started = Instant::now();
-        let mut line = loop {
+        let mut connection = loop {
             match gateway.connect(Ipv4Addr::LOCALHOST).await {
-                Ok(line) => break line,
+                Ok(connection) => break connection,
                 Err(error) if started.elapsed() > LISTEN_TIMEOUT => return Err(error),
                 Err(_) => sleep(POLL_INTERVAL).await,
             }
         };
-        let mut known = vec!["/".to_owned()];
-        while let Some(path) = known.get(gateway.files.len()).cloned() {
-            let answer = gateway.send(&mut line, &format!("GET {path}"), "", "").await?;
-            answer.check()?;
-            let version = answer.headers("etag").next().unwrap_or_default().to_owned();
-            gateway.files.push((path, version));
-            for file in referenced_files(&String::from_utf8_lossy(&answer.body)) {
-                if !known.contains(&file) {
-                    known.push(file);
-                }
-            }
+        let response = gateway.send(&mut connection, "GET /", &HeaderMap::new(), "").await?;
+        let document = HttpResponse::read(response).await?;
+        document.check()?;
+        let html = String::from_utf8_lossy(&document.body);
+        let links = html.split('"').filter(|part| part.starts_with("/assets/"));
+        gateway.assets = links.map(str::to_owned).collect();
+        if gateway.assets.is_empty() {
+            return Err(io::Error::other("the workspace's document links to no assets"));
         }
         Ok(gateway)
     }
@@ -101,130 +104,134 @@ impl Gateway {
         let stream = socket.connect(self.at).await?;
         stream.set_nodelay(true)?;
         let name = ServerName::try_from(HOST_NAME).map_err(io::Error::other)?;
-        Ok(BufReader::new(self.tls.connect(name, stream).await?))
+        let stream = TokioIo::new(self.tls.connect(name, stream).await?);
+        let handshake = http2::handshake(TokioExecutor::new(), stream);
+        let (connection, driver) = handshake.await.map_err(io::Error::other)?;
+        tokio::spawn(driver);
+        Ok(connection)
     }
 
-    /// Sends a request and reads the response, or only its head for a stream.
+    /// Sends `request`, which is a method and a path, and waits for the response's head.
     async fn send(
         &self,
         connection: &mut Connection,
         request: &str,
-        headers: &str,
+        headers: &HeaderMap,
         body: &str,
-    ) -> io::Result<HttpResponse> {
-        let (host, length) = (&self.host, body.len());
-        let request = format!(
-            "{request} HTTP/1.1\r\nHost: {host}\r\nOrigin: https://{host}\r\nContent-Type: application/json\r\n\
-             Content-Length: {length}\r\n{headers}\r\n{body}"
-        );
-        connection.write_all(request.as_bytes()).await?;
-        connection.flush().await?;
-        let mut head = String::new();
-        while !head.ends_with("\r\n\r\n") {
-            if connection.read_line(&mut head).await? == 0 {
-                return Err(ErrorKind::UnexpectedEof.into());
-            }
-        }
-        let status = head.split(' ').nth(1).and_then(|status| status.parse().ok());
-        let status = status.ok_or_else(|| io::Error::other(format!("no HTTP: {head}")))?;
-        let mut answer = HttpResponse { status, head, body: Vec::new() };
-        let length = answer.headers("content-length").next().and_then(|bytes| bytes.parse().ok());
-        answer.body = vec![0; length.unwrap_or(0)];
-        connection.read_exact(&mut answer.body).await?;
-        Ok(answer)
+    ) -> io::Result<Response<Incoming>> {
+        let (method, path) = request.split_once(' ').expect("a method and a path");
+        let mut request = Request::builder()
+            .method(method)
+            .uri(format!("{}{path}", self.origin))
+            .header(ORIGIN, &self.origin)
+            .header(CONTENT_TYPE, "application/json")
+            .body(Full::from(body.to_owned()))
+            .map_err(io::Error::other)?;
+        request.headers_mut().extend(headers.clone());
+        connection.send_request(request).await.map_err(io::Error::other)
     }
-}
-
-/// Returns the files referenced by a page or script.
-fn referenced_files(text: &str) -> Vec<String> {
-    let quoted = text.split(['"', '\'']).filter_map(|part| match part.strip_prefix("./") {
-        Some(name) => Some(format!("/pages/{name}")),
-        None => part.starts_with("/pages/").then(|| part.to_owned()),
-    });
-    quoted.filter(|path| [".css", ".js", ".svg"].iter().any(|end| path.ends_with(end))).collect()
 }
 
 /// One user's browser, or an HTTP API client.
 pub struct Browser {
     gateway: Arc<Gateway>,
     from: Ipv4Addr,
-    /// The authentication header.
-    auth_header: String,
-    /// The connection for all requests except the event stream.
+    /// The headers of every request.
+    headers: HeaderMap,
+    /// The connection that requests and the event stream share.
     connection: Option<Connection>,
+    has_cached_assets: bool,
 }
 
 impl Browser {
-    pub fn new(gateway: &Arc<Gateway>, number: usize, auth_header: String) -> Self {
+    pub fn new(gateway: &Arc<Gateway>, number: usize) -> Self {
         let office =
             u8::try_from(number / USERS_PER_ADDRESS).expect("the office number fits in a byte");
         let from = Ipv4Addr::new(127, 0, 1, 1 + office);
-        Self { gateway: gateway.clone(), from, auth_header, connection: None }
+        let headers = HeaderMap::from_iter([(ACCEPT_ENCODING, HeaderValue::from_static("gzip"))]);
+        Self { gateway: gateway.clone(), from, headers, connection: None, has_cached_assets: false }
+    }
+
+    /// Sets a header for all later requests.
+    pub fn set_header(&mut self, name: &'static str, value: &str) {
+        self.headers.insert(name, value.parse().expect("a valid header value"));
     }
 
     pub async fn request(&mut self, request: &str, body: &str) -> io::Result<HttpResponse> {
-        self.request_with_headers(request, "", body).await
+        HttpResponse::read(self.send(request, body).await?).await
     }
 
-    async fn request_with_headers(
-        &mut self,
-        request: &str,
-        more: &str,
-        body: &str,
-    ) -> io::Result<HttpResponse> {
-        let headers = format!("{}{more}", self.auth_header);
-        // The gateway closes connections after 30 s idle.
-        if let Some(mut line) = self.connection.take()
-            && let Ok(answer) = self.gateway.send(&mut line, request, &headers, body).await
+    /// Fetches `path`, and fails unless the request succeeds.
+    pub async fn get(&mut self, path: &str) -> io::Result<()> {
+        self.request(&format!("GET {path}"), "").await?.check()
+    }
+
+    async fn send(&mut self, request: &str, body: &str) -> io::Result<Response<Incoming>> {
+        // The gateway closes idle connections.
+        if let Some(connection) = &mut self.connection
+            && let Ok(response) = self.gateway.send(connection, request, &self.headers, body).await
         {
-            self.connection = Some(line);
-            return Ok(answer);
+            return Ok(response);
         }
-        let mut line = self.gateway.connect(self.from).await?;
-        let answer = self.gateway.send(&mut line, request, &headers, body).await?;
-        self.connection = Some(line);
-        Ok(answer)
+        let connection = self.connection.insert(self.gateway.connect(self.from).await?);
+        self.gateway.send(connection, request, &self.headers, body).await
     }
 
-    /// Loads the agent workspace with a warm cache, revalidating each file.
+    /// Loads the workspace's document. Its assets are immutable, so only the first visit loads them.
     pub async fn load(&mut self) -> io::Result<()> {
-        let gateway = self.gateway.clone();
-        for (path, version) in &gateway.files {
-            let conditional_header = format!("If-None-Match: {version}\r\n");
-            self.request_with_headers(&format!("GET {path}"), &conditional_header, "")
-                .await?
-                .check()?;
+        self.get("/").await?;
+        if !self.has_cached_assets {
+            let gateway = self.gateway.clone();
+            for path in &gateway.assets {
+                self.get(path).await?;
+            }
+            self.has_cached_assets = true;
         }
         Ok(())
     }
 
     /// Stores the cookies from a response.
     pub fn store_cookies(&mut self, response: &HttpResponse) {
-        let cookies = response.headers("set-cookie").filter_map(|cookie| cookie.split(';').next());
-        self.auth_header = format!("Cookie: {}\r\n", cookies.collect::<Vec<_>>().join("; "));
+        let cookies = response.headers.get_all(SET_COOKIE).iter();
+        let cookies = cookies.filter_map(|cookie| cookie.to_str().ok()?.split(';').next());
+        self.set_header("cookie", &cookies.collect::<Vec<_>>().join("; "));
     }
 
     /// Opens the event stream.
-    pub async fn open_events(&self) -> io::Result<EventStream> {
-        let mut line = self.gateway.connect(self.from).await?;
-        self.gateway.send(&mut line, "GET /seat/events", &self.auth_header, "").await?.check()?;
-        Ok(EventStream(line))
+    pub async fn open_events(&mut self) -> io::Result<EventStream> {
+        let response = self.send("GET /seat/events", "").await?;
+        if !response.status().is_success() {
+            return Err(io::Error::other(format!("event stream: {}", response.status())));
+        }
+        Ok(EventStream { body: response.into_body(), unread: BytesMut::new() })
     }
 }
 
 /// The agent workspace's event stream.
-pub struct EventStream(Connection);
+pub struct EventStream {
+    body: Incoming,
+    unread: BytesMut,
+}
 
 impl EventStream {
+    async fn read_line(&mut self) -> io::Result<BytesMut> {
+        loop {
+            if let Some(end) = self.unread.iter().position(|&byte| byte == b'\n') {
+                return Ok(self.unread.split_to(end + 1));
+            }
+            let frame = self.body.frame().await.ok_or(ErrorKind::UnexpectedEof)?;
+            if let Some(data) = frame.map_err(io::Error::other)?.data_ref() {
+                self.unread.extend_from_slice(data);
+            }
+        }
+    }
+
     /// Waits for the agent's next state. Fails if the stream has ended.
     pub async fn next(&mut self) -> io::Result<Value> {
-        let (mut text, mut is_state) = (String::new(), false);
+        let mut is_state = false;
         loop {
-            text.clear();
-            if self.0.read_line(&mut text).await? == 0 {
-                return Err(ErrorKind::UnexpectedEof.into());
-            }
-            match text.trim_end() {
+            let line = self.read_line().await?;
+            match String::from_utf8_lossy(&line).trim_end() {
                 "event: state" => is_state = true,
                 over @ ("event: over" | "event: cut-off") => {
                     return Err(io::Error::other(over.to_owned()));

@@ -6,13 +6,13 @@
 //!  a CRM enqueuing contacts      ── likewise ───────────▶
 //! ```
 //!
-//! Everything runs on this machine. Each simulated browser makes a real browser's requests over two
-//! connections but renders nothing.
+//! Everything runs on this machine. Each simulated browser makes a real browser's requests over one
+//! HTTP/2 connection but renders nothing.
 //!
 //! `cargo bench -p quorumcall-lab --bench pages -- PROGRAM [people] [contacts a second] [seconds]`
 //!
 //! PROGRAM is the absolute path of the `quorumcall` binary to measure. Prefer the packaged one,
-//! since the gateway is slow in other builds. Requires Linux and two file descriptors per agent.
+//! since the gateway is slow in other builds. Requires Linux and a file descriptor per agent.
 
 mod browser;
 mod centre;
@@ -145,8 +145,8 @@ async fn measure(
     );
     println!("memory of the gateway after that: {:.0} MiB", resident_mib(pid));
     // No workspace should end before the benchmark does.
-    while let Some(ended) = pages.try_join_next() {
-        println!("a page has ended: {ended:?}");
+    if let Some(ended) = pages.try_join_next() {
+        return Err(io::Error::other(format!("a workspace has ended: {ended:?}")));
     }
     match missing {
         0 => Ok(()),
@@ -202,8 +202,8 @@ async fn enqueue_contacts(
     per_second: u64,
     seconds: u64,
 ) -> io::Result<()> {
-    let key = format!("Authorization: Bearer {}\r\n", centre.create_api_key());
-    let mut crm = Browser::new(gateway, 0, key);
+    let mut crm = Browser::new(gateway, 0);
+    crm.set_header("authorization", &format!("Bearer {}", centre.create_api_key()));
     let mut pace = interval(Duration::from_secs(1) / per_second as u32);
     for number in 0..per_second * seconds {
         pace.tick().await;

@@ -13,7 +13,7 @@ use acd::time::LogTime;
 use client::{Client, Invitation};
 use serde_json::{Value, json};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
-use tokio::time::{interval, sleep, timeout};
+use tokio::time::{MissedTickBehavior, interval_at, sleep, timeout};
 
 use crate::browser::{Browser, EventStream, Gateway};
 use crate::centre::agent_id;
@@ -27,7 +27,11 @@ const RETRY_DELAY: Duration = Duration::from_secs(3);
 const ATTEMPTS_MAX: u32 = 50;
 /// The interval at which the workspace polls the agent's daily statistics.
 const DAY_STATS_INTERVAL: Duration = Duration::from_secs(60);
+/// The interval at which the workspace polls the agent's queues and sign-in session.
 const QUEUES_INTERVAL: Duration = Duration::from_secs(10);
+/// What the workspace reads once after it has started.
+const STARTUP_READS: [&str; 5] =
+    ["/seat/me", "/seat/choices", "/seat/phone", "/seat/names?sites=kyiv", "/seat/contacts"];
 
 /// A user who has not signed in.
 pub struct SimulatedUser {
@@ -37,7 +41,7 @@ pub struct SimulatedUser {
 
 impl SimulatedUser {
     pub fn new(gateway: &Arc<Gateway>, number: usize) -> Self {
-        Self { name: agent_id(number), browser: Browser::new(gateway, number, String::new()) }
+        Self { name: agent_id(number), browser: Browser::new(gateway, number) }
     }
 
     /// Invites the user, ahead of the measurement. Returns the invitation secret.
@@ -66,10 +70,9 @@ impl SimulatedUser {
     pub async fn open_sign_in_page(&mut self) -> io::Result<()> {
         self.browser.load().await?;
         // The first two requests are rejected.
-        for request in ["GET /seat/me", "POST /seat/oidc/renew", "GET /seat/ways"] {
-            self.browser.request(request, "{}").await?;
-        }
-        Ok(())
+        self.browser.request("GET /seat/me", "").await?;
+        self.browser.request("POST /seat/oidc/renew", "{}").await?;
+        self.browser.get("/seat/ways").await
     }
 
     /// Signs in and waits for the workspace to load. Also returns the number of attempts.
@@ -93,10 +96,13 @@ impl SimulatedUser {
             sleep(RETRY_DELAY).await;
         }
         self.browser.load().await?;
-        self.browser.request("GET /seat/me", "").await?.check()?;
+        self.browser.get("/seat/me").await?;
         let mut events = self.browser.open_events().await?;
         events.next().await?;
-        Ok((Agent { browser: self.browser, events }, tries))
+        for path in STARTUP_READS {
+            self.browser.get(path).await?;
+        }
+        Ok((Agent { browser: self.browser, events, loaded_at: Instant::now() }, tries))
     }
 }
 
@@ -104,6 +110,7 @@ impl SimulatedUser {
 pub struct Agent {
     browser: Browser,
     events: EventStream,
+    loaded_at: Instant,
 }
 
 impl Agent {
@@ -113,7 +120,7 @@ impl Agent {
         let (state_sender, states) = unbounded_channel();
         tokio::try_join!(
             listen(self.events, &latencies, state_sender),
-            serve(self.browser, states)
+            serve(self.browser, self.loaded_at, states)
         )?;
         Ok(())
     }
@@ -131,15 +138,21 @@ async fn listen(
     }
 }
 
-async fn serve(mut browser: Browser, mut states: UnboundedReceiver<Value>) -> io::Result<()> {
-    for request in ["GET /seat/me", "GET /seat/choices"] {
-        browser.request(request, "").await?.check()?;
-    }
+async fn serve(
+    mut browser: Browser,
+    loaded_at: Instant,
+    mut states: UnboundedReceiver<Value>,
+) -> io::Result<()> {
     browser.request("POST /seat/acts", r#"{"do":"ready"}"#).await?.check()?;
-    let (mut day, mut queues) = (interval(DAY_STATS_INTERVAL), interval(QUEUES_INTERVAL));
+    // A workspace polls from the time it loaded, so the agents do not poll in step.
+    let [mut day, mut queues] = [DAY_STATS_INTERVAL, QUEUES_INTERVAL].map(|period| {
+        let mut ticks = interval_at(loaded_at.into(), period);
+        ticks.set_missed_tick_behavior(MissedTickBehavior::Skip);
+        ticks
+    });
     let mut done = Value::Null;
     loop {
-        let request = tokio::select! {
+        tokio::select! {
             Some(state) = states.recv() => {
                 for action in next_actions(&state) {
                     // An unrelated state change may repeat an action already taken.
@@ -148,12 +161,13 @@ async fn serve(mut browser: Browser, mut states: UnboundedReceiver<Value>) -> io
                         done = action;
                     }
                 }
-                continue;
             }
-            _ = day.tick() => "GET /seat/day",
-            _ = queues.tick() => "GET /seat/queues",
-        };
-        browser.request(request, "").await?.check()?;
+            _ = day.tick() => browser.get("/seat/day").await?,
+            _ = queues.tick() => {
+                browser.get("/seat/queues").await?;
+                browser.get("/seat/me").await?;
+            }
+        }
     }
 }
 
@@ -175,10 +189,17 @@ fn next_actions(state: &Value) -> Vec<Value> {
 async fn perform(browser: &mut Browser, action: &Value) -> io::Result<()> {
     if action["do"] == "accept" {
         let contact = action["contact"].as_str().unwrap_or_default();
-        let screen_pop = format!("GET /seat/card?contact={contact}&token={}", action["token"]);
-        browser.request(&screen_pop, "").await?.check()?;
+        browser.get(&format!("/seat/card?contact={contact}&token={}", action["token"])).await?;
     }
-    browser.request("POST /seat/acts", &action.to_string()).await?.check()
+    browser.request("POST /seat/acts", &action.to_string()).await?.check()?;
+    match action["do"].as_str() {
+        Some("accept") => browser.get("/seat/queues").await,
+        Some("complete") => {
+            browser.get("/seat/day").await?;
+            browser.get("/seat/contacts").await
+        }
+        _ => Ok(()),
+    }
 }
 
 /// Offer latencies observed across all workspaces.
