@@ -19,6 +19,11 @@ pub const DOMAIN: &str = "desk.example";
 
 /// Starts the Kyiv and Lviv gateways, each with its own hostname.
 pub fn start_named_gateways(world: &World) -> [Gateway; 2] {
+    start_named_gateways_behind(world, str::to_owned)
+}
+
+/// Like [`start_named_gateways`]. `proxy` maps a gateway's address to the one that browsers use.
+pub fn start_named_gateways_behind(world: &World, proxy: fn(&str) -> String) -> [Gateway; 2] {
     let mut ca = CertificateParams::new(Vec::<String>::new()).expect("an empty name list is valid");
     ca.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
     let key = KeyPair::generate().expect("a key");
@@ -27,7 +32,8 @@ pub fn start_named_gateways(world: &World) -> [Gateway; 2] {
 
     let gateways = ["kyiv", "lviv"].map(|site| {
         let (name, listen) = (format!("{site}.{DOMAIN}"), reserve_address());
-        let (_, port) = listen.rsplit_once(':').expect("a port");
+        let public = proxy(&listen);
+        let (_, port) = public.rsplit_once(':').expect("a port");
         let pages = format!("https://{name}:{port}");
         (site, name, listen, pages)
     });

@@ -57,8 +57,7 @@ const ADMIN_PATHS: &[&str] = &[
     "admin/configuration",
 ];
 /// Script that lists the drawer's buttons that open a dialog.
-const DRAWER_ACTIONS: &str =
-    "document.querySelectorAll('.drawer :is(.btn-group, .drawer__foot) button')";
+const DRAWER_ACTIONS: &str = "document.querySelectorAll('.drawer :is(.agent-actions, .btn-group) button, .drawer__foot button:first-child')";
 
 /// Labels that the browser adds to fields in its own language.
 const BROWSER_LABELS: [&str; 2] = ["Show date picker", "Show time picker"];
@@ -87,11 +86,9 @@ fn is_untranslated(node: &AxNode, user_text: &str) -> bool {
 fn inspect(page: &Page<'_>, name: &str, language: Language, user_text: &str) {
     let name = format!("{name}-{}", language.code());
     page.wait_until_loaded();
-    if language != Language::English {
-        let tree = page.ax_tree();
-        let untranslated = tree.iter().find(|node| is_untranslated(node, user_text));
-        assert_eq!(untranslated.map(|node| &node.name), None, "{name}");
-    }
+    let tree = page.ax_tree();
+    let untranslated = tree.iter().find(|node| is_untranslated(node, user_text));
+    assert_eq!(untranslated.map(|node| &node.name), None, "{name}");
     assert_fits(page, &name);
     let is_defect = |error: &&String| error.contains("Runtime.");
     assert_eq!(page.errors().iter().find(is_defect), None, "{name}");
@@ -105,7 +102,7 @@ fn follow(page: &Page<'_>, path: &str) {
 }
 
 #[test]
-fn pages_fit_each_screen_in_each_language() {
+fn pages_fit_each_screen_in_each_translation() {
     // Other tests' customers and notes would look like untranslated text.
     let centre = WebFixture::isolated("screens");
     let daria = centre.start_agent("daria", &centre.gateway);
@@ -115,7 +112,9 @@ fn pages_fit_each_screen_in_each_language() {
         "order": "https://shop.example/orders/2026-12-20/0123456789abcdef0123456789abcdef0123456789abcdef",
     });
     let config = fs::read_to_string(centre.world.data_path("centre.toml")).expect("readable");
-    let user_text = format!("{config} {customer} test founder");
+    // The audit log names cluster operations by their commands.
+    let audit = centre.world.must_run(&["audit", "list"]);
+    let user_text = format!("{config} {customer} {audit}");
     centre.enqueue_email("books", "orders", &customer);
     handle_contact(&daria, "Ordered two books, and will collect them on Monday.");
     centre.enqueue_email("more-books", "orders", &customer);
@@ -128,7 +127,8 @@ fn pages_fit_each_screen_in_each_language() {
     let at = |path: &str| format!("{}/{path}", centre.gateway.web_app_url);
     let supervisor = daria.open_tab(&at("floor"));
     let admin = centre.onboard("zinaida", &centre.gateway);
-    for language in [Language::English, Language::Ukrainian, Language::Russian] {
+    // The escaping test covers English, whose texts are also shorter.
+    for language in [Language::Ukrainian, Language::Russian] {
         let inspect = |page: &Page<'_>, name: &str| inspect(page, name, language, &user_text);
         daria.set_language(language);
         daria.find("textbox", "Notes");

@@ -240,7 +240,7 @@ impl Page<'_> {
     pub fn wait_until_loaded(&self) {
         self.wait_for_script(
             "'started' in document.documentElement.dataset
-                && ![...document.querySelectorAll('.empty--loading')].some(one => one.checkVisibility())",
+                && ![...document.querySelectorAll('.empty--loading, .page:empty')].some(one => one.checkVisibility())",
         );
     }
 
