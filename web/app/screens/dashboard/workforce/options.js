@@ -21,6 +21,7 @@ export const levelChange = (before, after) => `${formatPercent(before)} → ${fo
 /** Summarises the predicted service levels, beginning with the option's own queue. @param {Names} centre @param {Option} option */
 export function describeEffects(centre, {effects}) {
   const changes = effects
+    .filter(({before}, index) => index === 0 || before !== null)
     .slice(0, EFFECTS_NAMED_MAX)
     .map(({queue, before, after}) => `${isolate(queueName(centre, queue))} ${levelChange(before, after)}`)
   return t('dashboard-predicted-levels', {changes: joinParts(changes)})

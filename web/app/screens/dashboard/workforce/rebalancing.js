@@ -42,7 +42,7 @@ function balanceCard(centre, {queues, horizon_ms: horizon}) {
   const rows = queues.map(it => [
     h(
       'a',
-      {class: 'text-link', href: urlOf('/floor/workforce/rebalancing', {queue: it.queue})},
+      {class: 'text-link cell-text truncate', href: urlOf('/floor/workforce/rebalancing', {queue: it.queue})},
       queueName(centre, it.queue),
     ),
     formatNumber(sum(it.sites, ({waiting}) => waiting)),
