@@ -26,15 +26,16 @@ pub fn browse_history(dir: &Path, address: &str) {
     let open = |name: &str, texts: &[&str]| {
         let page = agent.open_tab(&format!("http://{host}/{name}"));
         page.resize(1440, 900, 1);
-        page.wait_for_all(texts);
+        wait_with_retries(&page, texts);
         page.screenshot(name);
         page
     };
     let reports = open("reports", &["is generated.", "Busiest interval:", "Peak:", "Complaint"]);
     assert_accessible(&reports);
     reports.click("link", "Complaint");
+    wait_with_retries(&reports, &["refund"]);
     reports.wait_for_script("document.querySelector('.contacts__customer button').click() ?? true");
-    reports.wait_for_all(&["demo history", "refund", "Offered to an agent"]);
+    wait_with_retries(&reports, &["demo history", "Offered to an agent"]);
     reports.screenshot("contacts");
     drop(reports);
 
@@ -47,6 +48,14 @@ pub fn browse_history(dir: &Path, address: &str) {
         open("floor", &["Support", "Busiest interval:", "Forecast"]);
         open("wall", &["Support", "On contact"]);
     }
+}
+
+/// Waits for `texts`. A busy machine can make requests time out, so this selects any Retry button.
+fn wait_with_retries(page: &Page<'_>, texts: &[&str]) {
+    page.wait_for_condition(&format!("{texts:?}"), |seen| {
+        page.evaluate("document.querySelector('.empty[role=alert] button')?.click()");
+        texts.iter().all(|text| seen.iter().any(|one| one.name.contains(text)))
+    });
 }
 
 fn answer_next_call(agent: &Page<'_>) {

@@ -14,7 +14,7 @@ const HOURLY_PERCENT: [f64; 24] = [
     3.7, 3.2, 2.8, 2.5, 2.3,
 ];
 /// The day on which a billing error raises the volume, in days before today, and by how much.
-const SURGE: (u8, f64) = (4, 1.4);
+const SURGE: (u8, f64) = (4, 1.75);
 /// Distinct customers per site, few enough for some contacts to be repeats.
 const CUSTOMERS: f64 = 700.0;
 const TALK_MAX: Millis = Millis::minutes(14);

@@ -9,7 +9,7 @@ use crate::demo::scenario::plan::Agent;
 type ShiftPattern = (u64, u64, &'static [usize]);
 
 const WEEKDAY: &[ShiftPattern] = &[
-    (0, 8, &[3, 2, 0]),
+    (0, 8, &[3, 2, 0, 3]),
     (6, 14, &[3]),
     (8, 16, &[3, 2, 0, 2]),
     (9, 18, &[1, 0]),
