@@ -17,6 +17,10 @@ use crate::world::reserve_address;
 const CUSTOMER: &str = "+380670004567";
 /// The agent takes calls and e-mails. The second disposition has the first key.
 const CONFIG: &str = r#"
+[[site]]
+id = "kyiv"
+name = "Kyiv"
+
 [[queue]]
 id = "desk"
 name = "Front desk"
@@ -25,17 +29,32 @@ offer_timeout = "10m"
 connect_timeout = "10m"
 wrap_up = "10m"
 
+[[queue]]
+id = "hebrew"
+name = "תמיכה"
+
 [[agent]]
 id = "iryna"
 name = "Iryna"
 home_site = "kyiv"
-queues = { desk = 1 }
+queues = { desk = 1, hebrew = 1 }
+capacity = { email = 1 }
 
 [[disposition]]
 id = "upgraded"
 name = "Upgraded"
 key = "1"
 "#;
+/// Script that checks that the right-to-left queue name is drawn to the left of its count.
+const NAME_PRECEDES_COUNT: &str = "(() => {
+    const row = [...document.querySelectorAll('.my-queues tr')].find(row => row.textContent.includes('תמיכה'))
+    const [name, count] = [...row.children].map(cell => {
+        const range = new Range()
+        range.selectNodeContents(cell)
+        return range.getBoundingClientRect()
+    })
+    return name.width > 0 && name.right <= count.left
+})()";
 /// The most tab stops between any two controls of the workspace.
 const TAB_STOPS_MAX: usize = 60;
 
@@ -72,6 +91,7 @@ fn agent_works_a_shift_by_keyboard_through_site_loss() {
     let mut pbx = MockPbx::start(&centre.world, "telephones");
     let page = centre.onboard("iryna", &kyiv);
     reach(&page, "Not ready");
+    page.wait_for_script(NAME_PRECEDES_COUNT);
 
     run(&[
         "announcement",
@@ -148,13 +168,22 @@ fn agent_works_a_shift_by_keyboard_through_site_loss() {
     answer(&page);
     page.wait_for_exact_text("state", "In progress");
     page.type_text("Before. ");
-    let (_, node) = &centre.world.nodes[0];
+    let (site, node) = &centre.world.nodes[0];
+    assert_eq!(site, "kyiv");
     for process in [kyiv.pid(), rustix::process::Pid::from_child(node)] {
         kill_process(process, Signal::KILL).expect("the process is running");
     }
     page.type_text("During.");
     page.wait_for_all(&["Connected to Lviv", "Kyiv is down.", "Saved"]);
     reach(&page, "In progress");
+    // A dialog opens for the first time, with neither the page's site nor a cache to load it from.
+    page.call("Network.enable", json!({}));
+    page.call("Network.setBypassServiceWorker", json!({ "bypass": true }));
+    page.call("Network.setCacheDisabled", json!({ "cacheDisabled": true }));
+    page.press("Alt+D");
+    page.find("combobox", "Queue");
+    assert_accessible(&page);
+    page.press("Escape");
     page.press("Alt+P");
     page.find("menuitemradio", "Lunch");
     assert_accessible(&page);

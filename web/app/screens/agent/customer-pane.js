@@ -122,7 +122,7 @@ export function customerPane(workspace, interaction) {
         {class: 'row customer'},
         name
           ? avatar(name, {large: true})
-          : h('span', {class: 'avatar avatar--lg is-neutral'}, icon(channelIcon(contact))),
+          : h('span', {class: 'glyph glyph--lg is-neutral'}, icon(channelIcon(contact))),
         h(
           'div',
           {class: 'lines grow'},

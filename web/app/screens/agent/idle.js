@@ -67,7 +67,14 @@ export class IdleView {
   #status = h('div', {class: 'card idle__status'})
   #announcements = h('div', {class: 'idle__announcements'})
   #recent = h('div', {class: 'idle__recent'})
-  element = h('div', {class: 'idle', hidden: true}, this.#status, this.#announcements, this.#recent)
+  /** Focusable, so that the keyboard can scroll it when it has no controls. */
+  element = h(
+    'section',
+    {class: 'idle', 'aria-labelledby': 'state', tabindex: 0, hidden: true},
+    this.#status,
+    this.#announcements,
+    this.#recent,
+  )
   /** @type {import('./contact-list.js').RecentContacts | undefined} */
   #recentContacts
   /** @type {ReturnType<typeof setTimeout> | undefined} */

@@ -83,7 +83,8 @@ export class Panels {
     const isFocusLost = focused === document.body || !focused?.checkVisibility() || focused.matches(':disabled')
     const offer = added.find(({isOffered}) => isOffered)
     // An offer does not interrupt an agent who is typing or using a dialog.
-    const isFocusFree = (isFocusLost || focused?.matches('button,summary')) && !document.querySelector('dialog[open]')
+    const isFocusFree =
+      (isFocusLost || focused?.matches('button,summary,section')) && !document.querySelector('dialog[open]')
     if (offer && isFocusFree) this.#focus(offer, '[data-key=Enter]')
     else if (hadFocus && isFocusLost && selected) this.#focus(selected, '.call__name')
     this.#trackLayout()

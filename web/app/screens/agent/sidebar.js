@@ -46,7 +46,7 @@ function queueRow({id, name, waiting, longest_wait_ms: longest, needs_you: isUns
 }
 
 export class Sidebar {
-  element = h('section', {class: 'pane pane--queue', 'aria-label': t('agent-interactions')})
+  element = h('section', {class: 'pane pane--queue', 'aria-label': t('agent-interactions'), tabindex: 0})
   /** @type {{own: Figures, team: Figures | null, incomplete: boolean} | undefined} */
   #day
   /** @type {string | undefined} */
