@@ -1,5 +1,5 @@
 //! Checks that plans state the same facts here and in the supervisor web app, whose test reads the
-//! same cases (`web/tests/plans.test.js`).
+//! same cases (`web/tests/app/plans.test.js`).
 
 use proto::api::v1 as api;
 use proto::api::v1::preview_response::fate::State;
