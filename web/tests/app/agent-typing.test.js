@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import {beforeEach, mock, test} from 'node:test'
 import {redirectTyping} from '../../app/screens/agent/typing.js'
 
-const listeners = {keydown: [], pointerdown: []}
+const listeners = {close: [], keydown: [], pointerdown: []}
 globalThis.addEventListener = (type, listener) => listeners[type].push(listener)
 let focused
 let fields

@@ -61,8 +61,10 @@ const CLICK_RESOLVED: &str = "(box => {
     box.focus()
     box.click()
 })(document.querySelector('[data-key=S]'))";
-/// Script that lists the distinct kinds of action that the page has sent to the gateway.
-const SENT_ACTIONS: &str = "[...new Set(acts.map(act => act.do))].join()";
+/// Script that lists the distinct kinds of action that the page has sent to the gateway, except
+/// for notes, which are saved on a timer.
+const SENT_ACTIONS: &str =
+    "[...new Set(acts.map(act => act.do))].filter(kind => kind !== 'notes').join()";
 
 /// Enqueues an e-mail and has the agent answer it.
 fn answer_email(centre: &WebFixture, page: &Page<'_>, contact: &str, queue: &str) {
@@ -98,10 +100,7 @@ fn typing_goes_to_notes_regardless_of_focus() {
     bohdana.type_text("the only one here");
     bohdana.wait_for_value("He wants a refund. Уточнити суму. He is the only one here");
     bohdana.find("heading", "In progress");
-    assert_eq!(
-        bohdana.evaluate(SENT_ACTIONS).as_str().unwrap_or_default().replace("notes", ""),
-        ""
-    );
+    assert_eq!(bohdana.evaluate(SENT_ACTIONS), "");
 
     // An offer appears where the agent was about to click.
     bohdana.evaluate(DECLINE_EARLY);

@@ -33,6 +33,14 @@ function focusField() {
   return field !== undefined
 }
 
+/** When a dialog closes, Chromium returns the focus to a field without its caret, and then discards typed text. */
+function restoreCaret() {
+  const field = document.activeElement
+  if (!(field instanceof HTMLElement && field.matches(FIELDS))) return
+  field.blur()
+  field.focus()
+}
+
 /** @param {AbortSignal} signal */
 export function redirectTyping(signal) {
   let typedAt = -Infinity
@@ -40,6 +48,7 @@ export function redirectTyping(signal) {
   let isClicked = false
   const capture = {capture: true, signal}
 
+  addEventListener('close', restoreCaret, capture)
   addEventListener(
     'pointerdown',
     () => {

@@ -181,14 +181,12 @@ class TargetPicker {
 /** @param {import('../interaction.js').Interaction} interaction @param {'consult' | 'transfer'} purpose */
 export async function chooseTarget(interaction, purpose) {
   const picker = new TargetPicker(isCall(interaction.contact))
-  const closed = openDialog({
+  await openDialog({
     title: t(`agent-${purpose}`),
     subtitle: customerName(interaction.contact),
     body: picker.element,
+    cancelLabel: t('action-cancel'),
   })
-  // A choice closes the dialog, so its only button cancels.
-  picker.element.closest('dialog')?.querySelector('.dialog__foot button')?.replaceChildren(t('action-cancel'))
-  await closed
   const to = picker.chosen
   if (!to) return
   if (purpose === 'transfer') return interaction.sendAfterNotes('transfer', {to})
