@@ -9,6 +9,7 @@
 //! ```
 
 mod admin_api;
+mod administration;
 mod agent;
 mod axe;
 pub mod browser;
@@ -26,10 +27,12 @@ mod layout;
 mod page;
 mod pbx;
 mod races;
+mod reports;
 mod screens;
 mod shift;
 mod slow_link;
 pub mod sso;
 mod team_leads;
 mod translations;
+mod wallboard;
 mod workforce;
