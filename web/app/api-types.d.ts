@@ -13,8 +13,8 @@ export type Account = {
   /** Null if there is no password. */
   password_set_at: string | null
   principal: string
-  /** The revision that deactivation and reactivation must name. */
-  revision: number
+  /** An opaque value that changes with the roles and credentials. Each change must name it. */
+  revision: string
   /** Includes `agent` for a member of the roster, and roles granted by the OpenID provider. */
   roles: string[]
   /** Number of current sessions. */
@@ -30,7 +30,7 @@ export type AccountChange = {
   /** The reason for a change, which the audit log records: 1 to 200 bytes. */
   reason: string
   /** The account's current `revision`. */
-  revision: number
+  revision: string
 }
 
 /** An agent and the agent's current activity. */
@@ -112,6 +112,14 @@ export type ApiKey = {
   expires_at: string | null
   id: string
   name: string
+}
+
+/** The outcome of applying edits. */
+export type AppliedChanges = {
+  /** The changes that this request made and the cluster confirmed. */
+  changes: ConfigChange[]
+  /** The code of the error that stopped the remaining edits; null if all are in effect. Edits that were in flight may still take effect: plan the same edits again to see what remains. */
+  interrupted_by: string | null
 }
 
 /** The agents who receive an announcement. */
@@ -704,6 +712,8 @@ export type ErasurePlan = {
   live: number
   /** Number of closed contacts with a recording. */
   recordings: number
+  /** Changes when the customer gains or loses a contact. The erasure must name it. */
+  revision: number
   /** If the customer has no contacts: recent numbers that end with the same digits. */
   similar: string[]
 }
@@ -898,6 +908,8 @@ export type KeyRevocation = {
   id: string
   /** The reason for a change, which the audit log records: 1 to 200 bytes. */
   reason: string
+  /** The account's current `revision`. */
+  revision: string
 }
 
 /** Current service level of a queue. */
@@ -929,6 +941,8 @@ export type NewApiKey = {
   name: string
   /** The reason for a change, which the audit log records: 1 to 200 bytes. */
   reason: string
+  /** The account's current `revision`. Required except for a wallboard key, whose role is fixed. */
+  revision?: string | null
 }
 
 /** A new contact submitted by a client. */
@@ -954,6 +968,8 @@ export type NewErasure = {
   customer: string
   /** The reason for a change, which the audit log records: 1 to 200 bytes. */
   reason: string
+  /** The `revision` of the plan. */
+  revision: number
 }
 
 /** A note to append. */
@@ -968,6 +984,8 @@ export type NewInvitation = {
   reason: string
   /** Also delete the current password and earlier invitations, and end their sessions. */
   reset?: boolean
+  /** The account's current `revision`. */
+  revision: string
 }
 
 /** A change of ownership. */

@@ -5,7 +5,7 @@
 //! the manual:
 //!
 //! ```text
-//! QUORUMCALL_SCREENSHOTS=$PWD/docs/pictures cargo test -p quorumcall --test all interactive_demo
+//! QUORUMCALL_SCREENSHOTS=$PWD/docs/pictures cargo test -p quorumcall --test all generated_history
 //! ```
 
 mod admin_api;
