@@ -122,7 +122,10 @@ export function openDrawer({title, subtitle, lead, body, footer, onClose, signal
     const hadFocus = element.contains(document.activeElement)
     signal?.removeEventListener('abort', remove)
     element.remove()
-    if (hadFocus && opener instanceof HTMLElement) opener.focus()
+    if (!hadFocus) return
+    if (opener instanceof HTMLElement) opener.focus()
+    // A change made in the drawer may have removed its opener.
+    if (document.activeElement === document.body) document.querySelector('h1')?.focus()
   }
   function close() {
     if (!element.isConnected) return

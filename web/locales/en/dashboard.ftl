@@ -316,6 +316,7 @@ dashboard-history-days = { $count ->
 }
 dashboard-current-rate = From the current rate
 dashboard-peak-required = Peak requirement
+dashboard-shortfall-hint = Highlighted: at least one queue is below target
 dashboard-expected-level = Expected service level
 dashboard-short-intervals = Understaffed intervals
 dashboard-scheduled = Scheduled agents

@@ -305,6 +305,7 @@ dashboard-forecast-contacts = Прогноз обращений
 dashboard-history-days = Дней истории: { $count }
 dashboard-current-rate = По текущему темпу
 dashboard-peak-required = Пиковая потребность
+dashboard-shortfall-hint = Выделено: хотя бы одна очередь не достигает цели
 dashboard-expected-level = Ожидаемый уровень сервиса
 dashboard-short-intervals = Интервалы с нехваткой
 dashboard-scheduled = По графику

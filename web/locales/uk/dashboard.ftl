@@ -305,6 +305,7 @@ dashboard-forecast-contacts = Прогноз звернень
 dashboard-history-days = Днів історії: { $count }
 dashboard-current-rate = За поточним темпом
 dashboard-peak-required = Пікова потреба
+dashboard-shortfall-hint = Виділено: принаймні одна черга не досягає цілі
 dashboard-expected-level = Очікуваний рівень сервісу
 dashboard-short-intervals = Інтервали з нестачею
 dashboard-scheduled = За графіком

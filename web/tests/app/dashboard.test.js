@@ -126,6 +126,11 @@ test('the watch list has flagged agents before the longest contacts', () => {
   assert.deepEqual([needsAttention, ...watched.map(it => it.agent)], [true, 'long', 'missed', 'talking'])
 })
 
+test('an unreachable agent needs attention', () => {
+  const agents = [{agent: 'ann', state: 'unreachable', long_from: null}]
+  assert.deepEqual(watchList({time: NOON, sites: []}, agents, 4), {needsAttention: true, watched: agents})
+})
+
 test('key figures are weighted by contacts, and missing without any', () => {
   const figures = keyFigures([
     counters({offered: 90, answered_in_target: 90}),

@@ -79,7 +79,7 @@ function controlsOf(interaction) {
       isCustomer && {
         id: 'record',
         label: isRecording ? t('agent-pause-recording') : t('agent-record'),
-        icon: 'record-pause',
+        icon: isRecording ? 'record-pause' : 'record',
         key: 'V',
         run: () => interaction.record(!isRecording),
         enabled,

@@ -163,7 +163,9 @@ export class Sidebar {
           'dd',
           {class: 'num'},
           h('b', null, format(own)),
-          team && h('small', null, t('agent-team-figure', {value: format(team)})),
+          team &&
+            format(team) !== formatNumber(null) &&
+            h('small', null, t('agent-team-figure', {value: format(team)})),
         ),
       ),
     )

@@ -126,6 +126,10 @@ export async function mountObjectLists({page, signal, user, onLocation}, views) 
       if (signal.aborted) return
       select({})
       showLists()
+      // The control that opened the drawer has been replaced.
+      const link = entry && lists.querySelector(`a[href="?${kind}=${entry.id}"]`)
+      const target = link ?? lists.querySelectorAll('.config-card')[views.indexOf(view)].querySelector('button')
+      if (target instanceof HTMLElement) target.focus()
     }
     let editor = editors.get(key)
     if (!editor?.isDirty()) {

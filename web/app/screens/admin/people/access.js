@@ -91,11 +91,12 @@ function showInvitations(invitations) {
     const usage = t('admin-invitation-usage', {name: isolate(person.name)})
     return showSecret({title, label: t('admin-invitation-link'), secret: link, usage})
   }
-  const rows = invitations.map(({person, link}) => [person.id, person.name, link])
+  const rows = invitations.map(({person, link}) => [person.id, person.name, link]).sort()
   const head = [t('admin-login'), t('admin-name'), t('admin-invitation-link')]
   const download = button(t('admin-download-links'), {
     icon: 'download',
     kind: 'primary',
+    autofocus: true,
     onclick: () => saveFile('invitations.csv', toCsv([head, ...rows]), 'text/csv'),
   })
   const usage = h('p', null, t('admin-invitations-usage'))

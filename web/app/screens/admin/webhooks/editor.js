@@ -56,12 +56,13 @@ async function save(id, settings, {title, revision, newSecret = false}) {
   let current
   /** @type {{secret: string | null} | undefined} */
   let saved
+  const done = t(settings ? 'admin-webhook-saved' : newSecret ? 'admin-secret-rotated' : 'admin-test-requested')
   await confirmPlan({
     title,
     subtitle: id,
     submitLabel: settings ? t('admin-save-webhook') : title,
     reasonRequired: true,
-    done: t('admin-webhook-saved'),
+    done,
     async plan() {
       current = await readWebhook(id)
       const rows = settings ? differences(current, settings) : []
@@ -81,7 +82,7 @@ async function save(id, settings, {title, revision, newSecret = false}) {
   })
   if (saved && (newSecret || !current)) {
     const texts = {label: t('admin-signing-secret'), usage: t('admin-signing-secret-usage')}
-    await showSecret({title: t('admin-webhook-saved'), secret: saved.secret, ...texts})
+    await showSecret({title: done, secret: saved.secret, ...texts})
   }
   return Boolean(saved)
 }

@@ -40,6 +40,7 @@ export async function mount({page, signal, onLocation}) {
     label: t('admin-section-webhooks'),
     class: 'table--roomy',
     keyOf: (/** @type {Webhook} */ webhook) => webhook.webhook,
+    onActivate: ({webhook}) => navigate(`${LIST}/${webhook}`),
     empty: emptyState({icon: 'bolt', title: t('admin-no-webhooks'), detail: t('admin-no-webhooks-hint')}),
     columns: [
       {id: 'name', label: t('admin-webhook'), header: true, cell: nameCell},

@@ -62,7 +62,7 @@ export const isLong = ({time}, {long_from: from}) => from !== null && Date.parse
 export function watchList(centre, agents, limit) {
   const ranked = agents.flatMap(agent => {
     const group = agentGroup(agent, centre.sites)
-    const isFlagged = isLong(centre, agent) || group === 'missed'
+    const isFlagged = isLong(centre, agent) || group === 'missed' || group === 'unreachable'
     return isFlagged || group === 'on-contact' ? [{agent, isFlagged, since: Date.parse(agent.since ?? '')}] : []
   })
   ranked.sort((one, other) => Number(other.isFlagged) - Number(one.isFlagged) || one.since - other.since)

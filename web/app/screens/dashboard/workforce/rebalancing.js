@@ -102,7 +102,11 @@ export function mountRebalancing(context) {
           title: t('dashboard-all-on-target'),
           detail: t('dashboard-choose-queue-for-options'),
         })
-    const list = h('div', {class: 'card__body card__body--list'}, h('ul', {class: 'list'}, ...options.map(optionItem)))
+    const list = h(
+      'div',
+      {class: 'card__body card__body--list'},
+      h('ul', {class: 'list rebalancing-options'}, ...options.map(optionItem)),
+    )
     return card({title, subtitle}, options.length ? list : none)
   }
 

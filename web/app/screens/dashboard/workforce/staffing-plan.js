@@ -81,7 +81,10 @@ function planView(plan) {
     incompleteNotice(plan),
     h('div', {class: 'stats'}, ...tiles),
     card({title: t('dashboard-staffing'), subtitle, actions: staffingLegend()}, staffingChart(slots, summary)),
-    card({title: t('dashboard-by-half-hour')}, plainTable(t('dashboard-by-half-hour'), headings, rows)),
+    card(
+      {title: t('dashboard-by-half-hour'), subtitle: short ? t('dashboard-shortfall-hint') : undefined},
+      plainTable(t('dashboard-by-half-hour'), headings, rows),
+    ),
   ]
 }
 
