@@ -25,6 +25,8 @@ use crate::rpc::Channel;
 /// Interval between scans for gaps in the stored events and dashboard snapshots that a peer may be
 /// able to fill.
 const BACKFILL_INTERVAL: Duration = Duration::from_secs(60);
+/// Interval between checks for a gap in the dashboard snapshots that has just ended.
+const RECENT_GAP_INTERVAL: Duration = Duration::from_secs(3);
 /// Maximum number of times that the dashboard snapshot backfill interval doubles while a peer is
 /// unreachable (to about an hour). Backoff matters because the reachable peers resend whole hours
 /// on every attempt.
@@ -209,6 +211,22 @@ impl<RT: AsyncRuntime> PeerService<RT> {
 
     /// Backfills missing dashboard snapshots from peers. Never returns.
     pub async fn backfill_dashboard_snapshots(&self) {
+        futures::future::join(self.backfill_incomplete_hours(), self.backfill_recent_gaps()).await;
+    }
+
+    /// Fetches the dashboard snapshots of an outage as soon as this node is back.
+    async fn backfill_recent_gaps(&self) {
+        loop {
+            RT::sleep(RECENT_GAP_INTERVAL).await;
+            let hours = self.dashboard_snapshots.take_interrupted_hours();
+            if !hours.is_empty() && self.has_disk_space().await {
+                self.backfill_hours(&hours).await;
+            }
+        }
+    }
+
+    /// Periodically fetches the hours that lack several minutes of dashboard snapshots.
+    async fn backfill_incomplete_hours(&self) {
         // Per hour, the minutes held after all peers were queried. No peer has more.
         let mut requested: BTreeMap<u64, u32> = BTreeMap::new();
         let mut backoff = Backoff::default();

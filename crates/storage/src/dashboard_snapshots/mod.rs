@@ -18,6 +18,7 @@ mod tests;
 
 use std::collections::BTreeMap;
 use std::ops::Range;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use acd::time::LogTime;
@@ -37,6 +38,10 @@ const MINUTE_MS: u64 = 60_000;
 const HOUR_MS: u64 = 60 * MINUTE_MS;
 /// The narrowest interval that always contains the first snapshot of a minute.
 const WIDE_INTERVAL_MS: u64 = MINUTE_MS + 10_000;
+/// The interval between snapshots from which at least one has been missed.
+const GAP_MS: u64 = 15_000;
+/// The longest gap that [`ScreenStore::incomplete_hours`] can overlook.
+const SHORT_GAP_MS: u64 = 4 * MINUTE_MS;
 /// Age in hours after which dashboard snapshots are downsampled to one a minute.
 const FULL_RESOLUTION_HOURS: u64 = 24;
 /// Age in hours after which dashboard snapshots are deleted (31 days).
@@ -56,6 +61,8 @@ pub struct StoredDashboardSnapshot {
 pub struct ScreenStore {
     disk: Arc<dyn Disk>,
     inner: Mutex<Inner>,
+    /// When snapshots resumed after a start or a gap, until that is reported; otherwise 0.
+    resumed_ms: AtomicU64,
 }
 
 #[derive(Default)]
@@ -82,7 +89,11 @@ impl ScreenStore {
             tracing::error!(%error, "stored dashboard snapshots are unusable");
             BTreeMap::new()
         });
-        Self { disk, inner: Mutex::new(Inner { hours, ..Inner::default() }) }
+        Self {
+            disk,
+            inner: Mutex::new(Inner { hours, ..Inner::default() }),
+            resumed_ms: AtomicU64::new(0),
+        }
     }
 
     fn inner(&self) -> MutexGuard<'_, Inner> {
@@ -104,6 +115,9 @@ impl ScreenStore {
         if last.is_some_and(|last| at <= last) {
             return Ok(());
         }
+        if last.is_none_or(|last| at - last >= GAP_MS) {
+            self.resumed_ms.store(at, Ordering::Relaxed);
+        }
         let written = match last.map(|last| last / MINUTE_MS * MINUTE_MS) {
             Some(minute) if at - minute >= MINUTE_MS => self.write_minute(&mut inner, minute),
             _ => Ok(()),
@@ -123,7 +137,8 @@ impl ScreenStore {
             inner.current_hour = Some((hour, existing.unwrap_or_default()));
         }
         let Some((_, minutes)) = &mut inner.current_hour else { return Ok(()) };
-        minutes.insert(minute, packed);
+        let merged = minutes.get(&minute).and_then(|backfilled| fill_gaps(&packed, backfilled));
+        minutes.insert(minute, merged.unwrap_or(packed));
         let written = write_hour(&*self.disk, hour, minutes, false)?;
         inner.hours.insert(hour, written);
         Ok(())
@@ -289,20 +304,35 @@ impl ScreenStore {
         hours.filter_map(incomplete).collect()
     }
 
+    /// Returns, once, the hours of a gap that has just ended. Counting minutes would miss a gap as
+    /// short as a restart. Does not block.
+    pub fn take_interrupted_hours(&self) -> Vec<u64> {
+        let end = self.resumed_ms.swap(0, Ordering::Relaxed);
+        let hours = end.saturating_sub(SHORT_GAP_MS) / HOUR_MS..end.div_ceil(HOUR_MS);
+        hours.rev().map(|hour| hour * HOUR_MS).collect()
+    }
+
     /// Filters `hours` to those with dashboard snapshots on this node.
     pub fn filter_stored_hours(&self, mut hours: Vec<u64>) -> Vec<u64> {
         let inner = self.inner();
         let running = inner.current_hour.as_ref().map(|(hour, _)| *hour);
-        hours.retain(|hour| running == Some(*hour) || inner.hours.contains_key(hour));
+        let unwritten = inner.minute.first().map(|first| first.at.0 / HOUR_MS * HOUR_MS);
+        hours.retain(|hour| {
+            [running, unwritten].contains(&Some(*hour)) || inner.hours.contains_key(hour)
+        });
         hours
     }
 
+    /// Returns an hour's snapshots for a peer, including those that have not been written yet.
     pub fn minutes(&self, hour: u64) -> Vec<v1::ScreenMinute> {
-        self.snapshots_in_hour(hour).unwrap_or_default().into_values().collect()
+        let unwritten = self.inner().minute.clone();
+        let first = unwritten.first().filter(|first| first.at.0 / HOUR_MS * HOUR_MS == hour);
+        let latest = first.map(|first| compress(first.at.0 / MINUTE_MS * MINUTE_MS, &unwritten));
+        self.snapshots_in_hour(hour).unwrap_or_default().into_values().chain(latest).collect()
     }
 
-    /// Adds a peer's dashboard snapshots for the minutes that are missing here, and returns the
-    /// number of minutes added.
+    /// Adds a peer's dashboard snapshots for the times that are missing here, and returns the
+    /// number of minutes added or completed.
     ///
     /// # Errors
     ///
@@ -327,17 +357,24 @@ impl ScreenStore {
                 None if info.is_some() => self.read(&mut inner, hour).unwrap_or_default(),
                 None => Minutes::new(),
             };
-            let before = minutes.len();
+            let before = filled;
             for minute in new {
-                minutes.entry(minute.minute_ms).or_insert(minute);
+                let completed = match minutes.get(&minute.minute_ms) {
+                    None => Some(minute),
+                    Some(_) if info.is_some_and(|info| info.is_downsampled) => None,
+                    Some(own) => fill_gaps(own, &minute),
+                };
+                if let Some(minute) = completed {
+                    minutes.insert(minute.minute_ms, minute);
+                    filled += 1;
+                }
             }
-            if minutes.len() == before {
+            if filled == before {
                 if is_running {
                     inner.current_hour = Some((hour, minutes));
                 }
                 continue;
             }
-            filled += minutes.len() - before;
             // Mark the hour as not downsampled, since the peer may have several screens a minute.
             let written = write_hour(&*self.disk, hour, &minutes, false);
             if is_running {
@@ -347,4 +384,17 @@ impl ScreenStore {
         }
         Ok(filled)
     }
+}
+
+/// Returns `own` with the snapshots of `other` that fall into its gaps, or `None` if none does.
+fn fill_gaps(own: &v1::ScreenMinute, other: &v1::ScreenMinute) -> Option<v1::ScreenMinute> {
+    /// The regular interval: nodes take their snapshots at different moments within it.
+    const SPACING_MS: u64 = 10_000;
+    let (mut snapshots, mut missing) = (decompress(own), decompress(other));
+    missing.retain(|new| snapshots.iter().all(|kept| kept.at.0.abs_diff(new.at.0) >= SPACING_MS));
+    (!missing.is_empty()).then(|| {
+        snapshots.extend(missing);
+        snapshots.sort_by_key(|snapshot| snapshot.at);
+        compress(own.minute_ms, &snapshots)
+    })
 }

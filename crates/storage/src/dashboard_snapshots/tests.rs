@@ -95,6 +95,26 @@ fn returning_node_backfills_missing_minutes() {
 }
 
 #[test]
+fn restarted_node_backfills_a_gap_within_a_minute() {
+    let (local_dir, peer) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let (local, peer) = (open(&local_dir), open(&peer));
+    let minute = START_MS + 10 * MINUTE_MS;
+    add_screens(&peer, minute, minute + 45_000);
+    local.add_snapshot(screen(minute + 43_000)).unwrap();
+    let hours = peer.filter_stored_hours(local.take_interrupted_hours());
+    assert_eq!(hours, [START_MS]);
+    assert_eq!(local.backfill(peer.minutes(START_MS)).unwrap(), 1);
+    assert_eq!(local.at(LogTime(minute + 25_000)).unwrap().at.0, minute + 20_000);
+
+    // Writing the minute keeps the backfilled snapshots.
+    add_screens(&local, minute + 53_000, minute + 65_000);
+    assert!(local.take_interrupted_hours().is_empty());
+    let stored = open(&local_dir).sample(LogTime(minute)..LogTime(minute + MINUTE_MS), 60);
+    let seconds: Vec<_> = stored.iter().map(|it| (it.at.0 - minute) / 1_000).collect();
+    assert_eq!(seconds, [0, 10, 20, 30, 43, 53]);
+}
+
+#[test]
 fn corrupt_file_is_skipped_without_affecting_others() {
     let dir = tempfile::tempdir().unwrap();
     let store = open(&dir);
