@@ -95,6 +95,10 @@ impl Situation<'_> {
             });
         }
         let mut allocated: Vec<_> = self.queues.iter().map(|queue| queue.allocated).collect();
+        let mut members = vec![0.0; self.queues.len()];
+        for at in self.model.agents.iter().flat_map(|agent| self.model.queues_of(agent)) {
+            members[at] += 1.0;
+        }
         let (mut chosen, mut spare) = (Vec::new(), 0);
         while chosen.len() < count {
             // An agent who also serves the needy queue adds less than a whole agent to it.
@@ -102,7 +106,12 @@ impl Situation<'_> {
                 let sum =
                     |field: &dyn Fn(usize) -> f64| served.iter().map(|at| field(*at)).sum::<f64>();
                 let (have, need) = (sum(&|at| allocated[at]), sum(&|at| self.queues[at].required));
-                (!served.contains(&needy), (have - 0.5) / need.max(0.5))
+                // The surplus of a pool's other queues does not help a queue that only it serves.
+                let stays_staffed = |at: &usize| members[*at] > self.queues[*at].required;
+                (
+                    (!served.contains(&needy), served.iter().all(stays_staffed)),
+                    (have - 0.5) / need.max(0.5),
+                )
             };
             let available = pools.iter_mut().filter(|(_, agents)| !agents.is_empty());
             let best = available.max_by(|(one, _), (other, _)| {
@@ -114,6 +123,7 @@ impl Situation<'_> {
             let required: f64 = served.iter().map(|at| self.queues[*at].required).sum();
             spare += usize::from(served.is_empty() || total.round() > required);
             served.iter().for_each(|at| allocated[*at] *= (1.0 - 1.0 / total).max(0.0));
+            served.iter().for_each(|at| members[*at] -= 1.0);
             chosen.extend(agents.pop().map(|at| self.model.agents[at].id.clone()));
         }
         (chosen, spare)
