@@ -277,12 +277,17 @@ fn drill_recovery_time(drill: &stored::Drill, failure: FailureKind) -> (Option<u
         (FailureKind::PbxLoss | FailureKind::LinkLoss, Some(at_ms)) => {
             (since_fault(at_ms), Basis::TestCall)
         }
+        (FailureKind::LinkLoss, None)
+            if drill.plan.as_ref().is_some_and(|it| it.test_call.is_some()) =>
+        {
+            NOT_MEASURED
+        }
         (FailureKind::LinkLoss, None) => link_recovery_time(drill),
         _ => drill.lost_ms.map_or(NOT_MEASURED, |at_ms| (since_fault(at_ms), Basis::Failover)),
     }
 }
 
-/// Returns the recovery time of a link drill without an answered test call. A failed link need not
+/// Returns the recovery time of a link drill without a test call. A failed link need not
 /// be noticed: it costs no service if the leader is at a third site.
 fn link_recovery_time(drill: &stored::Drill) -> (Option<u64>, Basis) {
     let was_detected = drill.suspect_ms.or(drill.lost_ms).is_some();
