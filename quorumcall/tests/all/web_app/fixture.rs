@@ -445,7 +445,15 @@ impl WebFixture {
 
     fn put_contact(&self, contact: &str, what: &Value) {
         let request = format!("PUT /v1/contacts/{contact}");
-        let put = self.gateway.request(&self.api_key, &request, "", &what.to_string()).json();
+        let start = Instant::now();
+        // The request is idempotent, and fails during an election.
+        let put = loop {
+            let response = self.gateway.request(&self.api_key, &request, "", &what.to_string());
+            if response.status < 503 || start.elapsed() > TEST_TIMEOUT {
+                break response.json();
+            }
+            thread::sleep(Duration::from_millis(100));
+        };
         assert_eq!(put["state"], "queued", "{put}");
     }
 
