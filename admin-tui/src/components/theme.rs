@@ -106,6 +106,7 @@ pub(crate) enum Ground {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum Theme {
     /// For a dark background.
+    #[value(alias = "dark")]
     Default,
     /// For a light background.
     Light,

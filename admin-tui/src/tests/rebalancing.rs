@@ -107,6 +107,23 @@ fn undo_ends_the_latest_applied_move() {
 }
 
 #[test]
+fn undo_of_an_overflow_opens_the_audit_log() {
+    let mut session = opened(APPEARANCE, (120, 36));
+    let line = ["rebalance", "overflow", "sales", "billing"].map(str::to_owned);
+    let task = session.model.start_task(line.to_vec());
+    session.deliver(Message::TaskFinished { task, text: "done".into(), failure: None });
+    session.press("u");
+    assert_eq!(*session.model.view(), View::Audit);
+}
+
+#[test]
+fn staffing_plan_opens_without_write_access() {
+    let mut session = opened(APPEARANCE, (120, 36));
+    session.press("p");
+    assert_eq!(*session.model.view(), View::Page(vec![vec!["plan".into(), "today".into()]]));
+}
+
+#[test]
 fn one_key_plans_the_selected_option() {
     let mut session = opened(APPEARANCE, (120, 36));
     assert!(

@@ -379,6 +379,11 @@ fn on_shortcut(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
 /// Runs the command line bound to a shortcut key, or opens it at the prompt for the operator to
 /// complete.
 fn run_or_prefill_command(model: &mut Model, line: &str, effects: &mut Vec<Effect>) {
+    if !line.contains('{')
+        && let Ok(PromptLine::Read(words)) = prompt::parse(line)
+    {
+        return open(model, View::Page(vec![words]), effects);
+    }
     let queue = model.breadcrumbs().iter().find_map(|view| match view {
         View::Contacts(queue) => Some(queue.as_str()),
         _ => None,

@@ -4,7 +4,7 @@ use cli::commands::rebalance::wording::command_line;
 use i18n::tr;
 
 use super::key_handling::run;
-use super::navigation::reject_without_row;
+use super::navigation::{open, reject_without_row};
 use crate::data::views::View;
 use crate::state::message::Effect;
 use crate::state::model::Model;
@@ -30,18 +30,28 @@ pub(super) fn apply_selected(model: &mut Model, effects: &mut Vec<Effect>) {
     }
 }
 
-/// Ends the latest move that this console applied, with the usual plan and confirmation.
+/// Ends the latest move that this console applied, with the usual plan and confirmation. A change to
+/// a queue's routing is undone from its audit entry, which has the earlier configuration.
 pub(super) fn undo_move(model: &mut Model, effects: &mut Vec<Effect>) {
     let mut applied = model.outcomes.iter().rev().filter(|outcome| outcome.failure.is_none());
-    let line = applied.find_map(|outcome| match &outcome.line[..] {
-        [noun, verb, _queue, agents @ ..] if noun == "rebalance" && verb == "move" => {
-            let agents = agents.iter().take_while(|word| !word.starts_with('-')).cloned();
-            Some(["agent".to_owned(), "end-move".to_owned()].into_iter().chain(agents).collect())
+    let latest = applied.find_map(|outcome| match &outcome.line[..] {
+        [noun, verb, _queue, rest @ ..]
+            if noun == "rebalance" && matches!(verb.as_str(), "move" | "overflow" | "widen") =>
+        {
+            Some((verb == "move", rest.to_vec()))
         }
         _ => None,
     });
-    match line {
-        Some(line) => run(model, line, effects),
+    match latest {
+        Some((true, words)) => {
+            let agents = words.into_iter().take_while(|word| !word.starts_with('-'));
+            let line = ["agent", "end-move"].map(str::to_owned).into_iter().chain(agents);
+            run(model, line.collect(), effects);
+        }
+        Some((false, _)) => {
+            open(model, View::Audit, effects);
+            model.say(tr!("console-undo-in-audit-log"));
+        }
         None => model.refuse(tr!("console-no-move-to-undo")),
     }
 }

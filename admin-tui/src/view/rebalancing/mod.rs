@@ -69,7 +69,11 @@ pub(super) fn listing<'a>(model: &'a Model, state: &ListState) -> Listing<'a> {
             cell(change(1).map(|(queue, change)| format!("{queue} {change}")).unwrap_or_default()),
             styled_cell(
                 wording::verdict(option),
-                if option.recommended { Tone::Good } else { Tone::Dim },
+                match option.verdict {
+                    _ if option.recommended => Tone::Good,
+                    "harms-donor" => Tone::Warning,
+                    _ => Tone::Dim,
+                },
             ),
         ]
     })

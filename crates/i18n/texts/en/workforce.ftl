@@ -7,6 +7,7 @@ console-forecast-measured = measured
 console-forecast-now = now
 console-forecast-predicted = predicted
 console-no-move-to-undo = This console has applied no move. Press 6 to list all moves.
+console-undo-in-audit-log = Select the queue's change, and press u to undo it.
 console-option-recommended = { $option } (recommended)
 console-pane-balance = Demand and capacity
 console-pane-course = Forecast: { $queue }

@@ -7,6 +7,7 @@ console-forecast-measured = факт
 console-forecast-now = сейчас
 console-forecast-predicted = прогноз
 console-no-move-to-undo = Эта консоль не применяла перемещений. Нажмите 6, чтобы увидеть все.
+console-undo-in-audit-log = Выберите изменение очереди и нажмите u, чтобы отменить его.
 console-option-recommended = { $option } (рекомендуется)
 console-pane-balance = Спрос и ресурсы
 console-pane-course = Прогноз: { $queue }

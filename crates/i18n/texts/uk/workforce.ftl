@@ -7,6 +7,7 @@ console-forecast-measured = факт
 console-forecast-now = зараз
 console-forecast-predicted = прогноз
 console-no-move-to-undo = Ця консоль не застосовувала переміщень. Натисніть 6, щоб побачити всі.
+console-undo-in-audit-log = Виберіть зміну черги й натисніть u, щоб скасувати її.
 console-option-recommended = { $option } (рекомендовано)
 console-pane-balance = Попит і ресурси
 console-pane-course = Прогноз: { $queue }
