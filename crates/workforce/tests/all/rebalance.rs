@@ -1,5 +1,7 @@
 //! Recommendations for an operator.
 
+use acd::config::{Assignment, QueueConfig};
+use acd::ids::QueueId;
 use acd::time::{LogTime, Millis};
 use workforce::rebalance::{Action, Assessment, Predictor, Situation, Verdict};
 use workforce::simulation::Simulation;
@@ -67,6 +69,22 @@ fn donor_without_spare_agents_is_protected() {
     let moves: Vec<_> = options.iter().filter(|it| !it.action.agents().is_empty()).collect();
     assert!(!moves.is_empty());
     assert!(moves.iter().all(|it| it.verdict == Verdict::HarmsDonor), "{moves:?}");
+}
+
+#[test]
+fn queue_with_few_shared_agents_keeps_them() {
+    let mut day = Scenario::new(0, 30, [30, 8]).with_load(BILLING, 0.5, 0..30);
+    let web = QueueId::new("web").unwrap();
+    day.model.queues.push(QueueConfig { id: web.clone(), ..day.model.queues[BILLING].clone() });
+    day.arrivals.iter_mut().for_each(|arrival| arrival.demand.queue = web.clone());
+    for agent in &mut day.model.agents[..4] {
+        agent.queues.push(Assignment { queue: web.clone(), grade: agent.queues[0].grade });
+    }
+    let day = day.with_load(BILLING, 6.0, 0..30).with_load(SALES, 16.0, 0..30);
+    let options = options(&day.run_until(minute(30)));
+    assert!(options.iter().any(|it| it.action.agents().len() > 4), "{options:?}");
+    let mut effects = options.iter().flat_map(|it| &it.effects);
+    assert!(effects.all(|effect| effect.agents.1 > 0), "{options:?}");
 }
 
 #[test]
