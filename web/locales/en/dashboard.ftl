@@ -40,6 +40,7 @@ dashboard-aht = AHT
 dashboard-occupancy = Occupancy
 dashboard-all-agents-today = All agents, today
 dashboard-target-within = Target { $target } in { $threshold }
+dashboard-longest-sampled-wait = Longest sampled wait
 dashboard-longest-wait = Longest wait
 dashboard-longest-wait-is = Longest wait { $wait }
 dashboard-none-waiting = Nobody is waiting

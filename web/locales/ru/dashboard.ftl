@@ -40,6 +40,7 @@ dashboard-aht = AHT
 dashboard-occupancy = Загрузка
 dashboard-all-agents-today = Все операторы
 dashboard-target-within = Цель { $target } за { $threshold }
+dashboard-longest-sampled-wait = Самое долгое ожидание в выборке
 dashboard-longest-wait = Макс. ожидание
 dashboard-longest-wait-is = Дольше всех { $wait }
 dashboard-none-waiting = Никто не ждёт

@@ -40,6 +40,7 @@ dashboard-aht = AHT
 dashboard-occupancy = Зайнятість
 dashboard-all-agents-today = Усі оператори
 dashboard-target-within = Ціль { $target } за { $threshold }
+dashboard-longest-sampled-wait = Найдовше очікування у вибірці
 dashboard-longest-wait = Макс. очікування
 dashboard-longest-wait-is = Найдовше { $wait }
 dashboard-none-waiting = Ніхто не чекає

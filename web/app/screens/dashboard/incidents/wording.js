@@ -62,7 +62,7 @@ export function impactFigures({analysis}) {
     ],
     [t('dashboard-abandoned'), formatNumber(impact.abandoned)],
     [t('dashboard-dropped'), formatNumber(impact.lost)],
-    [t('dashboard-longest-wait'), formatDuration(impact.longest_wait_ms)],
+    [t('dashboard-longest-sampled-wait'), formatDuration(impact.longest_wait_ms)],
     [t('dashboard-agents-failed-over'), formatNumber(impact.agents_failed_over)],
   ]
 }
