@@ -76,7 +76,9 @@ fn queue_with_few_shared_agents_keeps_them() {
     let mut day = Scenario::new(0, 30, [30, 8]).with_load(BILLING, 0.5, 0..30);
     let web = QueueId::new("web").unwrap();
     day.model.queues.push(QueueConfig { id: web.clone(), ..day.model.queues[BILLING].clone() });
-    day.arrivals.iter_mut().for_each(|arrival| arrival.demand.queue = web.clone());
+    for arrival in &mut day.arrivals {
+        (arrival.demand.queue, arrival.reported_in) = (web.clone(), web.clone());
+    }
     for agent in &mut day.model.agents[..4] {
         agent.queues.push(Assignment { queue: web.clone(), grade: agent.queues[0].grade });
     }
