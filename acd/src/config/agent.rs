@@ -29,6 +29,9 @@ impl SkillLevel {
 pub struct Grade(u8);
 
 impl Grade {
+    /// The grade that ranks before all others.
+    pub(crate) const FIRST: Self = Self(1);
+
     /// The grade given to a contact's preferred agent who does not serve the contact's queue. It
     /// ranks after all configurable grades.
     #[doc(alias = "PREFERRED")]

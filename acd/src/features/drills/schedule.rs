@@ -89,7 +89,9 @@ impl Centre {
             return Err(Rejection::InvalidConfig { what: "the drill is not due to be recorded" });
         }
         self.features.drills.tracker.recorded = drill.id.0;
-        if drill.aborted.is_none() && !drill.is_test_call_unanswered() {
+        // A PBX that kept accepting calls has not exercised the carrier's failover.
+        let is_unproven = drill.plan.test_call.is_none() && drill.facts.calls_at_site > 0;
+        if drill.aborted.is_none() && !drill.is_test_call_unanswered() && !is_unproven {
             for site in drill.plan.scenario.sites() {
                 if self.site(site).is_some() {
                     let last = Rehearsal { site: site.clone(), drill: drill.id, at: drill.started };

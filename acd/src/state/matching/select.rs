@@ -11,6 +11,7 @@ use crate::channel::Media;
 use crate::config::{Grade, SitePolicy, Strategy};
 use crate::contact::{Contact, QueuePosition};
 use crate::event::{OfferReason, SiteChoice};
+use crate::event_history::HistoryEvent;
 use crate::ids::SiteId;
 use crate::queue::{Queue, SiteCredit};
 use crate::site::Site;
@@ -127,7 +128,10 @@ impl Matcher {
         // Contacts that wait only for this agent compete with the others by grade and position.
         for (place, contact) in self.for_agent.get(&agent).into_iter().flatten() {
             let waiting = view.contacts.get(*contact);
-            let grade = named_grade(view.agents.get(agent), view.queues.get(waiting.queue));
+            let grade = match resumes_interrupted_call(waiting) {
+                true => Grade::FIRST,
+                false => named_grade(view.agents.get(agent), view.queues.get(waiting.queue)),
+            };
             let earlier = best.is_none_or(|(g, p, _)| (grade, *place) < (g, p));
             if earlier
                 && media.contains(waiting.channel.medium())
@@ -345,6 +349,13 @@ pub(crate) fn named(
         strategy: Strategy::LongestIdle,
         key: agent.idle.0,
     }
+}
+
+/// Returns whether `contact` is a rescue callback or a redial, neither of which exists before feature
+/// level 5. Its preferred agent's other queues must not keep it waiting.
+fn resumes_interrupted_call(contact: &Contact) -> bool {
+    contact.callback().rescued
+        || contact.way.entries().iter().any(|entry| matches!(entry.what, HistoryEvent::RedialOf(_)))
 }
 
 /// Returns a preferred agent's grade for `queue`, or the worst grade if the agent does not serve

@@ -205,6 +205,16 @@ fn test_call_answered_after_the_failure_fails_the_drill() {
 }
 
 #[test]
+fn pbx_that_keeps_accepting_calls_is_not_rehearsed() {
+    let mut s = scene();
+    s.apply_ok(ADMIN, start(pbx_loss()));
+    s.enqueue(call("accepted", "billing"), "lviv");
+    let drill = finish(&mut s);
+    s.apply_ok(LEADER, record(drill));
+    assert_eq!(s.centre.rehearsals(), []);
+}
+
+#[test]
 fn finished_drill_is_recorded_once_and_unaltered() {
     let mut s = scene();
     s.apply_ok(ADMIN, start(pbx_loss()));

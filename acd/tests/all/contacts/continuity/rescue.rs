@@ -88,6 +88,25 @@ fn conversation_returns_to_its_agent_even_after_they_end_it() {
 }
 
 #[test]
+fn interrupted_conversation_precedes_its_agents_primary_queue() {
+    for resumed in ["cut", "again"] {
+        let mut s = centre();
+        s.put_queue(queue_config("sales"));
+        s.add_ready_agent("lesia", "lviv", &[("billing", 2), ("sales", 1)]);
+        dial(&mut s, "cut", 1, "kyiv");
+        s.connect("cut");
+        s.enqueue(call("other", "sales"), "lviv");
+        s.lose("kyiv");
+        rescue(&mut s, "kyiv");
+        if resumed == "again" {
+            dial(&mut s, resumed, 1, "lviv");
+        }
+        s.apply_ok("edge-lviv", AgentCommand::PhoneInUse { agent: agent("lesia"), in_use: false });
+        assert_eq!(s.with(resumed).as_deref(), Some("lesia"));
+    }
+}
+
+#[test]
 fn site_option_rescues_after_its_delay_unless_the_site_returns() {
     for returns in [false, true] {
         let mut s = rescuing_after(seconds(60));
