@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 
 use crate::apply::configuration::objects::check_revision;
 use crate::apply::{Outcome, unknown_object};
+use crate::channel::Channel;
 use crate::drill::{Aborted, Drill, DrillMeasurements, DrillPlan, LogCheck, Phase, Scenario};
 use crate::event::{Event, SiteState};
 use crate::ids::{DrillId, NodeId, PrincipalId, Revision, SiteId};
@@ -170,7 +171,10 @@ impl Centre {
             return Err(Rejection::DrillUnsafe { site, why });
         }
         if let Some(call) = &plan.test_call {
-            self.find_queue(&call.queue)?;
+            let config = &self.queues.get(self.find_queue(&call.queue)?).config;
+            if !config.channels.contains(Channel::Voice) {
+                return Err(Rejection::ChannelNotTaken { queue: config.id.as_str().into() });
+            }
         }
         if !plan.overload {
             plan.scenario.sites().try_for_each(|site| self.check_drill_staffing(site))?;

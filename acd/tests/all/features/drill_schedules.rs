@@ -1,8 +1,11 @@
 //! Tests of scheduled drills, drills of PBXs and links, test calls, and recording.
 
 use acd::Centre;
+use acd::channel::{Channel, Channels};
 use acd::command::{ClusterCommand, DrillCommand, Enqueue, OperationsCommand, Put};
-use acd::config::{DrillSchedule, DrillSettings, Interval, SettingsOptions, WholeSettings};
+use acd::config::{
+    DrillSchedule, DrillSettings, Interval, QueueConfig, SettingsOptions, WholeSettings,
+};
 use acd::drill::{Drill, DrillPlan, Scenario, TestCall};
 use acd::ids::{AlarmId, DrillId, NodeId};
 use acd::text::Attributes;
@@ -202,6 +205,13 @@ fn test_call_answered_after_the_failure_fails_the_drill() {
     assert_eq!(drill.deviations(), ["the test call was not answered during the failure"]);
     s.apply_ok(LEADER, record(drill));
     assert_eq!(s.centre.rehearsals(), []);
+}
+
+#[test]
+fn test_call_needs_a_voice_queue() {
+    let mut s = scene();
+    s.put_queue(QueueConfig { channels: Channels::of(&[Channel::Chat]), ..queue_config("web") });
+    s.refused(ADMIN, start(with_test_call("web")));
 }
 
 #[test]
