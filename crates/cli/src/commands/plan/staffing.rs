@@ -56,6 +56,9 @@ pub struct StaffingRow {
 impl StaffingRow {
     fn of(row: api::PlanRow) -> Self {
         let present = rounded(row.present.into());
+        let shortfall = f64::from(row.required) - present;
+        // In a small queue, a fraction of an agent decides whether the target is met.
+        let is_short = shortfall > 0.0 && row.service_level.is_some_and(|it| it < row.target);
         Self {
             from_ms: row.from_ms,
             queue: row.queue,
@@ -65,7 +68,7 @@ impl StaffingRow {
             required: row.required,
             scheduled: rounded(row.scheduled.into()),
             present,
-            gap: (f64::from(row.required) - present).round() as u32,
+            gap: (shortfall.round() as u32).max(is_short.into()),
             service_level: row.service_level.map(|level| rounded(level.into())),
             target: rounded(row.target.into()),
         }
