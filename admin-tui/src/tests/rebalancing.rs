@@ -117,6 +117,15 @@ fn undo_of_an_overflow_opens_the_audit_log() {
 }
 
 #[test]
+fn cursor_follows_the_best_option() {
+    let mut session = opened(APPEARANCE, (120, 36));
+    let options = [9, 8].map(|agents| option(agents, Verdict::MeetsTarget, 0.9, 0.9)).to_vec();
+    let response = api::GetRebalancingResponse { options, ..Default::default() };
+    session.deliver(Message::Rebalancing(Ok(Box::new(response))));
+    assert_eq!(session.model.selected().as_deref(), Some("move sales 9 billing"));
+}
+
+#[test]
 fn staffing_plan_opens_without_write_access() {
     let mut session = opened(APPEARANCE, (120, 36));
     session.press("p");

@@ -150,7 +150,10 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
         Message::Rebalancing(response) => {
             model.balance.store(response, model.now);
             if *model.view() == View::Rebalance {
-                model.set_list_state(ListState { is_new: true, ..model.list_state() });
+                let mut state = ListState { is_new: true, ..model.list_state() };
+                // A cursor on the best option stays on whichever option is best now.
+                state.selected.take_if(|_| state.selected_index == 0);
+                model.set_list_state(state);
             }
         }
         Message::Incidents(list) => {
