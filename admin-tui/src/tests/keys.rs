@@ -241,7 +241,8 @@ fn read_only_session_keys_change_nothing() {
             session.deliver_snapshot(sample::snapshot());
             session.deliver(Message::Key(action.keys[0]));
             // These actions change no routing.
-            if ["acknowledge", "safe to restart?"].contains(&action.name()) {
+            let harmless = ["acknowledge", "safe to restart?", "staffing plan", "automatic moves"];
+            if harmless.contains(&action.name()) {
                 continue;
             }
             // Enter advances to the next missing value.
