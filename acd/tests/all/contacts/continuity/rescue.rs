@@ -97,6 +97,7 @@ fn interrupted_conversation_precedes_its_agents_primary_queue() {
         s.connect("cut");
         s.enqueue(call("other", "sales"), "lviv");
         s.lose("kyiv");
+        s.complete("cut");
         rescue(&mut s, "kyiv");
         if resumed == "again" {
             dial(&mut s, resumed, 1, "lviv");
