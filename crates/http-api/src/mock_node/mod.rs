@@ -436,6 +436,10 @@ impl MockNode {
                 let options = vec![api::RebalancingOption { commands, ..Default::default() }];
                 reply(&api::GetRebalancingResponse { options, ..Default::default() })
             }
+            "Reads/GetReport" => {
+                let dispositions = Some(api::DispositionReport::default());
+                reply(&api::GetReportResponse { dispositions, ..Default::default() })
+            }
             "Desktop/Session" => self.open_session(messages),
             "Watches/Watch" => {
                 let news = Some(News::Started(Started {}));

@@ -12,10 +12,11 @@ use crate::lexer::{Token, tokenise};
 use crate::workspace_root;
 
 /// The source directories with user-facing text.
-const USER_FACING_DIRS: [&str; 7] = [
+const USER_FACING_DIRS: [&str; 8] = [
     "admin-tui/src",
     "crates/centre-file/src",
     "crates/cli/src",
+    "crates/http-api/src/api/config",
     "crates/lab/src",
     "crates/i18n/src",
     "node/src/program",

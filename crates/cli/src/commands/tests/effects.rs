@@ -13,6 +13,8 @@ const LINES: &[(&str, Effect)] = &[
     ("cluster revoke-token 7", Effect::Change),
     ("cluster transfer-leader", Effect::Change),
     ("cluster finalize-upgrade", Effect::Change),
+    ("config export", Effect::Read),
+    ("config owner web --all", Effect::Change),
     ("site list", Effect::Read),
     ("site show lviv", Effect::Read),
     ("site drain lviv", Effect::Change),

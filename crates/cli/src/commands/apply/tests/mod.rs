@@ -172,9 +172,9 @@ fn changes_are_reported_field_by_field() {
     );
     assert_eq!(fields("agent", "anna"), [triple("skills.english", "9", "10")]);
     let [(field, before, after)] = &fields("calendar", "office")[..] else { panic!("one field") };
-    assert_eq!(field, "open");
-    assert!(before.contains(" and ") && before.ends_with(" more"), "{before}");
-    assert!(after.contains(" and ") && after.ends_with(" more"), "{after}");
+    assert_eq!(field, "weekly.mon");
+    assert_eq!(before, r#"["09:00-13:00", "14:00-18:00"]"#);
+    assert_eq!(after, r#"["09:00-13:00", "14:00-17:00"]"#);
     assert_eq!(plan["summary"]["changed"], 3);
     assert_eq!((&plan["summary"]["added"], &plan["summary"]["removed"]), (&0.into(), &0.into()));
     assert_eq!(plan["changes"][0]["outcome"], "planned");

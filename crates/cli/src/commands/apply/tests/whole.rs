@@ -52,7 +52,7 @@ fn assert_hours_preserved(rules: u32) {
     assert_eq!(stored_value(&node), (vec![None], 5));
     let plan = diff_file(&node, &other, &["--check"]);
     assert_eq!(plan.error(), "E-DRIFT");
-    assert!(plan.out.contains("recurrence"), "{}", plan.out);
+    assert!(plan.out.contains("holiday added: 24 August 2027"), "{}", plan.out);
     apply_file(&node, &other, &[]).assert_ok();
     assert_eq!(stored_value(&node), (all, 5));
 }
