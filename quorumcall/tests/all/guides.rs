@@ -1,4 +1,4 @@
-//! Runs the commands in `docs/http.md` and `docs/pages.md` verbatim in a shell, substituting only
+//! Runs the commands in the HTTP, web app and wallboard guides verbatim in a shell, substituting only
 //! addresses and IDs. The `package` test binary runs the commands that need systemd.
 
 use std::env;
@@ -18,7 +18,8 @@ use crate::web_app::browser::Browser;
 use crate::world::{TEST_TIMEOUT, json as parsed, reserve_address, wait_for_listener};
 
 const HTTP_GUIDE: &str = include_str!("../../../docs/http.md");
-const WEB_APP_GUIDE: &str = include_str!("../../../docs/pages.md");
+const WEB_APP_GUIDE: &str =
+    concat!(include_str!("../../../docs/pages.md"), include_str!("../../../docs/web/wallboard.md"));
 /// Prefixes that identify a code block in a guide as shell commands. Other code blocks are file
 /// contents or responses.
 const COMMAND_PREFIXES: [&str; 8] =

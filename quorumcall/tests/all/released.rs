@@ -444,8 +444,10 @@ impl ReleasedCluster {
                 continue;
             }
             let is_loose = UNSTABLE_COMMANDS.iter().any(|command| line.starts_with(command));
-            if let Ok(old) = serde_json::from_str::<Value>(&recorded("out")) {
-                let new = serde_json::from_slice(&stdout).expect("the output is still JSON");
+            if let Ok(mut old) = serde_json::from_str::<Value>(&recorded("out")) {
+                let mut new = serde_json::from_slice(&stdout).expect("the output is still JSON");
+                remove_audited_hours(&mut old);
+                remove_audited_hours(&mut new);
                 let is_open = |place: &str, old: &Value| {
                     // A drill's target for the `wan` profile is not stored, and is now 2 s.
                     let is_wan_target = place.ends_with("/goals/limit_ms") && *old == 4_000;
@@ -464,6 +466,20 @@ impl ReleasedCluster {
             }
         }
         found
+    }
+}
+
+/// Removes opening hours and reporting days from the changes of audit entries. Releases listed the
+/// computed instants there, instead of the entered values.
+fn remove_audited_hours(output: &mut Value) {
+    const FIELDS: [&str; 7] =
+        ["covers_until", "open", "day_starts", "holidays", "special", "time_zone", "weekly"];
+    let entries = output.get_mut("acts").and_then(Value::as_array_mut).into_iter().flatten();
+    for changes in entries.filter_map(|entry| entry.get_mut("changes")?.as_array_mut()) {
+        changes.retain(|change| {
+            let field = change["field"].as_str().and_then(|field| field.split('.').next());
+            !field.is_some_and(|field| FIELDS.contains(&field))
+        });
     }
 }
 
