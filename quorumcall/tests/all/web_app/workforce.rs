@@ -13,7 +13,7 @@ use super::page::Page;
 use super::{axe, layout};
 use crate::world::{TEST_TIMEOUT, World, reserve_address};
 
-/// An agent who can take many chats, and whom no queue would miss.
+/// A spare agent with a high chat capacity.
 const RESERVE_AGENT: &str = r#"
 [[agent]]
 id = "reserve"
