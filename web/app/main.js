@@ -7,6 +7,8 @@ import {createBareFrame, createShell, statusBanners} from './core/shell.js'
 import {startShortcuts} from './core/shortcuts.js'
 import {store} from './core/store.js'
 import {applyTheme} from './core/theme.js'
+import {resumed} from './softphone/resume.js'
+import {softphoneAgent} from './softphone/selection.js'
 
 /** The service worker downloads the whole application, so it waits for the screen's first data. */
 const SERVICE_WORKER_DELAY_MS = 2000
@@ -35,6 +37,8 @@ async function start() {
   // The router loads these again, and reports a failure.
   if (initial) loadResources(initial).catch(() => {})
   const {user, invitation, ssoError} = await awaitSession()
+  const softphone = await resumed
+  if (!user?.agent || user.person !== softphoneAgent()) softphone?.stop()
   const route = routeOf(location.pathname)
   // `AbortSignal.any` is the newest API in use. A wallboard with a key works without it.
   const isSupported = 'any' in /** @type {object} */ (AbortSignal) || (user && route?.layout === 'bare')

@@ -14,6 +14,7 @@
  * @property {string | null} until When the sign-in expires.
  * @property {boolean} renewed Whether the identity provider keeps renewing the sign-in.
  * @property {boolean} [island] Whether the gateway's site is in island mode.
+ * @property {boolean} [softphone] Whether the gateway offers the softphone.
  * @property {string | null} [time_zone]
  * @property {string | null} [notice] The gateway's label for all screens, such as "Test system".
  * @property {string} [now] The gateway's clock.

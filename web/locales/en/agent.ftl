@@ -247,6 +247,7 @@ agent-do-not-call-late = This contact is no longer assigned to you. Ask a superv
 agent-do-not-call-done = Added to the do-not-call list
 agent-my-phone = My phone
 agent-phone-scope = Applies until you go offline.
+agent-phone-in-use = Finish your call before changing the device.
 agent-extension = Extension
 agent-extension-hint = Leave empty to use your usual phone.
 agent-extension-invalid = Use up to 64 Latin letters, digits and . _ + * # -

@@ -113,3 +113,10 @@ invitation-user-name = Next time, sign in with the user name { $name } and this 
 invitation-continue = Continue
 unsupported-title = Unsupported browser
 unsupported-detail = This browser is too old for Quorumcall. Update it, or use another one.
+
+# Choice of phone
+phone-device = Device
+phone-this-computer = This computer
+phone-this-computer-hint = Browser and headset
+phone-desk = Desk phone
+phone-desk-hint = Any PBX extension

@@ -211,6 +211,7 @@ dashboard-your-phone = Your phone
 dashboard-phone-site = Site of the phone
 dashboard-call-my-phone = Call my phone
 dashboard-plan-monitor = Your phone rings. Answer it to join the call.
+dashboard-plan-monitor-here = This computer answers automatically and joins the call.
 dashboard-phone-ringing = Answer your phone to join the call
 dashboard-phone-unreachable = This phone is busy or unreachable.
 dashboard-close-queue = Close queue

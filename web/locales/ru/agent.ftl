@@ -247,6 +247,7 @@ agent-do-not-call-late = Это обращение уже не назначен�
 agent-do-not-call-done = Добавлен в стоп-лист
 agent-my-phone = Мой телефон
 agent-phone-scope = Действует, пока вы не уйдёте с линии.
+agent-phone-in-use = Завершите звонок, прежде чем менять устройство.
 agent-extension = Внутренний номер
 agent-extension-hint = Оставьте пустым для своего обычного телефона.
 agent-extension-invalid = Используйте до 64 латинских букв, цифр и знаков . _ + * # -

@@ -113,3 +113,10 @@ invitation-user-name = В следующий раз входите с имене
 invitation-continue = Продолжить
 unsupported-title = Браузер не поддерживается
 unsupported-detail = Этот браузер слишком старый для Quorumcall. Обновите его или используйте другой.
+
+# Choice of phone
+phone-device = Устройство
+phone-this-computer = Этот компьютер
+phone-this-computer-hint = Браузер и гарнитура
+phone-desk = Настольный телефон
+phone-desk-hint = Номер АТС

@@ -210,6 +210,7 @@ dashboard-your-phone = Ваш телефон
 dashboard-phone-site = Площадка телефона
 dashboard-call-my-phone = Позвонить мне
 dashboard-plan-monitor = Ваш телефон зазвонит. Ответьте, чтобы подключиться к разговору.
+dashboard-plan-monitor-here = Этот компьютер автоматически ответит и подключится к разговору.
 dashboard-phone-ringing = Ответьте на звонок, чтобы подключиться
 dashboard-phone-unreachable = Этот телефон занят или недоступен.
 dashboard-close-queue = Закрыть очередь

@@ -247,6 +247,7 @@ agent-do-not-call-late = Це звернення вже не призначен�
 agent-do-not-call-done = Додано до стоп-листа
 agent-my-phone = Мій телефон
 agent-phone-scope = Діє, доки ви не підете з лінії.
+agent-phone-in-use = Завершіть дзвінок, перш ніж змінювати пристрій.
 agent-extension = Внутрішній номер
 agent-extension-hint = Залиште порожнім для свого звичайного телефона.
 agent-extension-invalid = Використовуйте до 64 латинських літер, цифр і знаків . _ + * # -

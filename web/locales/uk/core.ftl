@@ -113,3 +113,10 @@ invitation-user-name = Наступного разу входьте з імен�
 invitation-continue = Продовжити
 unsupported-title = Браузер не підтримується
 unsupported-detail = Цей браузер застарий для Quorumcall. Оновіть його або скористайтеся іншим.
+
+# Choice of phone
+phone-device = Пристрій
+phone-this-computer = Цей комп’ютер
+phone-this-computer-hint = Браузер і гарнітура
+phone-desk = Настільний телефон
+phone-desk-hint = Номер АТС

@@ -210,6 +210,7 @@ dashboard-your-phone = Ваш телефон
 dashboard-phone-site = Майданчик телефону
 dashboard-call-my-phone = Зателефонувати мені
 dashboard-plan-monitor = Ваш телефон задзвонить. Відповідайте, щоб приєднатися до розмови.
+dashboard-plan-monitor-here = Цей комп’ютер автоматично відповість і приєднається до розмови.
 dashboard-phone-ringing = Відповідайте на дзвінок, щоб приєднатися
 dashboard-phone-unreachable = Цей телефон зайнятий або недоступний.
 dashboard-close-queue = Закрити чергу

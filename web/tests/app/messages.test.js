@@ -35,7 +35,9 @@ test('ids are unique', () => {
 test('every id in use is in a file that its screen loads', () => {
   const missing = scripts.flatMap(name => {
     const route = routes.find(({screen}) => name.startsWith(`screens/${screen}/`))
-    const loaded = ['core', ...(route?.messages ?? [])].flatMap(file => idsIn(`${file}.ftl`))
+    // The softphone loads its own messages.
+    const own = name.includes('softphone') ? ['softphone'] : []
+    const loaded = ['core', ...own, ...(route?.messages ?? [])].flatMap(file => idsIn(`${file}.ftl`))
     const available = name.startsWith('charts/') ? ids : loaded
     return literalIds(read(`app/${name}`))
       .filter(id => !available.includes(id))

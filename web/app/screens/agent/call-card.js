@@ -106,7 +106,7 @@ function controlsOf(interaction) {
       label: t('agent-end-contact', {medium: isCall(contact) ? 'voice' : channel}),
       icon: isCall(contact) ? 'phone-end' : 'close',
       key: 'E',
-      run: () => (interaction.isLive ? interaction.sendAfterNotes('end') : interaction.send('end')),
+      run: () => interaction.end(),
       enabled: enabled || channel === 'outgoing',
     },
   ]
@@ -143,12 +143,6 @@ function conversationControls(workspace, interaction) {
 /** @param {Workspace} workspace @param {Interaction} interaction */
 function offerControls(workspace, interaction) {
   const {contact, key, isPreview} = interaction
-  const answer = () => {
-    const answered = interaction.answer()
-    workspace.select(interaction)
-    interaction.crm.onAnswer()
-    return answered
-  }
   const decline = button(t(isPreview ? 'agent-preview-skip' : 'agent-decline'), {
     ...bind('N'),
     ...workspace.trigger(`decline ${key}`, () => interaction.send('decline')),
@@ -157,7 +151,7 @@ function offerControls(workspace, interaction) {
     kind: 'primary',
     icon: channelIcon(contact),
     ...bind('Enter'),
-    ...workspace.trigger(`answer ${key}`, answer),
+    ...workspace.trigger(`answer ${key}`, () => workspace.answer(interaction)),
   })
   accept.append(keyHint('Enter'))
   decline.append(keyHint('Alt+N'))
@@ -274,5 +268,6 @@ export function callCard(workspace, interaction) {
     callouts.length > 0 && h('div', {key: 'callouts', class: 'call__callouts'}, ...callouts),
     contact.consults.length > 0 &&
       h('ul', {key: 'consults'}, ...contact.consults.map(consult => consultRow(workspace, interaction, consult))),
+    workspace.phone.softphone?.audioStatus(interaction),
   ]
 }

@@ -63,6 +63,7 @@ export function mount({root, toolbar: topBar, signal, user}) {
 
   workspace.views.add(connectionReporter(workspace)).add(() => {
     const {selected, ownQueues} = workspace
+    workspace.phone.update()
     toolbar.render()
     sidebar.render()
     notices.render()
@@ -84,7 +85,7 @@ export function mount({root, toolbar: topBar, signal, user}) {
   for (const type of ['pointerdown', 'keydown']) {
     addEventListener(type, () => canRing() || enableAudio().then(workspace.invalidate), {signal})
   }
-  // Another tab has changed a disposition or acknowledged an announcement.
+  // Another tab has changed a disposition or the phone, or acknowledged an announcement.
   addEventListener('storage', workspace.invalidate, {signal})
   addEventListener('hashchange', () => dialFromLink(workspace), {signal})
   setSignOutHandler(() =>

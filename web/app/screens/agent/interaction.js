@@ -30,6 +30,8 @@ export class Interaction {
   areNotesTruncated = false
   acceptsCallbacks = true
   crm = new CrmPop(this)
+  /** Runs before the agent gives up the contact. */
+  onRelease = () => {}
   #markLive = () => {}
   /** Settles when the conversation starts or the contact is gone. The cluster accepts no notes earlier. */
   #live = new Promise(resolve => {
@@ -96,6 +98,7 @@ export class Interaction {
 
   /** Sends the notes, and then an action that gives up the contact. @param {string} action @param {object} [fields] */
   async sendAfterNotes(action, fields) {
+    this.onRelease()
     // `Notes` retries by itself.
     await Promise.race([this.notes.flush().catch(() => {}), delay(NOTES_WAIT_MS)])
     return this.send(action, fields)
@@ -109,6 +112,10 @@ export class Interaction {
       this.isAnswering = false
       throw error
     }
+  }
+
+  end() {
+    return this.isLive ? this.sendAfterNotes('end') : this.send('end')
   }
 
   complete() {

@@ -18,5 +18,12 @@ export const lazy = {
   search: () => import('./search.js').catch(fail),
 }
 
+/** Loads the softphone with its messages and styles. It is not prefetched, because agents with desk phones never need it. */
+export async function loadSoftphone() {
+  const module = await import('./softphone.js').catch(fail)
+  await module.loadResources().catch(fail)
+  return module
+}
+
 /** Loads every module while the page's own site is up: after a failover, no other site may serve scripts. */
 export const prefetch = () => Promise.allSettled(Object.values(lazy).map(load => load()))

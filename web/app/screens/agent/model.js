@@ -15,9 +15,12 @@ import {describeChoices, ivrPathOf} from '../reports/ivr-choices.js'
  * @typedef {{id: string, text: string, posted_by: string, posted_at: string | null}} Announcement
  * @typedef {{
  *   presence: Presence, pending: Reason | null, closed_media: string[], contacts: Contact[], through?: string | null,
- *   outages?: Record<string, string>, island?: string | null, announcements?: Announcement[],
- * }} SessionState `through` is the site of the node that holds the session.
- * @typedef {{state?: SessionState, city?: string, lost?: number, over?: string, by?: string | null, ahead: number}} Session
+ *   outages?: Record<string, string>, island?: string | null, announcements?: Announcement[], session?: number,
+ * }} SessionState `through` is the site of the node that holds the session, and `session` its epoch.
+ * @typedef {{
+ *   state?: SessionState, gateway?: string, city?: string, lost?: number, over?: string, by?: string | null,
+ *   ahead: number,
+ * }} Session
  *   `city` is the gateway's site, `lost` the time of disconnection, `over` the reason why the session ended, and
  *   `ahead` the gateway's clock minus the browser's.
  * @typedef {{id: string, name: string, names?: Record<string, string>, key?: string | null, queues?: string[], is_work?: boolean}} Code

@@ -49,6 +49,7 @@ export class Notices {
 
   render() {
     const banners = [
+      this.workspace.phone.softphone?.banners(),
       this.#outage(),
       ...this.#closedMedia(),
       ...this.#reassignments(),

@@ -16,11 +16,14 @@ const VOLUME_DURING_CALL = 0.06
 let audio
 let stop = () => {}
 
-/** Enables audio. Browsers allow this only in response to a click or a key. */
-export function enableAudio() {
+/** Returns the context that plays the ringtone. */
+export function audioContext() {
   audio ??= new AudioContext()
-  return audio.resume()
+  return audio
 }
+
+/** Enables audio. Browsers allow this only in response to a click or a key. */
+export const enableAudio = () => audioContext().resume()
 
 export const canRing = () => audio?.state === 'running'
 

@@ -1,7 +1,6 @@
 /** The workspace's part of the top bar: the connection, search, dialling and the agent's status. */
 import {act} from '../../../seat.js'
 import {menu} from '../../components/menu.js'
-import {get} from '../../core/api.js'
 import {h, icon, patch, setText} from '../../core/dom.js'
 import {isolate, joinParts} from '../../core/format.js'
 import {nameOf, t} from '../../core/i18n.js'
@@ -27,8 +26,6 @@ export class Toolbar {
   heading = h('h2', {id: 'state', class: 'visually-hidden', 'aria-live': 'polite'})
   #tools = h('span', {class: 'row grow'})
   #status = h('span', {class: 'row'})
-  /** @type {string | null} */
-  #phone = null
 
   /** @param {Workspace} workspace @param {HTMLElement} parent */
   constructor(workspace, parent) {
@@ -69,7 +66,7 @@ export class Toolbar {
     const change = (id, action) => () => workspace.perform(id, action)
     const choosePhone = async () => {
       await (await lazy.phone()).choosePhone(workspace)
-      this.#loadPhone()
+      workspace.phone.read()
     }
     return [
       workspace.interactions.length > 0 && {title: t('agent-status-after-contacts')},
@@ -103,22 +100,11 @@ export class Toolbar {
     item.click()
   }
 
-  async #loadPhone() {
-    // The extension is informational, so a failed read only leaves it out.
-    this.#phone = (await get('/seat/phone').catch(() => null))?.phone ?? null
-    this.workspace.invalidate()
-  }
-
   render() {
     const {workspace} = this
     const {state, over, lost, city, ahead} = workspace.session
-    if (state && !this.hadSession) this.#loadPhone()
-    this.hadSession = Boolean(state)
     const site = city && workspace.name('sites', city)
-    const connection = joinParts([
-      site ? t('agent-connected-to', {site: isolate(site)}) : '',
-      this.#phone ? t('agent-extension-number', {phone: this.#phone}) : '',
-    ])
+    const connection = joinParts([site ? t('agent-connected-to', {site: isolate(site)}) : '', workspace.phone.label])
     const isReconnecting = Boolean(lost && state)
     patch(
       this.#tools,
@@ -156,6 +142,7 @@ export class Toolbar {
           icon('phone'),
           h('span', {class: 'dial__label'}, t('agent-dial')),
         ),
+      workspace.phone.softphone?.settingsButton(),
     )
 
     const {reasons} = workspace.choices

@@ -12,6 +12,7 @@ import {reportFailure} from './errors.js'
 import {delay, Interaction} from './interaction.js'
 import {prefetch} from './lazy.js'
 import {contactStatus, customerName, isCall, mostUrgent} from './model.js'
+import {AgentPhone} from './phone.js'
 import {notify, requestNotifications, ring, stopRinging} from './ring.js'
 
 const RETRY_MS = 1_000
@@ -34,6 +35,8 @@ export class Workspace {
   actedAt = -Infinity
   /** The functions that render after a change. @type {Set<() => void>} */
   views = new Set()
+  /** @type {AgentPhone} */
+  phone = new AgentPhone(this)
   /** The ids of the actions in progress. @type {Set<string>} */
   #busy = new Set()
   #isRenderDue = false
@@ -74,6 +77,14 @@ export class Workspace {
     this.selected = interaction
     this.actedAt = performance.now()
     this.invalidate()
+  }
+
+  /** Accepts an offer at the agent's request. @param {Interaction} interaction */
+  answer(interaction) {
+    const answered = interaction.answer()
+    this.select(interaction)
+    interaction.crm.onAnswer()
+    return answered
   }
 
   /** Selects the next or previous interaction. @param {1 | -1} step */
@@ -117,7 +128,7 @@ export class Workspace {
   async goAvailable() {
     requestNotifications()
     const crmWindow = this.choicesLoaded.then(() => this.choices.has_window && openEmptyWindow())
-    await Promise.all([act({do: 'ready'}), crmWindow])
+    await Promise.all([this.phone.verify().then(works => works && act({do: 'ready'})), crmWindow])
   }
 
   /** Delivers all notes, so that the browser's next user does not find them, and ends the session. */

@@ -2,6 +2,7 @@
 
 import {FieldError} from '../../../components/dialog.js'
 import {field} from '../../../components/field.js'
+import {isComputerChosen, phoneChoice} from '../../../components/phone-choice.js'
 import {confirmPlan} from '../../../components/plan-dialog.js'
 import {toast} from '../../../components/toast.js'
 import {change} from '../../../core/api.js'
@@ -42,43 +43,46 @@ export function monitorAgent({live, user, signal}, agent, mode) {
   }))
   // No site is preselected, because the same extension is another person's phone at another site.
   const sites = [{value: '', label: '–'}, ...siteOptions(live.current)]
+  const deskFields = h(
+    'div',
+    {class: 'field-pair'},
+    field({label: t('dashboard-your-phone'), name: 'phone', value: last.phone ?? '', required: true}),
+    field({
+      label: t('dashboard-phone-site'),
+      name: 'site',
+      type: 'select',
+      options: sites,
+      value: last.site ?? '',
+      required: true,
+    }),
+  )
   return confirmPlan({
     title: t('dashboard-supervise-named', {name: agent.name}),
     fields: [
       field({label: t('dashboard-call'), name: 'contact', type: 'select', options: contacts}),
       radioGroup(t('dashboard-mode'), 'how', modes, mode),
-      h(
-        'div',
-        {class: 'field-pair'},
-        field({label: t('dashboard-your-phone'), name: 'phone', value: last.phone ?? '', required: true}),
-        field({
-          label: t('dashboard-phone-site'),
-          name: 'site',
-          type: 'select',
-          options: sites,
-          value: last.site ?? '',
-          required: true,
-        }),
-      ),
+      user.softphone ? phoneChoice(last.isComputer ?? !last.phone, deskFields) : deskFields,
     ],
     submitLabel: t('dashboard-call-my-phone'),
     reasonRequired: true,
     signal,
-    plan: () => planList([t('dashboard-plan-monitor')]),
+    plan: form => planList([t(isComputerChosen(form) ? 'dashboard-plan-monitor-here' : 'dashboard-plan-monitor')]),
     async apply({form, reason}) {
-      const phone = {phone: formValue(form, 'phone'), site: formValue(form, 'site')}
+      const [how, isComputer] = [formValue(form, 'how'), isComputerChosen(form)]
+      const desk = {phone: formValue(form, 'phone'), site: formValue(form, 'site')}
+      /** @param {typeof desk} phone */
+      const request = phone =>
+        change('POST', `${apiPath('contacts', formValue(form, 'contact'))}/listen`, {...phone, how, reason})
       try {
-        await change('POST', `${apiPath('contacts', formValue(form, 'contact'))}/listen`, {
-          ...phone,
-          how: formValue(form, 'how'),
-          reason,
-        })
+        if (isComputer) await (await import('../../../softphone/monitoring.js')).monitorHere(agent.name, how, request)
+        else await request(desk)
       } catch (error) {
         const {code = ''} = /** @type {{code?: string}} */ (error)
-        throw UNREACHABLE_PHONE_CODES.includes(code) ? new FieldError('phone', t('dashboard-phone-unreachable')) : error
+        if (!UNREACHABLE_PHONE_CODES.includes(code)) throw error
+        throw new FieldError(isComputer ? 'device' : 'phone', t('dashboard-phone-unreachable'))
       }
-      localStorage.setItem(PHONE_STORAGE_KEY + user.person, JSON.stringify(phone))
-      toast(t('dashboard-phone-ringing'))
+      localStorage.setItem(PHONE_STORAGE_KEY + user.person, JSON.stringify({...desk, isComputer}))
+      if (!isComputer) toast(t('dashboard-phone-ringing'))
     },
   })
 }
