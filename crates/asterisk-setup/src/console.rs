@@ -1,6 +1,7 @@
 //! Queries to the running Asterisk, through its console (`asterisk -rx`).
 
 use std::io::ErrorKind;
+use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 
@@ -102,6 +103,22 @@ fn is_too_old(version: &str) -> bool {
     let branch = version.split(|c: char| !c.is_ascii_digit()).find_map(|part| part.parse().ok());
     telephony::is_unsupported(version)
         || version.contains("cert") && branch.is_some_and(|branch: u32| branch < 20)
+}
+
+/// Returns whether `module` is running. A module that declined to load is listed as "Not Running".
+pub(crate) fn is_module_running(console: &dyn Console, module: &str) -> Result<bool, Failure> {
+    let output = console.query("module show")?;
+    Ok(output.lines().any(|line| line.starts_with(module) && !line.contains("Not Running")))
+}
+
+/// Returns the addresses to which PJSIP's UDP transports are bound.
+pub(crate) fn udp_transports(console: &dyn Console) -> Result<Vec<IpAddr>, Failure> {
+    let output = console.query("pjsip show transports")?;
+    let parse = |line: &str| match line.split_whitespace().collect::<Vec<_>>()[..] {
+        ["Transport:", .., "udp", _cos, _tos, bound] => bound.parse::<SocketAddr>().ok(),
+        _ => None,
+    };
+    Ok(output.lines().filter_map(parse).map(|bound| bound.ip()).collect())
 }
 
 /// Returns the essential modules that Asterisk has not loaded.

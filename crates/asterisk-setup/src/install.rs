@@ -11,7 +11,8 @@ use crate::layout::{Account, Layout, read, read_lossy};
 use crate::moved::{self, FreePbxQueues};
 use crate::plan::Plan;
 use crate::record::{RECORD_FILE, Record};
-use crate::samples::{self, DIAL_PLAN, Environment, HTTP, SAMPLES};
+use crate::samples::{self, DIAL_PLAN, Environment, HTTP, SAMPLES, Sample};
+use crate::softphone::{self, SoftphoneFile, SoftphoneSetup};
 use crate::{SetupArgs, dial_plan, includes, rejected};
 
 const DIRECTORY: Access = Access { mode: 0o755, uid: None, gid: None };
@@ -37,6 +38,7 @@ pub(crate) fn plan(args: &SetupArgs, console: &dyn Console) -> Result<Plan, Fail
         console,
         environment: Environment::read(&layout)?,
         config_files: layout.config_files()?,
+        softphone: SoftphoneSetup::read(&layout)?,
         asterisk_account: Account::of_asterisk(&core, &layout),
         gateway_account: Account::named(&args.gateway_user),
         layout,
@@ -52,6 +54,7 @@ pub(crate) fn plan(args: &SetupArgs, console: &dyn Console) -> Result<Plan, Fail
     planner.create_recordings_directory();
     planner.add_includes()?;
     planner.divert_moved_queues(queues.as_ref())?;
+    planner.configure_softphone()?;
     planner.hand_over_gateway_files();
     planner.check_environment()?;
 
@@ -86,6 +89,7 @@ struct Planner<'a> {
     layout: Layout,
     environment: Environment,
     config_files: Vec<(PathBuf, Vec<u8>)>,
+    softphone: Option<SoftphoneSetup>,
     asterisk_account: Option<Account>,
     gateway_account: Option<Account>,
     record: Record,
@@ -142,6 +146,7 @@ impl Planner<'_> {
                         return Err(rejected(why, tr!("setup-file-edited-remedy")));
                     }
                     self.plan.summary.push(tr!("setup-file-kept", path = path.display()));
+                    self.check_softphone_support(&path, current);
                     current.clone()
                 }
                 _ => {
@@ -233,12 +238,15 @@ impl Planner<'_> {
         for sample in &SAMPLES {
             // A running HTTP server has other users, and keeps its address.
             if sample.name != HTTP.name || !self.environment.is_http_enabled {
-                let file =
-                    if self.layout.is_freepbx { sample.custom_file } else { sample.main_file };
-                self.add_include(file, sample.name)?;
+                self.include_sample(sample)?;
             }
         }
         Ok(())
+    }
+
+    fn include_sample(&mut self, sample: &Sample) -> Result<(), Failure> {
+        let file = if self.layout.is_freepbx { sample.custom_file } else { sample.main_file };
+        self.add_include(file, sample.name)
     }
 
     /// Plans an `#include` in `file`, unless some file has it already.
@@ -249,6 +257,14 @@ impl Planner<'_> {
             self.plan.push(path, Action::AddInclude { include });
         }
         Ok(())
+    }
+
+    fn remove_includes(&mut self, include: &'static str) {
+        for (file, content) in &self.config_files {
+            if includes::contains(content, include) {
+                self.plan.push(file, Action::RemoveInclude { include });
+            }
+        }
     }
 
     /// Applies `--move` and `--move-back` to the record. Returns FreePBX's queues if any is moved.
@@ -272,11 +288,7 @@ impl Planner<'_> {
         let current = read_lossy(&path)?;
         let is_edited = current.as_ref().is_some_and(|text| self.record.is_edited(&path, text));
         let Some(queues) = queues else {
-            for (file, content) in &self.config_files {
-                if includes::contains(content, moved::FILE) {
-                    self.plan.push(file, Action::RemoveInclude { include: moved::FILE });
-                }
-            }
+            self.remove_includes(moved::FILE);
             if current.is_some() {
                 self.plan.remove(&path, is_edited, &self.layout.gateway_dir);
             }
@@ -296,6 +308,76 @@ impl Planner<'_> {
         self.record.add_generated(&path, &text);
         self.write(path, current.as_deref(), text, self.asterisk_file_access())?;
         self.add_include(moved::OVERRIDE_FILE, moved::FILE)
+    }
+
+    /// Plans the softphones' files, or their removal if softphones are disabled.
+    fn configure_softphone(&mut self) -> Result<(), Failure> {
+        let (mut endpoint, mut nat) = (None, None);
+        if let Some(setup) = &self.softphone {
+            self.plan.summary.extend(setup.summary());
+            self.plan.warnings.extend(setup.check(&self.layout, self.console)?);
+            nat = setup.nat_file();
+            // Asterisk would reject a second definition, and the rest of pjsip.conf with it.
+            match softphone::find_foreign_endpoint(&self.config_files) {
+                Some(path) => self.plan.summary.push(tr!("setup-file-kept", path = path.display())),
+                None => endpoint = Some(setup.endpoint_file()),
+            }
+        }
+        self.sync_softphone_file(&softphone::ENDPOINT, endpoint)?;
+        self.sync_softphone_file(&softphone::NAT, nat)
+    }
+
+    /// Plans one of the softphones' files, or its removal if `wanted` is `None`. An edited file is
+    /// kept.
+    fn sync_softphone_file(
+        &mut self,
+        sample: &Sample,
+        wanted: Option<SoftphoneFile>,
+    ) -> Result<(), Failure> {
+        let path = self.layout.asterisk_dir.join(sample.name);
+        let current = read_lossy(&path)?;
+        if let Some(wanted) = &wanted {
+            self.record.add_generated(&path, &wanted.text);
+        }
+        let edited = current.as_deref().filter(|text| self.record.is_edited(&path, text));
+        if edited.is_some() {
+            self.plan.summary.push(tr!("setup-file-kept", path = path.display()));
+        }
+        match (wanted, edited) {
+            (Some(wanted), None) => {
+                self.write(path, current.as_deref(), wanted.text, self.asterisk_file_access())?;
+                self.include_sample(sample)?;
+            }
+            (Some(wanted), Some(text)) => {
+                let mut settings = wanted.settings.iter();
+                if let Some(setting) = settings.find(|it| !softphone::has_setting(text, it)) {
+                    let why = tr!("setup-file-edited", path = path.display());
+                    return Err(rejected(why, tr!("setup-softphone-file-edited-remedy", setting)));
+                }
+                self.include_sample(sample)?;
+            }
+            (None, None) => {
+                self.remove_includes(sample.name);
+                if current.is_some() {
+                    self.plan.push(path, Action::Remove);
+                }
+            }
+            (None, Some(_)) => {}
+        }
+        Ok(())
+    }
+
+    /// Warns if softphones are enabled, and the edited file at `path` lacks a part that they need.
+    fn check_softphone_support(&mut self, path: &Path, text: &str) {
+        for (file, name) in softphone::REQUIRED_NAMES {
+            if self.softphone.is_some()
+                && path.ends_with(file)
+                && !softphone::has_name(text, ';', name)
+            {
+                let path = path.display();
+                self.plan.warnings.push(tr!("setup-softphone-file-outdated", path, name));
+            }
+        }
     }
 
     /// Plans to give the gateway's account its existing configuration and identity.

@@ -16,6 +16,7 @@
 //! | `args`, `plan` | the options; the plan and its output |
 //! | `install`, `undo` | the two planners |
 //! | `moved` | FreePBX queues whose calls go to Quorumcall |
+//! | `softphone` | the softphones' endpoint, and its prerequisites |
 //! | `samples`, `dial_plan` | the generated files; their conflicts with existing numbers |
 //! | `record` | what earlier runs, or the `set-up` script, have installed |
 //! | `console`, `layout`, `includes` | the running Asterisk; its files; `#include` lines |
@@ -32,6 +33,7 @@ mod moved;
 mod plan;
 mod record;
 mod samples;
+mod softphone;
 mod undo;
 
 use cli::{CommandOutput, ErrorCode, Failure, Output, Printable, confirm_local_change, print};

@@ -12,7 +12,7 @@ use ring::digest::{SHA256, digest};
 use serde::{Deserialize, Serialize};
 
 use crate::layout::{Layout, read, read_lossy};
-use crate::samples::{self, ARI, DIAL_PLAN, SAMPLES};
+use crate::samples::{self, ARI, DIAL_PLAN};
 use crate::{SetupArgs, dial_plan, moved, rejected};
 
 /// The record's file name, in the gateway's directory.
@@ -93,7 +93,7 @@ impl Record {
             directories: BTreeSet::new(),
             owners: BTreeMap::new(),
         };
-        let names = SAMPLES.iter().map(|sample| sample.name).chain([moved::FILE]);
+        let names = samples::file_names();
         let paths = names.map(|name| layout.asterisk_dir.join(name)).filter(|path| path.exists());
         record.files.extend(paths.map(|path| (path, BTreeSet::new())));
         if let Some(text) = read_lossy(&layout.asterisk_dir.join(DIAL_PLAN.name))? {

@@ -13,7 +13,7 @@ use ring::rand::{SystemRandom, generate};
 
 use crate::layout::{Layout, read_lossy};
 use crate::record::Settings;
-use crate::rejected;
+use crate::{moved, rejected, softphone};
 
 /// The samples' queue extension.
 pub(crate) const NUMBER: &str = "600";
@@ -55,6 +55,12 @@ pub(crate) const SAMPLES: [Sample; 4] =
     [DIAL_PLAN, sample!("pjsip", "pjsip_custom.conf"), ARI, HTTP];
 const GATEWAY: &str = include_str!("../../../deploy/asterisk/gateway.toml");
 
+/// Returns the names of all files that the setup may create in Asterisk's directory.
+pub(crate) fn file_names() -> impl Iterator<Item = &'static str> {
+    let optional = [moved::FILE, softphone::ENDPOINT.name, softphone::NAT.name];
+    SAMPLES.iter().map(|sample| sample.name).chain(optional)
+}
+
 /// The parts of the existing configuration that the generated files depend on.
 ///
 /// They are read with the setup's own files included, and are the same before and after a run.
@@ -84,9 +90,7 @@ impl Environment {
         }
         let last =
             |name: &str| http.iter().rfind(|(key, _)| key == name).map(|(_, value)| &**value);
-        let is_http_enabled = last("enabled").is_some_and(|value| {
-            ["yes", "true", "y", "t", "1", "on"].contains(&&*value.to_ascii_lowercase())
-        });
+        let is_http_enabled = last("enabled").is_some_and(is_true);
         // The setup binds a server that it enables to loopback.
         let bound = last("bindaddr").filter(|_| is_http_enabled).unwrap_or("127.0.0.1");
         let (host, port) = parse_bind_address(bound);
@@ -120,6 +124,11 @@ fn general_section(dir: &Path, sample: &Sample) -> Result<Vec<(String, String)>,
         let why = tr!("setup-general-missing", path = dir.join(sample.main_file).display());
         rejected(why, tr!("setup-general-missing-remedy"))
     })
+}
+
+/// Returns whether Asterisk reads `value` as true.
+pub(crate) fn is_true(value: &str) -> bool {
+    ["yes", "true", "y", "t", "1", "on"].contains(&&*value.to_ascii_lowercase())
 }
 
 /// Parses `bindaddr`. The address is `None` for a host name.

@@ -11,8 +11,8 @@ use crate::console::{Console, CoreSettings};
 use crate::layout::{Account, Layout, read_lossy};
 use crate::plan::Plan;
 use crate::record::{RECORD_FILE, Record};
-use crate::samples::{self, Environment, SAMPLES};
-use crate::{SetupArgs, includes, moved};
+use crate::samples::{self, Environment};
+use crate::{SetupArgs, includes};
 
 pub(crate) fn plan(args: &SetupArgs, console: &dyn Console) -> Result<Plan, Failure> {
     // The undo must also work while Asterisk is down.
@@ -28,7 +28,7 @@ pub(crate) fn plan(args: &SetupArgs, console: &dyn Console) -> Result<Plan, Fail
         if record.files.contains_key(&path) {
             continue;
         }
-        for include in SAMPLES.iter().map(|sample| sample.name).chain([moved::FILE]) {
+        for include in samples::file_names() {
             if includes::contains(&content, include) {
                 content = includes::without(&content, include);
                 plan.push(&path, Action::RemoveInclude { include });
