@@ -10,6 +10,7 @@ use upstream::numbers::{NumberPlan, is_dialable};
 use upstream::outbound::Secret;
 
 use crate::ari::AriLogin;
+use crate::softphone;
 
 /// The configuration of a site's Asterisk connector.
 #[derive(Clone)]
@@ -110,8 +111,13 @@ impl PhoneRoutes {
         if phone.starts_with('+') {
             return self.external_endpoint(phone);
         }
+        let phone = match proto::softphone_owner(phone) {
+            Some(owner) if site == own_site => return Some(softphone::dial_string(owner)),
+            Some(owner) => softphone::remote_extension(owner),
+            None => phone.to_owned(),
+        };
         Some(match self.sites.get(site) {
-            Some(template) => template.replace("{phone}", phone),
+            Some(template) => template.replace("{phone}", &phone),
             None if site == own_site => format!("PJSIP/{phone}"),
             None => format!("PJSIP/{phone}@{site}"),
         })

@@ -19,6 +19,7 @@
 //! | `cluster` | streams to the cluster, retries and cached lookups |
 //! | `flow_state` | the state of an IVR session in its channel; `connector::ivr` runs the sessions |
 //! | `phone_agents`, `busy_phones` | phone-only agents; phones busy with non-ACD calls |
+//! | `softphone` | dial strings and channel variables for browser softphones |
 //! | `prompts` | the local copy of the cluster's prompts, served to Asterisk |
 //! | `recordings`, `requester` | recording files; pending requests for monitoring and playback |
 //! | `queue_log` | queue events in the format of Asterisk's `app_queue` |
@@ -37,10 +38,11 @@ mod prompts;
 mod queue_log;
 mod recordings;
 mod requester;
+mod softphone;
 mod status;
 mod voicemail;
 
-pub use ari::{AriLogin, is_unsupported};
+pub use ari::{AriLogin, ari_get, is_unsupported};
 pub use config::{ConnectorConfig, PhoneRoutes, RecordingsConfig, TransferKeys, WaitingConfig};
 pub use connector::Connector;
 pub use error::ConnectorError;

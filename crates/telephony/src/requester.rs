@@ -6,6 +6,7 @@ use proto::stored::v1::contact_command::{Command, ListenerCalled};
 
 use crate::ari::MONITOR_TOKEN;
 use crate::ari::cause::BUSY;
+use crate::softphone;
 
 /// A supervisor's request to monitor a call, or play its recording, on their phone. Tracks whether
 /// the connector has reported the phone's status (ringing, busy or unreachable) to the cluster.
@@ -44,7 +45,8 @@ impl ListenRequester {
     pub fn variables(&self, caller_id: String) -> Vec<(&'static str, String)> {
         let header = ("PJSIP_HEADER(add,X-QC-Token)", MONITOR_TOKEN.to_owned());
         let header = Some(header).filter(|_| self.is_remote);
-        [("CONNECTEDLINE(all)", caller_id)].into_iter().chain(header).collect()
+        let softphone = softphone::requested_call_variables(&self.phone.name, self.is_remote);
+        [("CONNECTEDLINE(all)", caller_id)].into_iter().chain(header).chain(softphone).collect()
     }
 
     /// Handles the supervisor's phone starting to ring. Returns the command that reports this to

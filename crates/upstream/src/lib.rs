@@ -7,6 +7,7 @@
 //! | [`outbound`] | signed HTTP requests to CRMs and webhook receivers |
 //! | [`crm`] | CRM lookups and screen pops |
 //! | [`contact`], [`numbers`] | the contact attributes and telephone numbers that these systems exchange |
+//! | [`softphone`] | the SIP user by which Asterisk addresses a browser softphone |
 
 pub mod contact;
 pub mod crm;
@@ -14,3 +15,4 @@ pub mod discovery;
 pub mod numbers;
 pub mod outbound;
 pub mod side;
+pub mod softphone;

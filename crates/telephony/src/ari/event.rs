@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 
 use serde::Deserialize;
 
+use crate::softphone;
+
 /// An ARI event. Types that the connector does not use become [`Event::Other`].
 #[derive(Clone, Debug, Deserialize, PartialEq)]
 #[serde(tag = "type")]
@@ -186,8 +188,13 @@ impl Channel {
 
     /// Returns the `pjsip.conf` name of the channel's phone or trunk, such as `anna`, or `None` if
     /// this is not a PJSIP channel.
+    ///
+    /// For a softphone, returns its name in the cluster, or `None` until the channel has its variables.
     pub fn phone(&self) -> Option<&str> {
-        phone_of(&self.name)
+        match phone_of(&self.name)? {
+            softphone::ENDPOINT => self.variable(softphone::PHONE_VARIABLE),
+            endpoint => Some(endpoint),
+        }
     }
 }
 

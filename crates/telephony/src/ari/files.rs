@@ -6,23 +6,14 @@ use std::time::Duration;
 use acd::features::prompts::wav;
 use acd::time::Millis;
 use bytes::Bytes;
-use data_encoding::BASE64;
-use http_body_util::{BodyExt, Empty, Limited};
-use hyper::header::{AUTHORIZATION, HOST};
-use hyper::{Method, StatusCode};
-use hyper_util::rt::TokioIo;
-use tokio::net::TcpStream;
-use tokio::time::timeout;
+use hyper::Method;
 
 use super::AriLogin;
 use super::event::Recording;
+use super::http::{self, BoxError};
 use super::request::encode_segment;
 
 const TIMEOUT: Duration = Duration::from_secs(10);
-/// Maximum size of a response: an hour of audio, or a list of about 800,000 recordings.
-const RESPONSE_BYTES_MAX: usize = 64 << 20;
-
-pub type BoxError = Box<dyn std::error::Error + Send + Sync>;
 
 /// The recordings of one Asterisk.
 pub struct RecordingFiles<'a>(pub &'a AriLogin);
@@ -64,29 +55,6 @@ impl RecordingFiles<'_> {
 
     /// Returns the response's body, or `None` for a 404.
     async fn send(&self, method: Method, resource: &str) -> Result<Option<Bytes>, BoxError> {
-        let AriLogin { address, path, user, password, .. } = self.0;
-        let credentials = BASE64.encode(format!("{user}:{password}").as_bytes());
-        let request = hyper::Request::builder()
-            .method(method)
-            .uri(format!("{path}/recordings/{resource}"))
-            .header(HOST, address)
-            .header(AUTHORIZATION, format!("Basic {credentials}"))
-            .body(Empty::<Bytes>::new())?;
-        let exchange = async {
-            let stream = TokioIo::new(TcpStream::connect(address).await?);
-            let (mut sender, connection) = hyper::client::conn::http1::handshake(stream).await?;
-            // Ends when the response is complete or dropped.
-            tokio::spawn(connection);
-            let response = sender.send_request(request).await?;
-            match response.status() {
-                StatusCode::NOT_FOUND => Ok(None),
-                status if status.is_success() => {
-                    let body = Limited::new(response.into_body(), RESPONSE_BYTES_MAX);
-                    Ok(Some(body.collect().await?.to_bytes()))
-                }
-                status => Err(BoxError::from(format!("Asterisk responded with {status}"))),
-            }
-        };
-        timeout(TIMEOUT, exchange).await?
+        http::send(self.0, method, &format!("/recordings/{resource}"), TIMEOUT).await
     }
 }

@@ -11,6 +11,7 @@
 pub mod cause;
 mod event;
 mod files;
+mod http;
 mod lanes;
 mod link;
 mod request;
@@ -23,10 +24,11 @@ pub use event::{
     Bridge, Channel, Endpoint, Event, MONITOR_TOKEN, Transfer, is_customer_channel,
     is_monitor_channel, phone_of,
 };
-pub use files::{BoxError, RecordingFiles};
+pub use files::RecordingFiles;
+pub use http::{BoxError, ari_get};
 pub use link::{AriLink, AriLogin, AriMessage};
 pub use request::{
-    Request, address_of_record, list_bridges, list_channels, list_device_states, list_endpoints,
-    phone, system_info, system_status,
+    Request, address_of_record, auto_answer_header, list_bridges, list_channels,
+    list_device_states, list_endpoints, phone, system_info, system_status,
 };
 pub use version::{has_transfer_fix, is_unsupported};

@@ -63,6 +63,15 @@ const TRANSFER_HANDLING: &str = "PJSIP_TRANSFER_HANDLING()";
 /// transfers.
 const TRANSFER_CONTEXT: &str = "TRANSFER_CONTEXT";
 
+/// Returns the channel variable that asks a phone to auto-answer. For a remote phone, its site's dial
+/// plan translates the header.
+pub fn auto_answer_header(is_remote: bool) -> (&'static str, String) {
+    match is_remote {
+        true => ("PJSIP_HEADER(add,X-QC-Answer)", "now".to_owned()),
+        false => ("PJSIP_HEADER(add,Call-Info)", "<sip:quorumcall>;answer-after=0".to_owned()),
+    }
+}
+
 /// Lists all device states (BLF lamps) that have been set.
 pub fn list_device_states() -> Request {
     Request::new("GET", "deviceStates".to_owned())

@@ -8,7 +8,7 @@ use proto::stored::v1::work_command::Command as WorkCommand;
 
 #[cfg(doc)]
 use super::Call;
-use super::{Arrival, LineTimer, NewPart, PromptTimer};
+use super::{Arrival, LineTimer, NewPart, PromptTimer, ReplacementTimer};
 use crate::ari::Request;
 
 /// An action that a call requests from the connector.
@@ -138,4 +138,6 @@ pub enum CallTimer {
     Line(LineTimer),
     /// Advances a transfer by DTMF keys. Holds the transfer's step, which identifies stale timers.
     KeyTransfer(u32),
+    /// A timer for the replacement of a softphone's leg.
+    Replacement(ReplacementTimer),
 }

@@ -21,13 +21,21 @@ use super::{Call, CallAction, CallContext, CallKind, CallTimer, ContactState};
 use crate::ari::cause::ANSWERED_ELSEWHERE;
 use crate::ari::{Channel, Request};
 use crate::flow_state::{FlowState, STATE_VARIABLE};
+use crate::softphone::{MUTED_VARIABLE, PHONE_VARIABLE};
 
 /// How long the caller hears ringback while waiting for the cluster, before music starts.
 const RINGBACK_DURATION: Duration = Duration::from_secs(1);
 /// Channel variables reserved for the connector. All other `QC_…` variables become contact
 /// attributes.
-const RESERVED_VARIABLES: [&str; 5] =
-    ["QC_CONTACT", "QC_TOKEN", "QC_OUTCOME", "QC_RECORDING", STATE_VARIABLE];
+const RESERVED_VARIABLES: [&str; 7] = [
+    "QC_CONTACT",
+    "QC_TOKEN",
+    "QC_OUTCOME",
+    "QC_RECORDING",
+    STATE_VARIABLE,
+    MUTED_VARIABLE,
+    PHONE_VARIABLE,
+];
 /// Maximum number of contact attributes taken from an inbound call. It is below the cluster's
 /// limit, to leave room for the attributes that the connector adds.
 const ATTRIBUTES_MAX: usize = 28;

@@ -3,6 +3,7 @@
 use super::Call;
 use super::reconcile::ConsultAudio;
 use crate::ari::Request;
+use crate::softphone::MUTED_VARIABLE;
 
 impl Call {
     /// Returns whether a colleague is in conference with the customer and the agent.
@@ -40,7 +41,15 @@ impl Call {
         if let Some(leg) = leg {
             leg.is_muted = is_muted;
             let channel = leg.channel.clone();
-            self.request(Request::mute(&channel, is_muted));
+            self.mute_channel(&channel, is_muted);
+        }
+    }
+
+    pub(super) fn mute_channel(&mut self, channel: &str, is_muted: bool) {
+        self.request(Request::mute(channel, is_muted));
+        if self.legs().any(|leg| leg.channel == channel && leg.is_softphone) {
+            let value = if is_muted { "yes" } else { "" };
+            self.request(Request::set_variable(channel, MUTED_VARIABLE, value));
         }
     }
 }

@@ -102,6 +102,7 @@ impl Call {
             Happened::Ring(Ring { token, agent, phone: Some(phone), answers, .. }) => {
                 self.ring_colleague(contact, token, &agent, &phone, answers);
             }
+            Happened::RingAgain(event) => self.on_ring_again(event),
             Happened::Accepted(Accepted { token, agent }) => {
                 let ConsultedParty::Colleague { site } = self.consult(contact).party.clone() else {
                     return self.consult_external(contact, token);

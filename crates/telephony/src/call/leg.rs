@@ -85,7 +85,7 @@ pub(super) struct Leg {
     pub agent: String,
     pub channel: String,
     /// The `pjsip.conf` endpoint of the agent's phone, or of the trunk that leads to it. Empty if
-    /// unknown.
+    /// unknown. For a local softphone, the phone's name.
     pub endpoint: String,
     pub acceptance: AcceptStage,
     pub location: PhoneLocation,
@@ -93,6 +93,7 @@ pub(super) struct Leg {
     pub hold: Hold,
     /// Whether the phone is muted.
     pub is_muted: bool,
+    pub is_softphone: bool,
     pub transfer: PhoneTransfer,
     pub key_transfer: KeyTransfer,
     /// The phone that was dialled, or `None` if this connector did not dial it.
@@ -112,6 +113,7 @@ impl Leg {
             stage: LegStage::Creating,
             hold: Hold::No,
             is_muted: false,
+            is_softphone: false,
             transfer: PhoneTransfer::No,
             key_transfer: KeyTransfer::default(),
             phone: None,

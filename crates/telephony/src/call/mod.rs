@@ -74,6 +74,7 @@ use customer::Customer;
 pub use key_transfer::DialledTarget;
 pub use leg::TRANSFER_TIMEOUT;
 use leg::{Leg, PhoneLocation, PhoneTransfer};
+use legs::{ReplacementTimer, Replacements};
 use monitoring::Monitor;
 use outbound::OutboundOrigin;
 use pbx_state::PbxState;
@@ -204,6 +205,7 @@ pub struct Call {
     standby_leg: Option<Leg>,
     pickups: pickup::Pickups,
     ring_all: ring_all::RingAll,
+    replacements: Replacements,
     /// The legs of the supervisors who are monitoring the call.
     monitors: Vec<Monitor>,
     recording: Recording,
@@ -238,6 +240,7 @@ impl Call {
             standby_leg: None,
             pickups: pickup::Pickups::default(),
             ring_all: ring_all::RingAll::default(),
+            replacements: Replacements::default(),
             monitors: Vec::new(),
             recording: Recording::default(),
             prompts: PromptState::default(),
@@ -347,6 +350,7 @@ impl Call {
                     None => {}
                 }
             }
+            Happened::RingAgain(event) => self.on_ring_again(event),
             Happened::Accepted(accepted) => self.on_accepted(accepted.token, &accepted.agent),
             Happened::OfferEnded(ended) => {
                 self.on_offer_ended(ended.token, causes::hang_up_cause(ended.end()))
@@ -479,6 +483,7 @@ impl Call {
             CallTimer::Line(timer) => self.on_line_timer(timer),
             CallTimer::Prompt(timer) => self.on_prompt_timer(timer),
             CallTimer::KeyTransfer(step) => self.on_key_transfer_timer(step),
+            CallTimer::Replacement(timer) => self.on_replacement_timer(timer),
         }
     }
 

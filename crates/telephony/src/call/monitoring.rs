@@ -140,10 +140,15 @@ impl Call {
     /// Must not be called while a tone is playing on `snoop`. Asterisk would block until the tone
     /// ends.
     pub(super) fn start_monitoring(&mut self, snoop: &str) {
-        let Some(Monitor { channel: phone, mode, .. }) = self.listener_by_bridge(snoop).cloned()
+        let Some(Monitor { channel: phone, mode, bridge, .. }) =
+            self.listener_by_bridge(snoop).cloned()
         else {
             return;
         };
+        if let Some(bridge) = bridge {
+            // The agent's channel was replaced, and the supervisor is still in the bridge.
+            return self.request(Request::join(&bridge, &[snoop]));
+        }
         let bridge = self.new_id("ear");
         self.request(Request::create_bridge(&bridge));
         // A snoop channel that can play the beep to the agent would also carry the supervisor's
@@ -189,6 +194,18 @@ impl Call {
         self.request(Request::snoop(&agent, &snoop, &application, whispers));
         self.monitors[at].snoop = Some(snoop);
         true
+    }
+
+    /// Moves monitoring and whispering supervisors to the agent's replacement channel.
+    pub(super) fn move_monitors(&mut self) {
+        let detach = |monitor: &mut Monitor| {
+            monitor.beep = None;
+            Some((monitor.snoop.take()?, monitor.channel.clone()))
+        };
+        for (snoop, phone) in self.monitors.iter_mut().filter_map(detach).collect::<Vec<_>>() {
+            self.request(Request::hang_up(&snoop, NORMAL));
+            self.on_monitor_answered(&phone);
+        }
     }
 
     /// Handles the end of a monitoring supervisor's phone channel or snoop channel. Returns `false`

@@ -107,6 +107,7 @@ impl Call {
     /// Emits the ARI requests that bring the call's bridges and audio in Asterisk into line with
     /// the call's state.
     pub(super) fn reconcile(&mut self) {
+        self.prune_replacements();
         let (room, made_before) = (self.talking_channels(), self.id_counter);
         let sounds = self.desired_audio(&room);
         // Stop audio first: music and announcements would continue under the conversation, and

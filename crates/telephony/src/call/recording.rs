@@ -235,6 +235,13 @@ impl Call {
         self.request(Request::set_variable(&phone, "QC_RECORDING", &saved));
     }
 
+    /// Saves the recording state, if any, on the agent's replacement channel.
+    pub(super) fn move_recording_state(&mut self) {
+        if self.recording != Recording::default() {
+            self.save_recording_state();
+        }
+    }
+
     /// Handles Asterisk's response, with the HTTP `status`, to the request to start recording the
     /// conversation.
     pub(super) fn on_record_response(&mut self, status: u16) {

@@ -18,6 +18,7 @@ use super::{
     NO_RING_TIMEOUT, PendingConfirmation,
 };
 use crate::ari::{Bridge, Channel};
+use crate::softphone::{MUTED_VARIABLE, PHONE_VARIABLE};
 
 /// A snapshot of Asterisk's channels and bridges.
 #[derive(Debug, Default)]
@@ -28,7 +29,7 @@ pub struct Inventory {
 }
 
 impl Inventory {
-    fn bridge_of(&self, channel: &str) -> Option<&Bridge> {
+    pub(super) fn bridge_of(&self, channel: &str) -> Option<&Bridge> {
         self.bridges.iter().find(|bridge| bridge.contains(channel))
     }
 }
@@ -168,6 +169,10 @@ impl Call {
         phone: &RecoveredLeg,
         inventory: &Inventory,
     ) -> Option<Leg> {
+        if inventory.is_superseded(line) {
+            return None;
+        }
+        let is_softphone = line.variable(PHONE_VARIABLE).is_some();
         let bridge = inventory.bridge_of(&line.id);
         let has_customer =
             |bridge: &Bridge| self.customer.channel().is_some_and(|line| bridge.contains(line));
@@ -195,8 +200,9 @@ impl Call {
             acceptance: if is_talking { AcceptStage::Confirmed } else { AcceptStage::NotAccepted },
             stage,
             hold: if is_held { Hold::ByDesktop } else { Hold::No },
-            // Assumed, so that a colleague who gets the customer is unmuted.
-            is_muted: true,
+            // Assumed for a desk phone, so that a colleague who gets the customer is unmuted.
+            is_muted: !is_softphone || line.variable(MUTED_VARIABLE).is_some(),
+            is_softphone,
             endpoint: line.phone().unwrap_or_default().to_owned(),
             ..Leg::new(phone.token, &phone.agent, &line.id)
         })
@@ -205,7 +211,7 @@ impl Call {
     /// Returns the ids of the customer's and agents' channels that this call expects to exist, for
     /// comparison with Asterisk's channel list.
     pub fn expected_channels(&self) -> Vec<String> {
-        let legs = self.legs().map(|leg| leg.channel.clone());
+        let legs = self.legs().map(|leg| leg.channel.clone()).chain(self.replacements.channels());
         legs.chain(self.customer.channel().or(self.abandoned_channel()).map(str::to_owned))
             .collect()
     }

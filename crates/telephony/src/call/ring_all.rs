@@ -14,7 +14,7 @@ use super::{Call, CallAction};
 use crate::ari::cause::ANSWERED_ELSEWHERE;
 
 /// The end of the channel id of a ring-all leg, by which a restarted connector recognises the leg.
-const CHANNEL_SUFFIX: &str = "-all";
+pub(super) const CHANNEL_SUFFIX: &str = "-all";
 
 pub(super) fn is_parallel_channel(channel: &str) -> bool {
     channel.ends_with(CHANNEL_SUFFIX)

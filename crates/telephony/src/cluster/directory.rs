@@ -13,6 +13,7 @@ use tokio::time::{Instant, timeout};
 
 use crate::call::QueueEstimate;
 use crate::recordings::RetentionPeriods;
+use crate::softphone::is_softphone;
 
 /// How long a cached response from the cluster stays valid.
 const CACHE_TTL: Duration = Duration::from_secs(10);
@@ -192,6 +193,9 @@ impl Directory {
         if let Some(owner) = owner(&rules.phones, phone, Some(site)) {
             return Ok(Some(owner));
         }
+        if is_softphone(phone) {
+            return Ok(None);
+        }
         if rules.phones.iter().any(|of| of.agent == phone) {
             return Ok(None); // That agent has a different phone.
         }
@@ -236,10 +240,20 @@ impl Directory {
         Ok(self.agent(agent).await?.phone.is_some_and(|phone| phone.name.starts_with('+')))
     }
 
+    /// Returns whether an agent uses a softphone at a site other than `site`.
+    pub async fn has_softphone_elsewhere(
+        &self,
+        agent: &str,
+        site: &str,
+    ) -> Result<bool, ClientError> {
+        let phone = self.agent(agent).await?.phone;
+        Ok(phone.is_some_and(|phone| is_softphone(&phone.name) && phone.site != site))
+    }
+
     pub async fn login_kind(&self, agent: &str) -> Result<Option<LoginKind>, ClientError> {
         let agent = self.agent(agent).await?;
         Ok(match agent.session {
-            Some(_) if agent.alone => Some(LoginKind::Phone),
+            Some(_) if is_phone_only(&agent) => Some(LoginKind::Phone),
             session => session.map(|session| LoginKind::Desktop(session.epoch)),
         })
     }
@@ -277,7 +291,7 @@ impl Directory {
     /// Returns the phone-only agents at `site` who have lost their session. The cluster lists these
     /// agents as unreachable.
     pub async fn disconnected_agents(&self, site: &str) -> Result<AgentPhones, ClientError> {
-        self.phones_of("unreachable", Some(site), |agent| agent.alone).await
+        self.phones_of("unreachable", Some(site), is_phone_only).await
     }
 
     /// Returns the agents at `site` who are not ready because their phone is on a non-ACD call.
@@ -452,6 +466,11 @@ impl Directory {
             }
         }
     }
+}
+
+/// Returns whether a connector holds the agent's session. A softphone's session belongs to its page.
+fn is_phone_only(agent: &api::AgentStatus) -> bool {
+    agent.alone && !agent.phone.as_ref().is_some_and(|phone| is_softphone(&phone.name))
 }
 
 /// Returns whether an agent is assigned `contact` or is in any conversation, including one on hold.

@@ -302,7 +302,11 @@ impl Connector {
     /// If that site's connector is gone, ends the conversation on the agent's behalf. A callback is
     /// instead released for another site to place.
     pub(super) fn end_remote_call(&self, ended: EndedConversation) {
-        let cluster = self.cluster.clone();
+        if self.phones.remote.channels.values().any(|line| line.conversation == ended.conversation)
+        {
+            return; // A softphone's leg was replaced at this site.
+        }
+        let (cluster, site) = (self.cluster.clone(), self.context.config.site.clone());
         let routes = &self.context.config.phones;
         let offline_sites: Vec<String> = self
             .phones
@@ -316,6 +320,18 @@ impl Connector {
             {
                 Ok(None) => return None,
                 Ok(Some(live)) => {
+                    // A conversation follows its softphone to another site.
+                    if let Some(with) = live.with.as_ref().filter(|with| with.token == token) {
+                        match cluster
+                            .directory
+                            .has_softphone_elsewhere(&with.agent, site.as_str())
+                            .await
+                        {
+                            Ok(true) => return None,
+                            Ok(false) => {}
+                            Err(_) => return Some(BackgroundResult::RemoteCallStillOpen(ended)),
+                        }
+                    }
                     (RemoteCallState::of(&live, token), offline_sites.contains(&live.site))
                 }
                 Err(_) => return Some(BackgroundResult::RemoteCallStillOpen(ended)),

@@ -190,8 +190,9 @@ impl Session {
             return Err("cannot connect to Asterisk".into());
         }
         let application = &self.login.application;
+        let variables = crate::softphone::requested_call_variables(call.phone.name.as_str(), false);
         let request =
-            Request::originate(&self.channel, endpoint, application, "", ring_timeout, &[]);
+            Request::originate(&self.channel, endpoint, application, "", ring_timeout, &variables);
         let action = if call.records { "Record" } else { "Play" };
         self.essential_request =
             self.send(request.with_caller_id(&format!("\"{action} {}\" <0>", call.prompt)));

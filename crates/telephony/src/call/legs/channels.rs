@@ -12,7 +12,7 @@ use crate::call::{Call, CallTimer, NO_RING_TIMEOUT, RequestPurpose};
 
 /// Maximum time for which an agent's phone rings for an offer. Equals the longest possible offer,
 /// 10 minutes.
-const RING_TIME_MAX: Duration = Duration::from_secs(600);
+pub(super) const RING_TIME_MAX: Duration = Duration::from_secs(600);
 
 impl Call {
     /// Handles Asterisk's response, with the HTTP `status`, to an ARI request that this call made
@@ -54,6 +54,7 @@ impl Call {
         if self.on_monitor_started(channel) {
             return;
         }
+        self.on_attempt_started(channel);
         let phones = &self.context.config.phones;
         let (ring_for, ring_customers_for) =
             (phones.agent_ring_timeout, phones.customer_ring_timeout);
@@ -86,6 +87,7 @@ impl Call {
         if is_up && self.on_monitor_answered(channel) {
             return;
         }
+        self.on_attempt_state(channel, is_up);
         let Some(leg) = self.leg_mut(channel) else { return };
         if !is_up {
             if leg.stage < LegStage::Ringing {
@@ -103,6 +105,9 @@ impl Call {
     /// Handles one of the call's channels ending with the Q.850 `cause`, or leaving the Stasis
     /// application.
     pub fn on_channel_gone(&mut self, channel: &str, cause: u32) {
+        if self.withhold_channel_end(channel, cause) {
+            return;
+        }
         if self.customer.channel() == Some(channel) {
             self.on_customer_gone(cause);
         } else if self.abandoned_channel() == Some(channel) {

@@ -4,4 +4,8 @@
 mod channels;
 mod leg_end;
 mod phones;
+mod replacement;
 mod ringing;
+
+pub use replacement::ReplacementTimer;
+pub(super) use replacement::Replacements;

@@ -4,11 +4,22 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{BridgeFailed, Bridged, Command};
 use proto::stored::v1::work_command as work;
 
-use crate::ari::Request;
 use crate::ari::cause::{ANSWERED_ELSEWHERE, NORMAL};
+use crate::ari::{Request, auto_answer_header};
 use crate::call::hold::Hold;
 use crate::call::leg::{AcceptStage, Leg, LegStage, PhoneLocation};
 use crate::call::{Call, CallAction, CallKind, RequestPurpose};
+use crate::softphone;
+
+/// The offer and the phone for which a channel is created.
+pub(super) struct LegTarget<'a> {
+    pub contact: &'a str,
+    pub token: u64,
+    pub agent: &'a str,
+    pub phone: &'a stored::Phone,
+    /// Whether answering accepts the offer. Otherwise the phone is asked to auto-answer.
+    pub accept_on_answer: bool,
+}
 
 impl Call {
     /// Rings an agent's phone for an offer.
@@ -82,6 +93,19 @@ impl Call {
         phone: &stored::Phone,
         accept_on_answer: bool,
     ) -> Option<Leg> {
+        let target = LegTarget { contact, token, agent, phone, accept_on_answer };
+        self.create_channel(channel, target, RequestPurpose::AgentChannel(token))
+    }
+
+    /// Requests the creation of `channel`, and returns its leg. `purpose` determines how Asterisk's
+    /// response is handled.
+    pub(super) fn create_channel(
+        &mut self,
+        channel: String,
+        target: LegTarget<'_>,
+        purpose: RequestPurpose,
+    ) -> Option<Leg> {
+        let LegTarget { contact, token, agent, phone, accept_on_answer } = target;
         let config = &self.context.config;
         let own = config.site.as_str();
         // External phones are dialled over this site's trunk, whatever the agent's site.
@@ -106,19 +130,16 @@ impl Call {
             ("PJSIP_TRANSFER_HANDLING()", "ari-only".to_owned()),
             ("CONNECTEDLINE(all)", self.arrival.caller_id()),
         ];
-        if location == PhoneLocation::Remote {
+        let is_remote = location == PhoneLocation::Remote;
+        let is_softphone = softphone::is_softphone(&phone.name);
+        variables.extend(softphone::variables(&phone.name, is_remote));
+        if is_remote || is_softphone {
             variables.push(("PJSIP_HEADER(add,X-QC-Contact)", contact.to_owned()));
             variables.push(("PJSIP_HEADER(add,X-QC-Token)", token.to_string()));
         }
         if !accept_on_answer {
             // The agent has accepted on the desktop, so ask the phone to auto-answer.
-            let header = match location {
-                PhoneLocation::Remote => ("PJSIP_HEADER(add,X-QC-Answer)", "now".to_owned()),
-                PhoneLocation::Local | PhoneLocation::External => {
-                    ("PJSIP_HEADER(add,Call-Info)", "<sip:quorumcall>;answer-after=0".to_owned())
-                }
-            };
-            variables.push(header);
+            variables.push(auto_answer_header(is_remote));
         }
         // After a restart, these arguments identify the customer that a consultation is about, and
         // the queue whose rules apply.
@@ -129,12 +150,22 @@ impl Call {
         let request =
             Request::create(&channel, &endpoint, &application, &args, of.as_deref(), &variables);
         self.actions.push(CallAction::OwnChannel(channel.clone()));
-        self.request_with_reply(request, RequestPurpose::AgentChannel(token));
-        let endpoint = endpoint_of(&endpoint).to_owned();
+        self.request_with_reply(request, purpose);
+        let endpoint = match endpoint_of(&endpoint) {
+            softphone::ENDPOINT => phone.name.clone(),
+            endpoint => endpoint.to_owned(),
+        };
         let acceptance =
             if accept_on_answer { AcceptStage::NotAccepted } else { AcceptStage::Unconfirmed };
         let phone = Some(phone.clone());
-        Some(Leg { acceptance, location, endpoint, phone, ..Leg::new(token, agent, &channel) })
+        Some(Leg {
+            acceptance,
+            location,
+            endpoint,
+            phone,
+            is_softphone,
+            ..Leg::new(token, agent, &channel)
+        })
     }
 
     /// Returns the default phone for an agent who has none configured. It has the agent's name and

@@ -15,6 +15,7 @@ mod prompts;
 mod recording;
 mod restart;
 mod ring_all;
+mod softphones;
 mod transfers;
 
 use acd::ids::{Seq, SiteId};
