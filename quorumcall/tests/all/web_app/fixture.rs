@@ -17,7 +17,7 @@ use crate::world::{TEST_TIMEOUT, World, reserve_address};
 
 /// The test agents, each with a dedicated queue, so that concurrent tests cannot receive each
 /// other's contacts.
-pub const AGENT_QUEUES: [(&str, &str); 32] = [
+pub const AGENT_QUEUES: [(&str, &str); 33] = [
     ("Anna", "Billing"),
     ("Ihor", "Complaints"),
     ("Borys", "Support"),
@@ -48,6 +48,7 @@ pub const AGENT_QUEUES: [(&str, &str); 32] = [
     ("Orysia", "Samples"),
     ("Myroslava", "Mistakes"),
     ("Zlata", "Deposits"),
+    ("Yevhen", "Headsets"),
     // These agents never log in.
     ("Zoya", "Parcels"),
     ("Rostyslav", "Deliveries"),

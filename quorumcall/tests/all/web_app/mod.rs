@@ -11,6 +11,7 @@
 mod admin_api;
 mod administration;
 mod agent;
+mod audio_settings;
 mod axe;
 pub mod browser;
 mod calls;

@@ -32,7 +32,7 @@ pub fn load(language: Language, path: &str) -> HashMap<String, String> {
     routes.sort_by_key(|route| route["path"] != screen);
     let files = routes.iter().flat_map(|route| {
         let names = route["messages"].as_array().expect("a list");
-        names.iter().filter_map(Value::as_str).chain(["core"])
+        names.iter().filter_map(Value::as_str).chain(["core", "softphone"])
     });
     let mut translations = HashMap::new();
     for file in files {
