@@ -91,7 +91,11 @@ export class IdleView {
     const {workspace} = this
     const wasHidden = this.element.hidden
     this.element.hidden = workspace.interactions.length > 0
-    if (this.element.hidden) return clearTimeout(this.#timeout)
+    if (this.element.hidden) {
+      // An offer can arrive before the response to "Go available".
+      this.#status.querySelector('[aria-busy]')?.removeAttribute('aria-busy')
+      return clearTimeout(this.#timeout)
+    }
     if (wasHidden) this.#timeout = setTimeout(() => this.#loadRecent(), RECENT_DELAY_MS)
     const {tone, title, details, action} = summary(workspace, unservedQueue)
     patch(

@@ -35,9 +35,10 @@ import {audioContext, canRing, enableAudio, ring} from './ring.js'
 const OFFLINE_AFTER_MS = 5_000
 /** A leg that ends sooner without media was probably cancelled. */
 const BLOCKED_AFTER_MS = 4_000
-/** When a leg's quality is reported, in samples of one second. */
+/** When a leg's quality is reported and redrawn, in samples of one second. */
 const FIRST_REPORT = 3
 const REPORT_INTERVAL = 30
+const DISPLAY_INTERVAL = 3
 
 export {loadResources}
 
@@ -62,12 +63,15 @@ export class AgentSoftphone {
   /** Set while the phone is connecting. @type {ReturnType<typeof setTimeout> | undefined} */
   #offlineTimer
   #isOffline = false
+  /** A summary of the phone's visible state when it last requested a render. */
+  #appearance = ''
 
   /** @param {Workspace} workspace */
   constructor(workspace) {
     this.workspace = workspace
     const {signal} = this.#registration
-    for (const store of [this.#registration, this.#phone, microphone]) store.watch(workspace.invalidate, signal)
+    const onChange = () => queueMicrotask(() => signal.aborted || this.#onPhoneChange())
+    for (const store of [this.#registration, this.#phone, microphone]) store.watch(onChange, signal)
     // A capturing page may play sound without a click, so offers ring after a reload.
     microphone.watch(({track}) => track && !canRing() && enableAudio().then(workspace.invalidate), signal)
     routeOutput(audioContext(), 'ringer', signal)
@@ -110,6 +114,20 @@ export class AgentSoftphone {
     const {title} = problem ? describeProblem(problem) : {title: t('softphone-offline')}
     toast(t('softphone-cannot-go-available'), {tone: 'bad', detail: title})
     return false
+  }
+
+  /** Renders only after a visible change, because rendering the workspace delays the set-up of a call. */
+  #onPhoneChange() {
+    this.update()
+    const legs = this.#phone.state.legs.filter(leg => leg.hasAudio || !leg.isConversation)
+    const appearance = JSON.stringify([
+      this.#status,
+      microphone.state.problem,
+      this.#registration.state.rejection?.code,
+      legs.map(leg => [leg.isAnswered, leg.isMuted, leg.hasAudio, Math.ceil(leg.quality.samples / DISPLAY_INTERVAL)]),
+    ])
+    if (appearance !== this.#appearance) this.workspace.invalidate()
+    this.#appearance = appearance
   }
 
   /** Applies the workspace's state to the phone. */
