@@ -161,7 +161,9 @@ pub use output::{audit_log, event, event_history, metrics, reply, report};
 pub use state::centre::{Centre, FIRST_EPOCH, StateToHash, Tables};
 pub use state::{agent, catalogue, contact, dedup, erasure, identity, members, queue, site};
 pub use values::ids::PromptId;
-pub use values::{asset, channel, customer_id, ids, level, rejection, rules, text, time};
+pub use values::{
+    asset, call_quality, channel, customer_id, ids, level, rejection, rules, text, time,
+};
 pub use views::estimate::{ExpectedWait, Position};
 pub use views::{board, census, explain, impact, preview};
 

@@ -49,7 +49,7 @@
 //! | `connection` | [`Client`], identities, mutual TLS, [`ssh_login`], retries and failover |
 //! | `secrets` | API keys, session secrets, invitations |
 //! | `sections` | the features' parts of an agent's session: [`Sections`] |
-//! | `json` | [`live`], [`counters`], [`record`], [`incident`], [`ivr`], [`rebalancing`], [`labels`] |
+//! | `json` | [`live`], [`counters`], [`quality`], [`record`], [`incident`], [`ivr`], [`rebalancing`], [`labels`] |
 
 #![warn(missing_docs)]
 
@@ -81,7 +81,7 @@ pub use connection::outcome::Committed;
 pub use connection::response_freshness::{CURRENT_MS_MAX, Fresh, is_current};
 pub use connection::tls::{CertificateExpired, certificate_expiry_ms};
 pub use connection::{ACT_BYTES, Client, answer_bytes_max, new_request, reads};
-pub use json::{counters, incident, ivr, labels, live, rebalancing, record};
+pub use json::{counters, incident, ivr, labels, live, quality, rebalancing, record};
 pub use secrets::api_key::ApiKey;
 pub use secrets::bearer::{Bearer, SessionSecret};
 pub use secrets::invitation::Invitation;

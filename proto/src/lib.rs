@@ -8,12 +8,14 @@ pub mod files;
 pub mod older;
 pub mod passphrase;
 mod secrets;
+mod softphone;
 pub mod text_file;
 mod time_series;
 
 use ring::hmac;
 
 pub use self::compat::codec;
+pub use self::softphone::{SOFTPHONE_PREFIX, softphone_owner};
 
 /// On-disk formats: log entries, snapshots and records.
 pub mod stored {

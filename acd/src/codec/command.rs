@@ -267,6 +267,7 @@ stored_commands! {
         CallBackAt { contact, token, callback, number; at as at_ms }
         EndConsult { contact, token, consult }
         SendDtmf { contact, token, digits, id }
+        ReportQuality { contact, token, quality }
     }
 }
 

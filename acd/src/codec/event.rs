@@ -384,6 +384,7 @@ stored_events! {
             BecameCallback { cause }
             DispositionSet { disposition, resolved }
             Ring { token, agent, phone, answers, parallel }
+            RingAgain { token, agent, phone, answers }
             Overheard { principal, phone, how }
             PassedOut { agent, number }
             RecordingPlayed { ingress, principal, phone, recording }

@@ -128,6 +128,7 @@ fn contact_events() -> Vec<ContactEvent> {
         C::RecordingSet { reference: label() },
         C::CsatReceived { score: 100 },
         C::Ring { token, agent: agent(), phone: phone(), answers: true, parallel: true },
+        C::RingAgain { token, agent: agent(), phone: phone(), answers: true },
         C::ConferenceStarted { consult: contact() },
         C::Muted { muted: true },
         C::RecordingAsked { on: true },

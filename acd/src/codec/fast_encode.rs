@@ -215,6 +215,12 @@ fn history_event(event: &HistoryEntry, fields: &mut MessageWriter<'_>) {
         HistoryEvent::WrappedUp(agent) => fields.text(9, agent.as_str()),
         HistoryEvent::RedialOf(contact) => fields.text(14, contact.as_str()),
         HistoryEvent::Redialled(contact) => fields.text(15, contact.as_str()),
+        HistoryEvent::CallQuality(quality) => fields.message(16, |fields| {
+            fields.number(1, u64::from(quality.connection));
+            fields.number(2, u64::from(quality.packets));
+            fields.number(3, u64::from(quality.lost));
+            fields.number(4, u64::from(quality.jitter_ms));
+        }),
         HistoryEvent::Plain(plain) => fields.word(10, plain),
         // A `oneof` field is written even if it is 0.
         HistoryEvent::BecameCallback(cause) => {

@@ -4,6 +4,7 @@ use proto::stored::v1;
 
 use super::record::{any_duration, any_duration_or_none, any_time};
 use super::stored::{Stored, missing_oneof, stored_messages, stored_words};
+use crate::call_quality::CallQuality;
 use crate::event_history::{
     CarryOver, ChunkSummary as Passages, HistoryChunk as Passage, HistoryEntry as Moment,
     HistoryEvent, OpenWrapUp, SimpleEvent as Plain, WithAgent,
@@ -13,6 +14,7 @@ use crate::rejection::Rejection;
 use crate::time::Millis;
 
 stored_messages! {
+    CallQuality { connection, packets, lost, jitter_ms }
     Moment { what; after as after_ms => any_duration }
     Passage {
         origin, channel, is_question, earlier, carried, moments, targets;
@@ -57,6 +59,7 @@ impl Stored<Option<v1::moment::What>> for HistoryEvent {
             Self::Conferred(consult) => wire::What::Conferred(consult.to_stored()),
             Self::RedialOf(contact) => wire::What::RedialOf(contact.to_stored()),
             Self::Redialled(contact) => wire::What::Redialled(contact.to_stored()),
+            Self::CallQuality(quality) => wire::What::CallQuality(quality.to_stored()),
             Self::WrappedUp(agent) => wire::What::WrappedUp(agent.to_stored()),
             Self::Plain(plain) => wire::What::Plain(plain.to_stored()),
             Self::BecameCallback(cause) => {
@@ -86,6 +89,9 @@ impl Stored<Option<v1::moment::What>> for HistoryEvent {
             wire::What::Conferred(consult) => Self::Conferred(ContactId::new(&consult)?),
             wire::What::RedialOf(contact) => Self::RedialOf(ContactId::new(&contact)?),
             wire::What::Redialled(contact) => Self::Redialled(ContactId::new(&contact)?),
+            wire::What::CallQuality(quality) => {
+                Self::CallQuality(Stored::from_stored(quality, at)?)
+            }
             wire::What::WrappedUp(agent) => Self::WrappedUp(AgentId::new(&agent)?),
             wire::What::Plain(plain) => Self::Plain(Stored::from_stored(plain, at)?),
             wire::What::BecameCallback(0) => Self::BecameCallback(None),

@@ -19,7 +19,9 @@ use crate::limits;
 use crate::metrics::OutgoingCounters;
 use crate::record::{AgentRecord, Amended, Amendment, AuditRecord, ContactRecord, Record};
 use crate::rejection::Rejection;
-use crate::report::{AgentTime, DemandCounters, IntervalStats, StatsKey, Subject, Sums};
+use crate::report::{
+    AgentTime, DemandCounters, IntervalStats, QualityCounters, StatsKey, Subject, Sums,
+};
 use crate::text::{Label, Notes};
 use crate::time::{LogTime, Millis};
 
@@ -164,6 +166,20 @@ impl DemandCounters {
     }
 }
 
+impl QualityCounters {
+    /// Converts the counters to protobuf, or returns `None` if they are zero.
+    pub fn to_optional_stored(self) -> Option<v1::QualityCounters> {
+        let Self { packets, lost, jitter_sum_ms } = self;
+        (self != Self::default()).then_some(v1::QualityCounters { packets, lost, jitter_sum_ms })
+    }
+}
+
+impl From<v1::QualityCounters> for QualityCounters {
+    fn from(v1::QualityCounters { packets, lost, jitter_sum_ms }: v1::QualityCounters) -> Self {
+        Self { packets, lost, jitter_sum_ms }
+    }
+}
+
 impl Stored<v1::Tally> for IntervalStats {
     fn to_stored(&self) -> v1::Tally {
         let Self { since, rows, states, times, ivr } = self;
@@ -176,6 +192,7 @@ impl Stored<v1::Tally> for IntervalStats {
             outgoing: (sums.outgoing != OutgoingCounters::default())
                 .then(|| sums.outgoing.to_stored()),
             demand: sums.demand.to_optional_stored(),
+            quality: sums.quality.to_optional_stored(),
         };
         let rows = rows.sorted().into_iter().map(row).collect();
         let time = |((quarter, agent), time): (&(LogTime, AgentId), &AgentTime)| v1::AgentTime {
@@ -197,7 +214,8 @@ impl Stored<v1::Tally> for IntervalStats {
     fn from_stored(stored: v1::Tally, at: &'static str) -> Result<Self, Rejection> {
         let v1::Tally { since_ms, rows, states, times, ivr } = stored;
         let row = |row: v1::TallyRow| {
-            let v1::TallyRow { quarter, subject, id, channel, contacts, outgoing, demand } = row;
+            let v1::TallyRow { quarter, subject, id, channel, contacts, outgoing, demand, quality } =
+                row;
             let quarter = LogTime(u64::from(quarter) * limits::INTERVAL.0);
             let subject = Stored::from_stored(subject, "TallyRow.subject")?;
             let channel = Stored::from_stored(channel, "TallyRow.channel")?;
@@ -206,8 +224,9 @@ impl Stored<v1::Tally> for IntervalStats {
             let outgoing = Option::<OutgoingCounters>::from_stored(outgoing, "TallyRow.outgoing")?
                 .unwrap_or_default();
             let v1::DemandCounters { arrived, unanswered_wait_ms } = demand.unwrap_or_default();
+            let demand = DemandCounters { arrived, unanswered_wait_ms };
             let sums =
-                Sums { contacts, outgoing, demand: DemandCounters { arrived, unanswered_wait_ms } };
+                Sums { contacts, outgoing, demand, quality: quality.unwrap_or_default().into() };
             Ok((StatsKey { quarter, subject, id: id.into(), channel }, sums))
         };
         let rows = rows.into_iter().map(row).collect::<Result<_, _>>()?;

@@ -8,7 +8,7 @@ use super::{
     AccessKind, AgentCommand, ClusterCommand, Command, ConfigCommand, ContactCommand,
     IdentityCommand, OperationsCommand, Put, SiteCommand, Subject, TransferTarget, WorkCommand,
 };
-use crate::config::{CodeList, Object, ScreenPopRules};
+use crate::config::{CodeList, Object, Phone, ScreenPopRules};
 use crate::features::dispatch;
 use crate::level;
 use crate::roles::Role::{
@@ -299,8 +299,8 @@ fn contact_metadata(command: &ContactCommand) -> CommandMetadata<'_> {
         C::BridgeFailedBecause { .. } | C::WithdrawCallback { .. } => {
             unaudited_metadata(level::CALLBACK_RETRIES, CUSTOMER_ACTION_ROLES)
         }
-        C::ListenerCalled { .. } => {
-            unaudited_metadata(level::MONITORING_OUTCOME, CUSTOMER_ACTION_ROLES)
+        C::ListenerCalled { phone, .. } => {
+            unaudited_metadata(level::MONITORING_OUTCOME.max(phone.since()), CUSTOMER_ACTION_ROLES)
         }
         C::OnTheLine { .. } => unaudited_metadata(level::BUSY_PHONES, CUSTOMER_ACTION_ROLES),
         C::Interrupted { .. } => unaudited_metadata(level::CONTINUITY, CUSTOMER_ACTION_ROLES),
@@ -330,16 +330,20 @@ fn contact_metadata(command: &ContactCommand) -> CommandMetadata<'_> {
             scoped_admin_metadata("contact remove", level::BASE, &[Supervisor])
                 .with_subject(contact)
         }
-        C::Overhear { contact, .. } => {
-            scoped_admin_metadata("agent listen", level::MONITORING, &[Supervisor])
-                .with_subject(contact)
-        }
+        C::Overhear { contact, phone, .. } => scoped_admin_metadata(
+            "agent listen",
+            level::MONITORING.max(phone.since()),
+            &[Supervisor],
+        )
+        .with_subject(contact),
         // Only a node can look up a contact's recording.
-        C::PlayRecording { contact, .. } => {
-            scoped_admin_metadata("recording play", level::RECORDING, &[Listener])
-                .nodes_only("recordings are played by Administration.PlayRecording")
-                .with_subject(contact)
-        }
+        C::PlayRecording { contact, phone, .. } => scoped_admin_metadata(
+            "recording play",
+            level::RECORDING.max(phone.since()),
+            &[Listener],
+        )
+        .nodes_only("recordings are played by Administration.PlayRecording")
+        .with_subject(contact),
     }
 }
 
@@ -356,6 +360,7 @@ fn work_metadata(command: &WorkCommand) -> CommandMetadata<'_> {
         | W::CallBackAt { .. }
         | W::EndConsult { .. } => level::CALL_CONTROL,
         W::SendDtmf { .. } => level::DTMF,
+        W::ReportQuality { .. } => level::SOFTPHONE,
         W::Accept { .. }
         | W::Decline { .. }
         | W::Hold { .. }
@@ -377,7 +382,10 @@ fn agent_metadata(command: &AgentCommand) -> CommandMetadata<'_> {
         | A::Ready { .. }
         | A::NotReady { .. }
         | A::OpenMedium { .. } => unaudited_metadata(level::BASE, Roles::of(&[Agent, Gateway])),
-        A::UsePhone { .. } => unaudited_metadata(level::AGENT_PHONES, Roles::of(&[Agent, Gateway])),
+        A::UsePhone { phone, .. } => {
+            let since = phone.as_ref().map_or(level::AGENT_PHONES, Phone::since);
+            unaudited_metadata(since, Roles::of(&[Agent, Gateway]))
+        }
         A::Call { .. } => CommandMetadata {
             is_arrival: true,
             ..unaudited_metadata(level::CALL_CONTROL, Roles::of(&[Agent, Gateway]))
@@ -504,8 +512,12 @@ fn config_metadata(command: &ConfigCommand) -> CommandMetadata<'_> {
                 Object::Flow(flow) => ("flow put", &[Supervisor], Subject::Other(flow.id.as_str())),
                 Object::Settings(_) => ("settings put", &[Admin], Subject::Centre),
             };
-            let is_flow = matches!(put.object, Object::Flow(_));
-            let since = put.rules.max(if is_flow { level::IVR } else { Put::SINCE });
+            // Older binaries cannot decode these objects, whatever level the command states.
+            let since = put.rules.max(match &put.object {
+                Object::Flow(_) => level::IVR,
+                Object::Agent(agent) if agent.has_softphone() => level::SOFTPHONE,
+                _ => Put::SINCE,
+            });
             centre_wide_metadata(name, since, roles).with_subject(subject)
         }
         C::PutCard { queue, rules, .. } => {
@@ -535,8 +547,9 @@ fn config_metadata(command: &ConfigCommand) -> CommandMetadata<'_> {
         C::PutRecording { queue, .. } => {
             added("queue recording", level::RECORDING, Supervisor).with_subject(queue)
         }
-        C::PutPhone { agent, .. } => {
-            added("agent phone", level::AGENT_PHONES, Supervisor).with_subject(agent)
+        C::PutPhone { agent, phone, .. } => {
+            let since = phone.as_ref().map_or(level::AGENT_PHONES, Phone::since);
+            added("agent phone", since, Supervisor).with_subject(agent)
         }
         C::PutTeams { agent, .. } => {
             added("agent teams", level::TEAMS, Supervisor).with_subject(agent)

@@ -1,5 +1,6 @@
 //! Agent commands for a contact. Each carries the contact's offer token as a fencing token.
 
+use crate::call_quality::CallQuality;
 use crate::config::PhoneNumber;
 use crate::ids::{AgentId, ContactId, OfferToken, QueueId};
 use crate::text::{DtmfDigits, Label, Notes};
@@ -175,6 +176,16 @@ pub enum WorkCommand {
         /// A random number that a retry repeats, so that the ingress plays the tones only once.
         id: u64,
     },
+    /// Reports a softphone's audio quality, replacing the connection's earlier report. Ignored once
+    /// the contact has closed.
+    ReportQuality {
+        /// The call.
+        contact: ContactId,
+        /// The fencing token of the offer that assigned the contact to the agent.
+        token: OfferToken,
+        /// The cumulative figures of the media connection.
+        quality: CallQuality,
+    },
 }
 
 impl WorkCommand {
@@ -194,6 +205,7 @@ impl WorkCommand {
             | Self::Mute { contact, token, .. }
             | Self::Record { contact, token, .. }
             | Self::SendDtmf { contact, token, .. }
+            | Self::ReportQuality { contact, token, .. }
             | Self::SetNotes { contact, token, .. }
             | Self::CallBackAt { contact, token, .. }
             | Self::EndConsult { contact, token, .. } => (contact, *token),

@@ -4,19 +4,30 @@ use core::fmt;
 
 use ecow::EcoString;
 
-use crate::ids::{SiteId, excerpt, text_type};
-use crate::limits;
+use crate::ids::{PrincipalId, SiteId, excerpt, text_type};
 use crate::rejection::Rejection;
+use crate::{level, limits};
 
 text_type!(
     /// The name of a phone on a site's PBX, or an external number starting with `+` that the PBX
-    /// dials. It consists of 1–64 characters from `A-Z a-z 0-9 . _ - + * #`. Cloning is cheap.
+    /// dials. It consists of 1–64 characters from `A-Z a-z 0-9 . _ - + * #`. A softphone's name is
+    /// `browser:` followed by its owner's principal id. Cloning is cheap.
     PhoneName,
     "phone",
     can_be_dialled
 );
 
+impl PhoneName {
+    /// Returns the principal that owns this softphone, or `None` for any other phone.
+    pub fn softphone_owner(&self) -> Option<&str> {
+        proto::softphone_owner(self.as_str())
+    }
+}
+
 fn can_be_dialled(text: &str) -> bool {
+    if let Some(owner) = proto::softphone_owner(text) {
+        return PrincipalId::new(owner).is_ok();
+    }
     (1..=limits::PHONE_BYTES_MAX).contains(&text.len())
         && text.bytes().all(|b| b.is_ascii_alphanumeric() || b"._-+*#".contains(&b))
 }
@@ -70,6 +81,33 @@ pub struct Phone {
 }
 
 impl Phone {
+    /// Returns the softphone of `owner`, whose page uses the gateway of `site`.
+    pub fn softphone(owner: &PrincipalId, site: SiteId) -> Self {
+        let mut name = EcoString::from(proto::SOFTPHONE_PREFIX);
+        name.push_str(owner.as_str());
+        Self { name: PhoneName(name), site }
+    }
+
+    /// Returns whether the phone is a page of the web app.
+    pub fn is_softphone(&self) -> bool {
+        self.name.softphone_owner().is_some()
+    }
+
+    /// Rejects a softphone that does not belong to `user`. Anybody may use any other phone.
+    pub fn check_user(&self, user: &str) -> Result<(), Rejection> {
+        match self.name.softphone_owner() {
+            Some(owner) if owner != user => {
+                Err(Rejection::NotYours { principal: user.into(), owner: owner.into() })
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Returns the lowest feature level whose binaries can decode the phone.
+    pub(crate) fn since(&self) -> u32 {
+        if self.is_softphone() { level::SOFTPHONE } else { level::AGENT_PHONES }
+    }
+
     /// Returns whether the phone is reached through a public telephone number rather than a PBX
     /// extension.
     pub(crate) fn is_external(&self) -> bool {
@@ -88,6 +126,17 @@ mod tests {
         }
         for bad in ["", "+", "1", "*72", "201#", "+38 044", "anna", "++38", &"7".repeat(33)] {
             assert!(PhoneNumber::new(bad).is_err(), "{bad}");
+        }
+    }
+
+    #[test]
+    fn softphone_name_contains_a_principal_id() {
+        let owner = PrincipalId::new(&"a".repeat(63)).unwrap();
+        let name = Phone::softphone(&owner, SiteId::new("kyiv").unwrap()).name;
+        assert_eq!(name.softphone_owner(), Some(owner.as_str()));
+        assert_eq!(PhoneName::new(name.as_str()), Ok(name));
+        for bad in ["browser:", "browser:Anna", "browser:anna@kyiv", "sip:anna"] {
+            assert!(PhoneName::new(bad).is_err(), "{bad}");
         }
     }
 

@@ -40,6 +40,7 @@ macro_rules! objects {
                 };
                 match self {
                     Self::Queue(queue) => options.max(queue.treatment.since()),
+                    Self::Agent(agent) if agent.has_softphone() => options.max(level::SOFTPHONE),
                     _ => options,
                 }
             }
@@ -149,6 +150,13 @@ pub struct WholeAgent {
     pub teams: Vec<TeamId>,
     /// The agent's optional settings, added in feature level 4 or later.
     pub options: AgentOptions,
+}
+
+impl WholeAgent {
+    /// Returns whether the roster assigns the agent a softphone.
+    pub(crate) fn has_softphone(&self) -> bool {
+        self.phone.as_ref().is_some_and(Phone::is_softphone)
+    }
 }
 
 /// The complete configuration of a principal (a user or machine), including its manually assigned

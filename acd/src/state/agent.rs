@@ -331,6 +331,18 @@ impl Agent {
         self.phones().next()
     }
 
+    /// Returns whether the roster assigns the agent a softphone that no page has selected since the
+    /// agent logged in. Such an agent cannot take calls.
+    pub(crate) fn is_softphone_missing(&self) -> bool {
+        self.phone.as_deref().is_some_and(Phone::is_softphone)
+            && self.session_phone.as_deref().is_none_or(|selected| selected.phone.is_none())
+    }
+
+    /// Returns whether the agent's phone can be rung for another call.
+    pub(crate) fn is_phone_available(&self) -> bool {
+        !self.phone_taken && !self.is_softphone_missing()
+    }
+
     /// Applies `change` to the agent. If that changes the agent's phone, clears `phone_in_use`,
     /// since it is unknown whether the new phone is busy.
     pub(crate) fn change_phone(&mut self, change: impl FnOnce(&mut Self)) {
@@ -389,8 +401,8 @@ impl Agent {
     /// Returns whether the agent has capacity for another contact in `medium` and, for voice, the
     /// phone is free.
     pub(crate) fn has_capacity(&self, medium: Medium) -> bool {
-        let is_taken = medium == Medium::Voice && self.phone_taken;
-        !is_taken && !self.is_reserved && self.capacity().allows(medium, &self.load)
+        let lacks_phone = medium == Medium::Voice && !self.is_phone_available();
+        !lacks_phone && !self.is_reserved && self.capacity().allows(medium, &self.load)
     }
 
     /// Returns the media that the agent takes now or as soon as capacity frees up, ignoring site
@@ -405,7 +417,8 @@ impl Agent {
         if !is_ready || !self.pending.as_ref().is_none_or(passes) {
             return Media::NONE;
         }
-        Media(self.media_when_ready().0 & !self.closed_media.0)
+        let media = Media(self.media_when_ready().0 & !self.closed_media.0);
+        if self.is_softphone_missing() { media.without(Medium::Voice) } else { media }
     }
 
     /// Returns the media that the agent takes when ready.

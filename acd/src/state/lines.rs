@@ -117,9 +117,10 @@ pub(crate) fn is_same_phone(one: &Phone, other: &Phone) -> bool {
 }
 
 /// Returns the key that identifies `phone` in the index of agents by phone. The key of an external
-/// number omits the site, because it is the same phone from every site.
+/// number or a softphone omits the site, because it is the same phone from every site.
 fn phone_key(phone: &Phone) -> (PhoneName, Option<SiteId>) {
-    (phone.name.clone(), (!phone.is_external()).then(|| phone.site.clone()))
+    let is_local = !phone.is_external() && !phone.is_softphone();
+    (phone.name.clone(), is_local.then(|| phone.site.clone()))
 }
 
 impl PhoneIndex {

@@ -206,6 +206,8 @@ pub const RECOVERY_OFFSET: u32 = 5;
 pub const RELAYS: u32 = 5;
 /// The feature level that introduced ring-all, in which a call is offered to several agents at once.
 pub const RING_ALL: u32 = 5;
+/// The feature level that introduced browser softphones and their call quality reports.
+pub const SOFTPHONE: u32 = 5;
 /// The feature level from which verified backups are recorded in the audit log.
 pub const VERIFIED_BACKUPS: u32 = 5;
 /// The feature level from which the use of a wallboard's API key counts as a sign-in.

@@ -2,6 +2,7 @@
 //! feature levels and rejections.
 
 pub mod asset;
+pub mod call_quality;
 pub mod channel;
 pub mod customer_id;
 pub(crate) mod elevation;

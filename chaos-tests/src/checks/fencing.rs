@@ -215,6 +215,7 @@ fn repeats_work(ledger: &Ledger, work: &WorkCommand) -> bool {
         | WorkCommand::EndConsult { .. }
         | WorkCommand::Mute { .. }
         | WorkCommand::SendDtmf { .. }
+        | WorkCommand::ReportQuality { .. }
         | WorkCommand::Record { .. } => false,
     }
 }
@@ -438,6 +439,7 @@ fn matches_request<'a>(
                     | WorkCommand::SetNotes { .. }
                     | WorkCommand::CallBackAt { .. }
                     | WorkCommand::SendDtmf { .. }
+                    | WorkCommand::ReportQuality { .. }
                     | WorkCommand::EndConsult { .. } => false,
                 };
                 (contact, Some(token), fits)

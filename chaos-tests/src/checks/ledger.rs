@@ -386,6 +386,7 @@ impl Ledger {
             | ContactEvent::RecordingSet { .. }
             | ContactEvent::CsatReceived { .. }
             | ContactEvent::Ring { .. }
+            | ContactEvent::RingAgain { .. }
             | ContactEvent::UnverifiedCaller
             | ContactEvent::AttributesChanged
             | ContactEvent::Annotated

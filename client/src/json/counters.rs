@@ -11,6 +11,8 @@ use proto::stored::v1 as stored;
 use schemars::JsonSchema;
 use serde::Serialize;
 
+use super::quality::CallQuality;
+
 /// Rounds a ratio to four decimal places. Returns `None` if there is no data.
 #[doc(alias = "fraction")]
 pub fn share(ratio: Ratio) -> Option<f64> {
@@ -329,6 +331,9 @@ pub struct ReportRow {
     pub arrived: Option<u32>,
     /// Total wait of the contacts that were not answered. Null before feature level 5.
     pub unanswered_wait_ms: Option<u64>,
+    /// Audio quality of softphone calls. Omitted if there were none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub quality: Option<CallQuality>,
     /// The same statistics for the comparison period, with this row's `from_ms`; null if that
     /// period had no activity or `compare_days` was not requested.
     pub earlier: Option<Box<ReportRow>>,
@@ -350,6 +355,7 @@ impl ReportRow {
             repeats,
             outgoing,
             demand,
+            quality,
         } = stored;
         let time = |time: api::NotReadyTime| (time.reason, time.ms);
         let mut row = Self {
@@ -366,6 +372,7 @@ impl ReportRow {
             outgoing: OutgoingCounters::of(outgoing),
             arrived: demand.map(|demand| demand.arrived),
             unanswered_wait_ms: demand.map(|demand| demand.unanswered_wait_ms),
+            quality: quality.map(CallQuality::from),
             earlier: earlier.map(|earlier| Box::new(Self::of(*earlier, has_repeats))),
         };
         row.occupancy = share(row.time().occupancy());

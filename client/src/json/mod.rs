@@ -5,5 +5,6 @@ pub mod incident;
 pub mod ivr;
 pub mod labels;
 pub mod live;
+pub mod quality;
 pub mod rebalancing;
 pub mod record;

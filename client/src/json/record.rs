@@ -7,6 +7,7 @@ use serde::Serialize;
 use stored::moment::{Offered, Overflowed, Shortened, What};
 
 use super::labels::{all, word};
+use super::quality::CallQuality;
 
 /// Channel of a contact. `callback` is a call back to the customer; `outgoing` is an outbound call
 /// made by an agent.
@@ -180,6 +181,9 @@ pub struct Moment {
     pub count: Option<u32>,
     /// Hold time within the omitted events, for `shortened`.
     pub hold_ms: Option<u64>,
+    /// Audio quality of the agent's softphone, for `call-quality`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub quality: Option<CallQuality>,
 }
 
 impl Moment {
@@ -210,6 +214,7 @@ impl Moment {
             What::Conferred(consult) => Self { consult: Some(consult), ..at("conferred") },
             What::RedialOf(other) => Self { contact: Some(other), ..at("redial-of") },
             What::Redialled(other) => Self { contact: Some(other), ..at("redialled") },
+            What::CallQuality(it) => Self { quality: Some(it.into()), ..at("call-quality") },
             What::WrappedUp(agent) => Self { agent: Some(agent), ..at("wrapped-up") },
             // The customer requested the callback.
             What::BecameCallback(0) => at("became-callback"),

@@ -48,7 +48,7 @@ pub(crate) fn minimal_entry(object: &Whole) -> Table {
         Whole::Site(site) if site.options.island.is_none() => {
             entry.insert("island".into(), "never".into());
         }
-        Whole::Agent(agent) => {
+        Whole::Agent(agent) if entry.contains_key("phone") => {
             let local = agent.phone.as_ref().filter(|phone| phone.site == agent.config.home_site);
             entry.extend(local.map(|phone| ("phone".to_owned(), Value::from(phone.name.as_str()))));
         }

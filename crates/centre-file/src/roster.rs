@@ -53,6 +53,9 @@ pub struct AgentEntry {
     /// The phone that the ingress rings.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub phone: Option<PhoneEntry>,
+    /// Whether the agent takes calls in the web app instead of on a `phone`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub softphone: bool,
     /// Teams that the agent belongs to.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub teams: Vec<Text<TeamId>>,
@@ -125,6 +128,7 @@ impl AgentEntry {
             interruptible_by: BTreeMap::new(),
             wrap_up: None,
             phone: None,
+            softphone: false,
             teams: Vec::new(),
         }
     }
@@ -135,6 +139,7 @@ impl AgentEntry {
         let WholeAgent { config, phone, teams, options: AgentOptions { wrap_up } } = agent;
         let AgentConfig { id, name, home_site, skills, queues, capacity } = config;
         let media = |media: Media| media.iter().map(Named).collect();
+        let softphone = phone.as_ref().is_some_and(|it| it.is_softphone() && it.site == *home_site);
         Self {
             id: Text(id.clone()),
             name: Text(name.clone()),
@@ -156,7 +161,8 @@ impl AgentEntry {
                 .map(|medium| (Named(medium), media(capacity.interruptible_by[medium.index()])))
                 .collect(),
             wrap_up: wrap_up.map(Duration),
-            phone: phone.clone().map(|Phone { name, site }| PhoneEntry {
+            softphone,
+            phone: phone.clone().filter(|_| !softphone).map(|Phone { name, site }| PhoneEntry {
                 name: Text(name),
                 site: Some(Text(site)),
             }),
@@ -168,14 +174,25 @@ impl AgentEntry {
     pub(super) fn to_object(&self) -> Result<WholeAgent, Rejection> {
         let teams = normalise_teams(self.teams.iter().map(|team| team.0.clone()).collect())?;
         let options = AgentOptions { wrap_up: self.wrap_up.map(|time| time.0) };
-        let (config, phone) = (self.to_config()?, self.phone());
+        let (config, phone) = (self.to_config()?, self.phone()?);
         Ok(WholeAgent { config, phone, teams, options: options.normalise()? })
     }
 
-    fn phone(&self) -> Option<Phone> {
-        let PhoneEntry { name, site } = self.phone.as_ref()?;
-        let site = site.as_ref().unwrap_or(&self.home_site);
-        Some(Phone { name: name.0.clone(), site: site.0.clone() })
+    fn phone(&self) -> Result<Option<Phone>, Rejection> {
+        let (id, home_site) = (self.id.0.as_str(), &self.home_site);
+        match (&self.phone, self.softphone) {
+            (None, false) => Ok(None),
+            (None, true) => Ok(Some(Phone::softphone(&PrincipalId::new(id)?, home_site.0.clone()))),
+            (Some(PhoneEntry { name, site }), false) => {
+                let site = site.as_ref().unwrap_or(home_site);
+                let phone = Phone { name: name.0.clone(), site: site.0.clone() };
+                phone.check_user(id)?;
+                Ok(Some(phone))
+            }
+            (Some(_), true) => Err(Rejection::InvalidConfig {
+                what: "an agent can have `phone` or `softphone`, but not both",
+            }),
+        }
     }
 
     fn to_config(&self) -> Result<AgentConfig, Rejection> {

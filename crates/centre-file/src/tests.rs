@@ -473,6 +473,8 @@ fn dangling_references_are_rejected() {
         error(&phone("{ name = \"201\", site = \"odesa\" }")).to_string(),
         "agent anna refers to site odesa, which is not defined in the file"
     );
+    assert!(error(&phone("\"201\"\nsoftphone = true")).to_string().contains("but not both"));
+    assert!(error(&phone("\"browser:borys\"")).to_string().contains("borys"));
     assert!(error(&phone("201")).to_string().contains("{ name ="), "{}", error(&phone("201")));
     assert!(error(&phone("\"2 01\"")).to_string().contains("1 to 64 characters from A-Z"));
     let unknown_site = "[[principal]]\nid = \"edge\"\nroles = [\"ingress\"]\nsite = \"kyiv\"\n";

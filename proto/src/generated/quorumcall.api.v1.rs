@@ -4278,6 +4278,9 @@ pub struct ReportRow {
     /// For queues: the arrivals in this interval, and the waits of the unanswered ones. Since feature level 5.
     #[prost(message, optional, tag = "12")]
     pub demand: ::core::option::Option<super::super::stored::v1::DemandCounters>,
+    /// The audio quality of softphone calls. Absent if there were none.
+    #[prost(message, optional, tag = "13")]
+    pub quality: ::core::option::Option<super::super::stored::v1::QualityCounters>,
 }
 /// Repeat contacts and first-contact resolution (FCR) for a queue, within a window of days.
 /// Customers are identified by the attribute `customer`, or else `from`, or else `callback`.
@@ -9732,7 +9735,8 @@ pub mod desktop_request {
         #[prost(bytes = "bytes", tag = "4")]
         pub attributes: ::prost::bytes::Bytes,
     }
-    /// Selects the agent's phone until the agent goes offline.
+    /// Selects the agent's phone until the agent goes offline. Selecting the softphone again makes the
+    /// ingresses replace the legs of its calls.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct UsePhone {
         /// The phone. Defaults to the roster's phone.

@@ -1264,7 +1264,7 @@ pub struct RoleLimit {
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Phone {
     /// Its name at the PBX of that site, or a number with `+` that is dialled from there: 1-64 bytes of
-    /// `A-Z a-z 0-9 . _ - + * #`.
+    /// `A-Z a-z 0-9 . _ - + * #`. Since feature level 5, `browser:` and a principal's id is that person's softphone.
     #[prost(string, tag = "1")]
     pub name: ::prost::alloc::string::String,
     /// The site whose PBX reaches it.
@@ -4208,7 +4208,7 @@ pub struct Moment {
     /// Required.
     #[prost(
         oneof = "moment::What",
-        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15"
+        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16"
     )]
     pub what: ::core::option::Option<moment::What>,
 }
@@ -4289,7 +4289,26 @@ pub mod moment {
         /// This contact from the same number took the place of the interrupted contact. Since feature level 5.
         #[prost(string, tag = "15")]
         Redialled(::prost::alloc::string::String),
+        /// The latest figures of one softphone connection, at the time of its first report. Since feature level 5.
+        #[prost(message, tag = "16")]
+        CallQuality(super::CallQuality),
     }
+}
+/// The cumulative audio quality of one media connection between a softphone and the PBX.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CallQuality {
+    /// A random number that identifies the connection. A conversation has several if the page reconnects.
+    #[prost(uint32, tag = "1")]
+    pub connection: u32,
+    /// The number of RTP packets expected, including lost ones; at least 1.
+    #[prost(uint32, tag = "2")]
+    pub packets: u32,
+    /// The number of lost packets; at most `packets`.
+    #[prost(uint32, tag = "3")]
+    pub lost: u32,
+    /// The mean interarrival jitter; at most 60,000.
+    #[prost(uint32, tag = "4")]
+    pub jitter_ms: u32,
 }
 /// A summary of a long history's earlier chunks, which are stored as amendments.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -6561,6 +6580,22 @@ pub struct TallyRow {
     /// Absent: none. Since feature level 5, for queues only.
     #[prost(message, optional, tag = "7")]
     pub demand: ::core::option::Option<DemandCounters>,
+    /// Absent: none. Since feature level 5.
+    #[prost(message, optional, tag = "8")]
+    pub quality: ::core::option::Option<QualityCounters>,
+}
+/// The summed audio quality of softphone calls.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct QualityCounters {
+    /// The number of RTP packets expected, including lost ones.
+    #[prost(uint64, tag = "1")]
+    pub packets: u64,
+    /// The number of lost packets.
+    #[prost(uint64, tag = "2")]
+    pub lost: u64,
+    /// The jitter, summed over all packets. Divide by `packets` for the mean.
+    #[prost(uint64, tag = "3")]
+    pub jitter_sum_ms: u64,
 }
 /// A queue's counters for forecasting, in the interval in which each contact arrived.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -7193,8 +7228,9 @@ pub struct CampaignSettings {
     #[prost(string, optional, tag = "17")]
     pub abandon_prompt: ::core::option::Option<::prost::alloc::string::String>,
     /// The number of the queue's agents that the campaign leaves available for inbound contacts.
-    #[prost(uint32, tag = "18")]
-    pub inbound_reserve: u32,
+    /// If absent, a tenth of those whose queues have had recent inbound calls.
+    #[prost(uint32, optional, tag = "18")]
+    pub inbound_reserve: ::core::option::Option<u32>,
     /// The basis of consent for rows without their own, 1-200 bytes.
     #[prost(string, optional, tag = "19")]
     pub consent: ::core::option::Option<::prost::alloc::string::String>,
@@ -8595,7 +8631,7 @@ pub struct WorkCommand {
     /// Required.
     #[prost(
         oneof = "work_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17"
     )]
     pub command: ::core::option::Option<work_command::Command>,
 }
@@ -8755,6 +8791,20 @@ pub mod work_command {
         #[prost(uint64, tag = "4")]
         pub id: u64,
     }
+    /// Reports a softphone's audio quality during the conversation or wrap-up, replacing the connection's earlier report.
+    /// A report for a closed contact is ignored. Since feature level 5.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct ReportQuality {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The offer's fencing token.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+        /// Required.
+        #[prost(message, optional, tag = "3")]
+        pub quality: ::core::option::Option<super::CallQuality>,
+    }
     /// Sets the contact's notes, for later agents and the record, during the conversation or wrap-up. The current agent
     /// replaces the whole text. New text from an agent who has transferred the contact, or sent after it closes, is
     /// appended. Since feature level 3.
@@ -8854,6 +8904,8 @@ pub mod work_command {
         Record(Record),
         #[prost(message, tag = "16")]
         SendDtmf(SendDtmf),
+        #[prost(message, tag = "17")]
+        ReportQuality(ReportQuality),
     }
 }
 /// The target of a transfer or consultation.
@@ -9866,7 +9918,7 @@ pub struct ContactEvent {
     /// Required.
     #[prost(
         oneof = "contact_event::Event",
-        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39, 40, 41, 42, 43"
+        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39, 40, 41, 42, 43, 44"
     )]
     pub event: ::core::option::Option<contact_event::Event>,
 }
@@ -9976,6 +10028,22 @@ pub mod contact_event {
         /// Whether other phones may ring for the same call (ring-all). Such an event may be repeated. Since feature level 5.
         #[prost(bool, tag = "22")]
         pub parallel: bool,
+    }
+    /// The agent's softphone has reconnected: the ingress must replace the agent's leg. Since feature level 5.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct RingAgain {
+        /// The fencing token.
+        #[prost(uint64, tag = "1")]
+        pub token: u64,
+        /// The agent.
+        #[prost(string, tag = "2")]
+        pub agent: ::prost::alloc::string::String,
+        /// The softphone, possibly at another site than before. Required.
+        #[prost(message, optional, tag = "3")]
+        pub phone: ::core::option::Option<super::Phone>,
+        /// Whether answering the phone accepts the offer. If false, the agent has already accepted it.
+        #[prost(bool, tag = "4")]
+        pub answers: bool,
     }
     /// A supervisor requested to monitor the conversation.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -10215,6 +10283,8 @@ pub mod contact_event {
         /// An integration added notes or set the disposition, possibly after the contact closed. Since feature level 5.
         #[prost(message, tag = "43")]
         Annotated(Nothing),
+        #[prost(message, tag = "44")]
+        RingAgain(RingAgain),
     }
 }
 /// An event about an agent.

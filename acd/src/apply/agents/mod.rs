@@ -3,4 +3,5 @@
 mod phones;
 mod roster;
 mod sessions;
+mod softphones;
 mod states;

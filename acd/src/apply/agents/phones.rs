@@ -21,6 +21,12 @@ use crate::text::Label;
 impl Centre {
     // -- Assignment -------------------------------------------------------------------------------
 
+    /// Looks up a phone's site, and checks that the phone is not another person's softphone.
+    pub(crate) fn find_phone_for(&self, user: &str, phone: Phone) -> Result<Phone, Rejection> {
+        phone.check_user(user)?;
+        self.find_phone(phone)
+    }
+
     pub(crate) fn put_phone(
         &mut self,
         id: &AgentId,
@@ -29,7 +35,7 @@ impl Centre {
     ) -> Outcome {
         let slot = self.find_agent(id)?;
         check_revision(id.as_str(), expected, Some(self.agents.get(slot).revision))?;
-        let phone = phone.map(|phone| self.find_phone(phone)).transpose()?;
+        let phone = phone.map(|phone| self.find_phone_for(id.as_str(), phone)).transpose()?;
         self.change_phone(slot, |agent| agent.phone = phone.map(Box::new));
         let agent = self.agents.get_mut(slot);
         agent.revision.0 += 1;
@@ -43,9 +49,10 @@ impl Centre {
         phone: Option<Phone>,
         phone_only: bool,
     ) -> Outcome {
-        let phone = phone.map(|phone| self.find_phone(phone)).transpose()?;
         let agent = self.agents.get(slot);
-        if phone_only && phone.is_none() && agent.phone.is_none() {
+        let phone =
+            phone.map(|phone| self.find_phone_for(agent.id().as_str(), phone)).transpose()?;
+        if phone_only && phone.is_none() && agent.phone.as_deref().is_none_or(Phone::is_softphone) {
             return Err(Rejection::InvalidConfig {
                 what: "whoever works with a phone alone has one",
             });
@@ -59,9 +66,17 @@ impl Centre {
         if phone_only != agent.has_phone_alone() && agent.work.iter().any(is_ringing) {
             return Err(Rejection::AgentBusy { agent: agent.id().as_str().into() });
         }
+        let was_missing = agent.is_softphone_missing();
+        let softphone = phone.clone().filter(Phone::is_softphone);
         let is_special = phone_only || phone.is_some();
         let session_phone = is_special.then(|| Box::new(SessionPhone { phone, alone: phone_only }));
         self.change_phone(slot, |agent| agent.session_phone = session_phone);
+        if was_missing != self.agents.get(slot).is_softphone_missing() {
+            self.touch(slot);
+        }
+        if let Some(softphone) = softphone {
+            self.ring_again(slot, &softphone);
+        }
         Ok(Reply::Done)
     }
 
@@ -154,13 +169,13 @@ impl Centre {
 
     /// Returns whether the agent's phone is in a non-ACD call.
     ///
-    /// Always `false` if the phone is an external number or its site's connector is disconnected.
-    /// No connector would report the end of the call then, so the status that the agent sets
-    /// applies.
+    /// Always `false` for an external number or a softphone, or if the connector of the phone's site
+    /// is disconnected. The end of the call might not be reported then, so the status that the agent
+    /// sets applies.
     pub(crate) fn is_on_other_call(&self, slot: Slot<Agent>) -> bool {
         let agent = self.agents.get(slot);
         if self.supports_level(level::BUSY_PHONES)
-            && agent.effective_phone().is_some_and(Phone::is_external)
+            && agent.effective_phone().is_some_and(|it| it.is_external() || it.is_softphone())
         {
             return false;
         }
@@ -186,7 +201,7 @@ impl Centre {
         if reason.is_none() {
             return Err(Rejection::ReasonMissing);
         }
-        let phone = self.find_phone(phone)?;
+        let phone = self.find_phone_for(principal.as_str(), phone)?;
         let Some(slot) = self.find_contact(id) else {
             return Err(self.closed_or_unknown(id));
         };
@@ -215,7 +230,7 @@ impl Centre {
         if reason.is_none() {
             return Err(Rejection::ReasonMissing);
         }
-        let phone = self.find_phone(phone)?;
+        let phone = self.find_phone_for(principal.as_str(), phone)?;
         let site = recording.as_str().split(':').next().unwrap_or_default();
         let ingress = self.connector_at(site, principal)?;
         self.check_phone_free(&phone)?;

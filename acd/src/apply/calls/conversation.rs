@@ -131,6 +131,7 @@ impl Centre {
             }
             WorkCommand::EndConsult { consult, .. } => self.end_consult(slot, &consult),
             WorkCommand::SendDtmf { digits, id, .. } => self.request_dtmf(slot, digits, id),
+            WorkCommand::ReportQuality { quality, .. } => self.record_quality(slot, quality),
         }
     }
 
@@ -185,7 +186,9 @@ impl Centre {
                 self.record_input_after_close(command)?;
                 Ok(Reply::Done)
             }
-            WorkCommand::End { .. } | WorkCommand::Complete { .. } => Ok(Reply::Done),
+            WorkCommand::End { .. }
+            | WorkCommand::Complete { .. }
+            | WorkCommand::ReportQuality { .. } => Ok(Reply::Done),
             WorkCommand::Transfer { to: TransferTarget::Number(_), .. }
                 if closed.outcome == Ending::PassedOut =>
             {

@@ -120,6 +120,11 @@ impl Centre {
             let (site, state) = (site.id().as_str().into(), site.state.word());
             return Err(Rejection::WrongSiteState { site, state });
         }
+        if agent.is_softphone_missing() {
+            return Err(Rejection::InvalidConfig {
+                what: "the softphone is not connected; open the web app and allow the microphone",
+            });
+        }
         if !agent.has_capacity(Medium::Voice) {
             return Err(Rejection::AgentBusy { agent: agent.id().as_str().into() });
         }

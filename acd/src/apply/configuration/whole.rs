@@ -129,7 +129,8 @@ impl Centre {
     ) -> Outcome {
         let WholeAgent { config, phone, teams, options } = agent;
         let (teams, options) = (normalise_teams(teams)?, options.normalise()?);
-        let phone = phone.map(|phone| self.find_phone(phone)).transpose()?;
+        let phone =
+            phone.map(|phone| self.find_phone_for(config.id.as_str(), phone)).transpose()?;
         let slot = self.configure_agent(config, expected)?;
         self.change_phone(slot, |agent| agent.phone = phone.map(Box::new));
         let agent = self.agents.get_mut(slot);

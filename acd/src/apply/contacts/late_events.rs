@@ -66,7 +66,7 @@ impl Centre {
     }
 }
 
-/// Returns whether `event` comes from the cluster or an integration rather than from the call.
+/// Returns whether `event` comes from the cluster, a page or an integration, not from the call.
 /// The cluster may record it before learning of an earlier event on the call.
 fn is_routing_event(event: &HistoryEvent) -> bool {
     use SimpleEvent::{
@@ -77,6 +77,7 @@ fn is_routing_event(event: &HistoryEvent) -> bool {
         event,
         HistoryEvent::Offered { .. }
             | HistoryEvent::OfferEnded(_)
+            | HistoryEvent::CallQuality(_)
             | HistoryEvent::Plain(Stranded | Resumed | Orphaned | Adopted)
             | HistoryEvent::Plain(PriorityRaised | PriorityLowered | AttributesChanged | Annotated)
     )

@@ -141,7 +141,7 @@ impl Centre {
         load[wrap_up.medium.index()] -= 1;
         if agent.presence == Presence::Ready
             && agent.pending.is_none()
-            && !agent.phone_taken
+            && agent.is_phone_available()
             && agent.capacity().allows(Medium::Voice, &load)
             && agent.live_session().is_some_and(|session| self.session_takes_offers(session))
         {

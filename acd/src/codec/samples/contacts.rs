@@ -7,6 +7,7 @@ use super::values::{
     EPOCH, TIMESTAMP, TOKEN, agent, attributes, contact, label, notes, number, phone, principal,
     queue,
 };
+use crate::call_quality::CallQuality;
 use crate::channel::{Channel, Medium};
 use crate::command::{
     AgentCommand, BridgeFailure, Command, ContactCommand, Enqueue, HeldContact, ListenerPhone,
@@ -135,6 +136,11 @@ pub(super) fn work() -> Vec<WorkCommand> {
         call_back(None),
         call_back(Some(number())),
         W::EndConsult { contact: contact.clone(), token, consult: consult.clone() },
+        W::ReportQuality {
+            contact: contact.clone(),
+            token,
+            quality: CallQuality { connection: 7, packets: 1_500, lost: 3, jitter_ms: 4 },
+        },
         W::SendDtmf {
             contact: contact.clone(),
             token,

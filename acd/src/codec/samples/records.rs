@@ -7,6 +7,7 @@ use super::values::{
     TIMESTAMP, TOKEN, agent, attributes, contact, label, notes, principal, queue, site,
 };
 use crate::audit_log::AuditLink;
+use crate::call_quality::CallQuality;
 use crate::channel::Channel;
 use crate::command::Submission;
 use crate::config::{Priority, ServiceTarget};
@@ -99,6 +100,7 @@ fn history_events() -> Vec<HistoryEntry> {
         H::Conferred(contact()),
         H::RedialOf(contact()),
         H::Redialled(contact()),
+        H::CallQuality(CallQuality { connection: 7, packets: 1_500, lost: 3, jitter_ms: 4 }),
         H::BecameCallback(Some(OverflowCause::SiteLost)),
         H::WrappedUp(agent()),
         H::BecameCallback(None),

@@ -11,7 +11,7 @@ use crate::ids::{AgentId, CampaignId};
 use crate::queue::Queue;
 use crate::state::centre::Centre;
 use crate::state::matching::Matcher;
-use crate::state::matching::fit::DemandKey;
+use crate::state::matching::fit::{DemandKey, SupplyKey};
 use crate::table::Slot;
 
 /// The agents and lines from which a campaign's pace is derived.
@@ -46,7 +46,10 @@ impl Staffing {
 
 impl Centre {
     /// Iterates over the groups of logged-in agents who match the first routing step of `queue`.
-    fn campaign_agents(&self, queue: Slot<Queue>) -> impl Iterator<Item = &[Slot<Agent>]> {
+    fn campaign_agents(
+        &self,
+        queue: Slot<Queue>,
+    ) -> impl Iterator<Item = (&SupplyKey, &[Slot<Agent>])> {
         let key = DemandKey {
             queue,
             channel: Channel::Voice,
@@ -58,7 +61,7 @@ impl Centre {
         };
         let demand = Matcher::compile_demand(&key, self.match_view());
         let classes = self.matcher.supply_classes();
-        classes.filter(move |(class, _)| demand.fit(class).is_some()).map(|(_, agents)| agents)
+        classes.filter(move |(class, _)| demand.fit(class).is_some())
     }
 
     /// Returns the agents of `queue` who are available for a call and have no other work, longest
@@ -67,10 +70,29 @@ impl Centre {
         let is_idle = |agent: &Slot<Agent>| {
             !self.agents.get(*agent).is_busy() && self.is_available_for(*agent, Medium::Voice)
         };
-        let mut agents: Vec<_> =
-            self.campaign_agents(queue).flatten().copied().filter(is_idle).collect();
+        let mut agents: Vec<_> = self
+            .campaign_agents(queue)
+            .flat_map(|(_, agents)| agents)
+            .copied()
+            .filter(is_idle)
+            .collect();
         agents.sort_unstable_by_key(|it| (self.agents.get(*it).idle, self.agents.get(*it).seq));
         agents
+    }
+
+    /// Returns a tenth, rounded, of the agents of `queue` who serve a voice queue with inbound
+    /// contacts in the current or the previous statistics interval.
+    fn automatic_reserve(&self, queue: Slot<Queue>) -> usize {
+        let has_inbound = |slot: Slot<Queue>| {
+            let queue = self.queues.get(slot);
+            let counters = queue.metrics.at(self.now(), &self.settings);
+            queue.config.channels.contains(Channel::Voice)
+                && (counters.interval.offered > 0 || counters.previous.offered > 0)
+        };
+        let blended = self
+            .campaign_agents(queue)
+            .filter(|(class, _)| class.queues.iter().any(|(slot, _)| has_inbound(*slot)));
+        (blended.map(|(_, agents)| agents.len()).sum::<usize>() + 5) / 10
     }
 
     /// Returns the current staffing of `campaign`. Takes time linear in its agents and in all
@@ -91,7 +113,10 @@ impl Centre {
                 self.matcher.best_contact_in_media(*agent, voice, self.match_view()).is_some()
             })
         };
-        let inbound_reserve = campaign.settings.inbound_reserve as usize;
+        let inbound_reserve = campaign
+            .settings
+            .inbound_reserve
+            .map_or_else(|| self.automatic_reserve(queue), |agents| agents as usize);
         let idle = self.idle_agents(queue).len();
         Staffing {
             available: idle.saturating_sub(inbound_reserve),
@@ -99,7 +124,7 @@ impl Centre {
             busy: engagements.map(|with| with.agent).filter(stays).count(),
             ringing: self.ringing_lines(&campaign.id).count(),
             must_yield_to_inbound: idle < inbound_reserve
-                || self.campaign_agents(queue).any(has_caller),
+                || self.campaign_agents(queue).any(|(_, agents)| has_caller(agents)),
         }
     }
 
@@ -110,7 +135,7 @@ impl Centre {
             let agent = self.agents.get(*slot);
             agent.live_session().is_some_and(|session| self.session_takes_offers(session))
                 && agent.presence == Presence::Ready
-                && !agent.phone_taken
+                && agent.is_phone_available()
                 && agent.capacity().allows(Medium::Voice, &agent.load)
                 && !matches!(
                     agent.pending,

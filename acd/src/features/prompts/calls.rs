@@ -40,7 +40,7 @@ impl Centre {
         if !records {
             self.find_prompt(&prompt)?;
         }
-        let phone = self.find_phone(phone)?;
+        let phone = self.find_phone_for(principal.as_str(), phone)?;
         let connector = self.connector_at(phone.site.as_str(), principal)?;
         self.check_phone_free(&phone)?;
         if self.features.prompts.calls.contains_key(&id) {

@@ -300,6 +300,17 @@ pub enum ContactEvent {
         /// The id of the consultation contact whose agent joined the conference.
         consult: ContactId,
     },
+    /// The agent's softphone has reconnected, so the ingress must replace the agent's leg.
+    RingAgain {
+        /// The offer's fencing token.
+        token: OfferToken,
+        /// The softphone's owner.
+        agent: AgentId,
+        /// The softphone, possibly at another site than before.
+        phone: Phone,
+        /// Whether answering accepts the offer. If `false`, the agent has already accepted it.
+        answers: bool,
+    },
     /// The agent was muted or unmuted.
     Muted {
         /// Whether the agent is muted.

@@ -15,6 +15,7 @@ use alloc::vec::Vec;
 pub(crate) use self::chunk::HistorySlice;
 pub use self::chunk::{CarryOver, ChunkSummary, HistoryChunk, OpenWrapUp, WithAgent};
 
+use crate::call_quality::CallQuality;
 use crate::collections::digest::Digest;
 use crate::event::{ContactEvent, OfferEnd, OverflowCause};
 use crate::ids::{AgentId, ContactId, QueueId, SiteId};
@@ -85,6 +86,8 @@ pub enum HistoryEvent {
     RedialOf(ContactId),
     /// The given contact from the same number took the place of this interrupted contact.
     Redialled(ContactId),
+    /// The latest figures of one softphone connection, at the time of its first report.
+    CallQuality(CallQuality),
 }
 
 /// A contact history event that carries no data.
@@ -172,7 +175,7 @@ impl HistoryEvent {
             E::RecordingSet { .. } | E::CsatReceived { .. } | E::Ring { .. } => return None,
             E::Overheard { .. } | E::RecordingPlayed { .. } | E::NotesSet { .. } => return None,
             E::RecordingAsked { .. } | E::ListenerCalled { .. } => return None,
-            E::UnverifiedCaller => return None,
+            E::UnverifiedCaller | E::RingAgain { .. } => return None,
         })
     }
 
@@ -194,6 +197,9 @@ impl HistoryEvent {
             Self::Shortened { count, hold } => out.u8(11).u32(*count).u64(hold.0),
             Self::RedialOf(contact) => out.u8(12).str(contact.as_str()),
             Self::Redialled(contact) => out.u8(13).str(contact.as_str()),
+            Self::CallQuality(CallQuality { connection, packets, lost, jitter_ms }) => {
+                out.u8(14).u32(*connection).u32(*packets).u32(*lost).u32(*jitter_ms)
+            }
         };
     }
 }
@@ -296,6 +302,16 @@ impl ContactHistory {
         for event in &mut self.events {
             event.after = event.after.min(limit);
         }
+    }
+
+    /// Returns the figures that the current agent's softphone last reported for `connection`.
+    pub(crate) fn quality_mut(&mut self, connection: u32) -> Option<&mut CallQuality> {
+        let events = self.events.iter_mut().rev().map(|entry| &mut entry.what);
+        let mut current = events.take_while(|event| !matches!(event, HistoryEvent::Offered { .. }));
+        current.find_map(|event| match event {
+            HistoryEvent::CallQuality(quality) if quality.connection == connection => Some(quality),
+            _ => None,
+        })
     }
 
     pub(crate) fn push(&mut self, event: HistoryEntry) {

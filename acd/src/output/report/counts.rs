@@ -1,6 +1,7 @@
 //! Attributes the events in a contact record to a time, queue, site and agent.
 
 use super::demand::DemandCounters;
+use super::quality::QualityCounters;
 use super::replay::HistoryReplay;
 use crate::config::ServiceTarget;
 use crate::event_history::{CarryOver, HistoryChunk};
@@ -52,6 +53,9 @@ pub(crate) trait StatsAccumulator: Sized {
 
     /// Counts a finished wait in `queue`, which the contact entered at `at`.
     fn count_demand(&mut self, _queue: &QueueId, _at: LogTime, _demand: DemandCounters) {}
+
+    /// Counts the audio quality of a softphone connection.
+    fn count_quality(&mut self, _attribution: Attribution<'_>, _quality: QualityCounters) {}
 
     fn count_with(
         &mut self,

@@ -14,7 +14,7 @@ use xxhash_rust::xxh3::xxh3_64_with_seed;
 use super::counts::{Attribution, StatsAccumulator};
 use super::keyed_counters::{Counted, Hashed};
 use super::late::is_late;
-use super::{AgentTime, DemandCounters, Subject, Sums};
+use super::{AgentTime, DemandCounters, QualityCounters, Subject, Sums};
 use crate::channel::Channel;
 use crate::collections::chunks::Chunks;
 use crate::collections::digest::Digest;
@@ -316,12 +316,15 @@ impl IntervalStats {
         for (StatsKey { quarter, subject, id, channel }, sums) in self.rows.iter() {
             digest.start(STATS_HASH_TAG);
             digest.u64(quarter.0).u8(*subject as u8).str(id).u8(*channel as u8);
-            let Sums { contacts, outgoing, demand } = sums;
+            let Sums { contacts, outgoing, demand, quality } = sums;
             contacts.digest(digest);
             outgoing.digest(digest);
             // Omitted when zero, so that the hashes of earlier feature levels are unchanged.
             if *demand != DemandCounters::default() {
                 digest.u32(demand.arrived).u64(demand.unanswered_wait_ms);
+            }
+            if *quality != QualityCounters::default() {
+                digest.u64s([quality.packets, quality.lost, quality.jitter_sum_ms]);
             }
             sum = sum.wrapping_add(digest.finish());
         }
@@ -415,6 +418,10 @@ impl<T: Fn(&QueueId) -> ServiceTarget> StatsAccumulator for StatsAdder<'_, T> {
 
     fn count(&mut self, attribution: Attribution<'_>, add: impl Fn(&mut QueueCounters)) {
         self.add(attribution, |sums| add(&mut sums.contacts));
+    }
+
+    fn count_quality(&mut self, attribution: Attribution<'_>, quality: QualityCounters) {
+        self.add(attribution, |sums| sums.quality.merge(quality));
     }
 
     fn count_demand(&mut self, queue: &QueueId, at: LogTime, demand: DemandCounters) {

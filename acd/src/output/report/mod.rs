@@ -14,6 +14,7 @@ mod interval_stats;
 mod keyed_counters;
 mod late;
 mod number;
+mod quality;
 mod repeats;
 mod replay;
 
@@ -29,6 +30,7 @@ pub use self::demand::DemandCounters;
 pub use self::keyed_counters::{Counted, Hashed};
 pub use self::late::LATE_AFTER;
 pub use self::number::{Counter, ReportFigure};
+pub use self::quality::QualityCounters;
 
 pub use self::repeats::{QueueVisit, RepeatCounters, Repeats};
 
@@ -118,6 +120,8 @@ pub struct Sums {
     pub outgoing: OutgoingCounters,
     /// A queue's counters for forecasting. Zero before feature level 5.
     pub demand: DemandCounters,
+    /// The audio quality of softphone calls.
+    pub quality: QualityCounters,
 }
 
 impl Sums {
@@ -150,6 +154,10 @@ impl StatsAccumulator for Sums {
 
     fn count_outgoing(&mut self, _: Attribution<'_>, add: impl Fn(&mut OutgoingCounters)) {
         add(&mut self.outgoing);
+    }
+
+    fn count_quality(&mut self, _: Attribution<'_>, quality: QualityCounters) {
+        self.quality.merge(quality);
     }
 }
 
@@ -189,6 +197,8 @@ pub struct Row {
     pub outgoing: OutgoingCounters,
     /// In a report by queue, the arrivals in this interval and the waits of the unanswered ones.
     pub demand: DemandCounters,
+    /// The audio quality of softphone calls.
+    pub quality: QualityCounters,
     /// In a report by agent, the time that the agent was available or handling contacts.
     pub ready: Millis,
     /// In a report by agent, the time that the agent was not ready, keyed by reason code.
@@ -215,6 +225,7 @@ impl Row {
             contacts,
             outgoing,
             demand,
+            quality,
             ready,
             not_ready,
             unreachable,
@@ -225,6 +236,7 @@ impl Row {
         self.contacts.merge(&contacts);
         self.outgoing.merge(&outgoing);
         self.demand.merge(demand);
+        self.quality.merge(quality);
         add(&mut self.ready, ready);
         add(&mut self.unreachable, unreachable);
         self.time.merge(time);
@@ -310,6 +322,7 @@ impl Report {
                 row.contacts.merge(&counted.contacts);
                 row.outgoing.merge(&counted.outgoing);
                 row.demand.merge(counted.demand);
+                row.quality.merge(counted.quality);
             }
         }
         stats.states.iter().for_each(|state| self.add_state(state));
@@ -383,6 +396,12 @@ impl StatsAccumulator for Report {
     fn count(&mut self, attribution: Attribution<'_>, add: impl Fn(&mut QueueCounters)) {
         if let Some(row) = self.row_of(attribution) {
             add(&mut row.contacts);
+        }
+    }
+
+    fn count_quality(&mut self, attribution: Attribution<'_>, quality: QualityCounters) {
+        if let Some(row) = self.row_of(attribution) {
+            row.quality.merge(quality);
         }
     }
 

@@ -305,6 +305,11 @@ impl<'a> HistoryReplay<'a> {
                     talk.hold.0 = talk.hold.0.saturating_add(hold.0);
                 }
             }
+            HistoryEvent::CallQuality(quality) => {
+                let (agent, site) = self.with.map(|with| (with.agent, with.site)).unzip();
+                let attribution = Attribution { at: now, queue: self.queue, site, agent };
+                counts.count_quality(attribution, (*quality).into());
+            }
             HistoryEvent::Consulted(_) | HistoryEvent::Conferred(_) => {}
             HistoryEvent::RedialOf(_) | HistoryEvent::Redialled(_) => {}
         }

@@ -1,5 +1,6 @@
 //! Authorisation: checks every command against every role.
 
+use acd::call_quality::CallQuality;
 use acd::channel::Medium;
 use acd::command::{BridgeFailure, ListenerPhone, MonitorMode, Put};
 use acd::config::{
@@ -273,6 +274,11 @@ table! {
     } => [Agent, Gateway];
     C::Work(W::SendDtmf { .. }) => W::SendDtmf {
         contact: c1(), token: TOKEN, digits: acd::text::DtmfDigits::new("1").unwrap(), id: 1
+    } => [Agent, Gateway];
+    C::Work(W::ReportQuality { .. }) => W::ReportQuality {
+        contact: c1(),
+        token: TOKEN,
+        quality: CallQuality { connection: 1, packets: 50, lost: 0, jitter_ms: 2 },
     } => [Agent, Gateway];
     C::Work(W::EndConsult { .. }) =>
         W::EndConsult { contact: c1(), token: TOKEN, consult: contact("x") } => [Agent, Gateway];

@@ -211,8 +211,12 @@ fn contact_transferred_for_hours_is_fully_counted() {
                     targets: BTreeMap::new(),
                 };
                 let in_chunk = chunks.iter().any(|chunk| number.counts_passage(chunk));
-                let sums =
-                    Sums { contacts: row.contacts, outgoing: row.outgoing, demand: row.demand };
+                let sums = Sums {
+                    contacts: row.contacts,
+                    outgoing: row.outgoing,
+                    demand: row.demand,
+                    quality: row.quality,
+                };
                 let is_behind = in_chunk || number.counts(record);
                 assert_eq!(is_behind, counter(&sums) > 0, "{from:?} {id}, counter {at}");
             }

@@ -12,6 +12,7 @@ mod preferred;
 mod real_calls;
 mod ring_all;
 mod site_policies;
+mod softphones;
 mod steps;
 mod unserved;
 mod waiting;

@@ -203,6 +203,9 @@ impl<'a> RowReader<'a> {
                 site.as_ref().is_some_and(|site| entry.get("home_site") != Some(site))
                     || entry.get("phone").is_none_or(|current| current["name"] != *phone)
             });
+        if phone.is_some() {
+            entry.remove("softphone");
+        }
         let fields = [
             ("name", name.map(Value::from)),
             ("home_site", site),

@@ -38,6 +38,9 @@ fn entry() -> impl Strategy<Value = (ObjectKind, Value)> {
             });
             (ObjectKind::Agent, entry)
         }),
+        (id(), name(), site()).prop_map(|(id, name, home)| {
+            (ObjectKind::Agent, json!({"id": id, "name": name, "home_site": home, "softphone": true}))
+        }),
         calendar.prop_map(|(id, name, zone, weekly, holidays, special)| {
             let entry = json!({
                 "id": id, "name": name, "time_zone": zone, "weekly": weekly, "holidays": holidays,

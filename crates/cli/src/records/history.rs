@@ -2,13 +2,14 @@
 
 use std::mem::take;
 
+use client::quality::CallQuality;
 use i18n::tr;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 use stored::moment::{Offered, Shortened, What};
 use stored::{OfferEnd, OverflowCause, Plain};
 
-use crate::output::duration;
+use crate::output::{duration, percent};
 use crate::text::labels;
 
 /// An event in a contact's history.
@@ -166,6 +167,10 @@ fn text(event: &What) -> String {
         }
         What::RedialOf(contact) => tr!("contact-event-redial-of", contact),
         What::Redialled(contact) => tr!("contact-event-redialled", contact),
+        What::CallQuality(quality) => {
+            let loss = percent(CallQuality::from(*quality).packet_loss());
+            tr!("contact-event-call-quality", loss, jitter = quality.jitter_ms)
+        }
         What::WrappedUp(agent) => tr!("contact-event-wrapped-up", agent),
         What::BecameCallback(why) => {
             let why = match *why {

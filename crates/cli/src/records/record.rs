@@ -429,6 +429,18 @@ mod tests {
     }
 
     #[test]
+    fn timeline_shows_call_quality() {
+        let quality = stored::CallQuality { connection: 1, packets: 800, lost: 20, jitter_ms: 6 };
+        let what = Some(stored::moment::What::CallQuality(quality));
+        let way = vec![stored::Moment { after_ms: 3_000, what }];
+        let record = Record::of(&stored::ContactRecord { way, ..Default::default() });
+        let text = record.properties(160_000).text();
+        assert!(text.contains("packet loss 2.5 %, jitter 6 ms"), "{text}");
+        let json = serde_json::to_value(&record).expect("JSON");
+        assert_eq!(json["way"][0]["quality"]["jitter_ms"], 6);
+    }
+
+    #[test]
     fn record_shows_gaps_in_history() {
         use stored::Plain;
         use stored::moment::{Offered, Shortened, What};

@@ -188,6 +188,7 @@ help-report-mail = Send report files by e-mail
 help-report-mail-sendmail = Path of a sendmail-compatible program
 help-report-mail-subject = Subject line
 help-report-mail-to = Recipient addresses, separated by commas
+help-report-quality = Report the packet loss and jitter of softphone calls instead
 help-report-queues = Report contact statistics by queue
 help-report-repeats = Report repeat contacts and first-contact resolution instead, with a window of this many days after an answered contact (7 if omitted)
 help-report-sites = Report contact statistics by site

@@ -169,8 +169,12 @@ fn drill_down_lists_contacts_behind_each_counter() {
                     _ => false,
                 };
                 let contacts = records.iter().filter(is_counted).count();
-                let sums =
-                    Sums { contacts: row.contacts, outgoing: row.outgoing, demand: row.demand };
+                let sums = Sums {
+                    contacts: row.contacts,
+                    outgoing: row.outgoing,
+                    demand: row.demand,
+                    quality: row.quality,
+                };
                 let count = counter(&sums) as usize;
                 // An agent may handle the same contact twice.
                 let is_right = match subject {

@@ -126,6 +126,21 @@ pub(super) fn outbound_columns() -> Vec<Column> {
     ]
 }
 
+/// Returns the columns for softphone call quality.
+pub(super) fn quality_columns() -> Vec<Column> {
+    vec![
+        Column::new("packets", ColumnType::Count, |row| {
+            Cell::Count(row.quality.map_or(0, |it| it.packets))
+        }),
+        Column::new("packet_loss", ColumnType::Ratio, |row| {
+            row.quality.and_then(|it| share(it.packet_loss())).map_or(Cell::Empty, Cell::Ratio)
+        }),
+        Column::new("jitter_ms", ColumnType::Count, |row| {
+            row.quality.map_or(Cell::Empty, |it| Cell::Count(it.jitter_ms))
+        }),
+    ]
+}
+
 /// Returns the columns for agents' time.
 pub(super) fn agent_columns(rows: &[Row]) -> Vec<Column> {
     let mut columns = vec![

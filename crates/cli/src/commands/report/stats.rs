@@ -28,7 +28,7 @@ use crate::text::labels;
 pub struct QueuesArgs {
     /// Report repeat contacts and first-contact resolution instead, with a window of this many days
     /// after an answered contact (7 if omitted).
-    #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(1..=31), num_args = 0..=1, default_missing_value = "7", conflicts_with = "calls")]
+    #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(1..=31), num_args = 0..=1, default_missing_value = "7", conflicts_with_all = ["calls", "quality"])]
     pub repeats: Option<u32>,
     /// Options common to all reports.
     #[command(flatten)]
@@ -50,6 +50,9 @@ pub struct StatsArgs {
     /// Report agents' outbound calls to customers instead.
     #[arg(long)]
     pub calls: bool,
+    /// Report the packet loss and jitter of softphone calls instead.
+    #[arg(long, conflicts_with = "calls")]
+    pub quality: bool,
     /// Only contacts on this channel when they ended.
     #[arg(long, value_name = "CHANNEL", value_parser = parse_channel)]
     pub channel: Option<stored::Channel>,
@@ -92,6 +95,7 @@ pub(super) fn run(
         compared_with: args.compare,
         repeat_days,
         of_calls: args.calls,
+        of_quality: args.quality,
         behind: drill_down_command(subject, args, repeat_days),
         clock,
     };
@@ -110,7 +114,13 @@ fn drill_down_command(
         api::ReportSubject::Sites => ("site", "abandoned"),
         _ => ("queue", "abandoned"),
     };
-    let number = if args.calls { "called" } else { number };
+    let number = if args.calls {
+        "called"
+    } else if args.quality {
+        "answered"
+    } else {
+        number
+    };
     let number = repeat_days
         .map_or_else(|| number.to_owned(), |days| format!("repeat --repeat-days {days}"));
     let channel = args.channel.map(|channel| format!(" --channel {}", labels::channel(channel)));
@@ -136,6 +146,9 @@ struct StatsReport {
     /// Whether the table shows outbound calls.
     #[serde(skip)]
     of_calls: bool,
+    /// Whether the table shows softphone call quality.
+    #[serde(skip)]
+    of_quality: bool,
     /// The command line that lists the contacts behind a figure in the report (drill-down).
     #[serde(skip)]
     behind: String,
@@ -217,6 +230,24 @@ impl StatsReport {
         self.build_table(columns, cells).text("no activity in this period")
     }
 
+    fn quality_table(&self) -> String {
+        let columns = [
+            left("FROM"),
+            left("ID"),
+            right("PACKETS"),
+            right("PACKET LOSS"),
+            right("JITTER (MS)"),
+        ];
+        let cells = |row: &Row| {
+            let figures = row.quality.map(|it| {
+                [it.packets.to_string(), percent(it.packet_loss()), it.jitter_ms.to_string()]
+            });
+            let [packets, loss, jitter] = figures.unwrap_or_default();
+            [self.start(row), row.id.clone(), packets, loss, jitter]
+        };
+        self.build_table(columns, cells).text("no activity in this period")
+    }
+
     fn agents_table(&self) -> String {
         let columns = [
             left("FROM"),
@@ -293,7 +324,8 @@ impl StatsReport {
             numbers.extend(row::repeat_columns());
         }
         // Append newer columns, so that existing ones keep their positions.
-        let groups = [numbers, row::service_level_columns(), row::outbound_columns()];
+        let mut groups = vec![numbers, row::service_level_columns(), row::outbound_columns()];
+        groups.extend(self.of_quality.then(row::quality_columns));
         let mut columns =
             vec![Heading::new("from", ColumnType::Time), Heading::new("id", ColumnType::Text)];
         for group in &groups {
@@ -336,6 +368,7 @@ impl Printable for StatsReport {
     fn table(&self) -> String {
         let rows = match (self.of_agents, self.repeat_days) {
             _ if self.of_calls => self.calls(),
+            _ if self.of_quality => self.quality_table(),
             (true, _) => self.agents_table(),
             (false, Some(_)) => self.repeats_table(),
             (false, None) => self.contacts_table(),

@@ -63,6 +63,21 @@ fn comparison_appears_in_brackets_and_extra_columns() {
 }
 
 #[test]
+fn quality_report_shows_packet_loss_and_jitter() {
+    let (node, mut rows) = (TestNode::start(), rows());
+    rows[0].quality =
+        Some(stored::QualityCounters { packets: 800, lost: 20, jitter_sum_ms: 4_800 });
+    node.state().canned.report = rows;
+    let table = node.run(&["report", "queues", "--quality"]).assert_ok().out;
+    assert_eq!(row_cells(&table, "billing")[2..], ["800", "2.5 %", "6"]);
+    let csv = node.run(&["report", "queues", "--quality", "--file", "-"]).assert_ok().out;
+    let ends = [",packets,packet_loss,jitter_ms", ",800,0.025,6", ",0,,"];
+    assert_eq!(csv.lines().zip(ends).filter(|(line, end)| line.ends_with(end)).count(), 3, "{csv}");
+    let json = node.run(&["report", "queues", "-o", "json"]).assert_ok().json();
+    assert_eq!(json["rows"][0]["quality"]["lost"], 20);
+}
+
+#[test]
 fn file_has_all_four_service_levels() {
     let node = TestNode::start();
     let contacts = stored::QueueCounters {

@@ -176,7 +176,7 @@ fn describe(what: &ContactEvent) -> String {
         ContactEvent::Closed(record) => {
             tr!("timeline-closed", how = describe_outcome(record.outcome))
         }
-        ContactEvent::Ring { agent, phone, .. } => {
+        ContactEvent::Ring { agent, phone, .. } | ContactEvent::RingAgain { agent, phone, .. } => {
             tr!("timeline-phone-ringing", phone = phone.name, agent)
         }
         ContactEvent::Overheard { principal, .. } => tr!("timeline-monitored", principal),
