@@ -82,6 +82,20 @@ groups:
             Search the log for `HTTP request failed`, and check the nodes for overload.
           runbook: docs/gateway-metrics.md#alerts
 
+      - alert: QuorumcallGatewaySoftphonesFailing
+        expr: >-
+          (sum by (job, instance) (increase(quorumcall_gateway_softphone_invites_total{outcome="failed"}[10m])) > 5)
+          / sum by (job, instance) (increase(quorumcall_gateway_softphone_invites_total{outcome=~"connected|failed"}[10m]))
+          > 0.25
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: "Gateway {{ $labels.instance }} fails to connect over 25 % of softphone calls"
+          description: >-
+            Run `quorumcall gateway check`, and check the firewall for Asterisk's RTP ports. The log
+            names the affected users.
+          runbook: docs/gateway-metrics.md#alerts
+
       - alert: QuorumcallGatewayHttpSlow
         expr: >-
           histogram_quantile(0.5, rate(quorumcall_gateway_http_request_seconds_bucket[5m])) > 1
@@ -108,7 +122,7 @@ groups:
       - alert: QuorumcallGatewayStreamsNearLimit
         expr: >-
           quorumcall_gateway_http_streams{route="/v1/events"} > 0.8 * 200
-          or quorumcall_gateway_http_streams{route="/seat/events"} > 0.8 * 4000
+          or quorumcall_gateway_http_streams{route=~"/seat/(events|softphone)"} > 0.8 * 4000
         for: 10m
         labels: { severity: ticket }
         annotations:

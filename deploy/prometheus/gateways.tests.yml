@@ -91,6 +91,19 @@ tests:
         exp_samples:
           - { labels: '{alertname="QuorumcallGatewayHttpErrors",alertstate="firing"}', value: 1 }
 
+  - name: a gateway fails to connect over 25 % of softphone calls
+    interval: 1m
+    input_series:
+      - { series: 'up{job="quorumcall",instance="kyiv-1"}', values: "1x60" }
+      - { series: 'quorumcall_gateway_softphone_invites_total{job="quorumcall-gateway",instance="kyiv",outcome="connected"}', values: "0+10x60" }
+      - { series: 'quorumcall_gateway_softphone_invites_total{job="quorumcall-gateway",instance="kyiv",outcome="failed"}', values: "0+1x9 20+10x50" }
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m }
+      - expr: 'count by (alertname, alertstate) (ALERTS)'
+        eval_time: 45m
+        exp_samples:
+          - { labels: '{alertname="QuorumcallGatewaySoftphonesFailing",alertstate="firing"}', value: 1 }
+
   - name: a gateway has a median response time above 1 s
     interval: 1m
     input_series:

@@ -28,6 +28,7 @@ impl GatewayMetrics {
         let (mut registry, health) = (Registry::default(), self.health.clone());
         if health.has_http {
             http_api::register_metrics(&mut registry);
+            softphone::register_metrics(&mut registry);
         }
         registry.register_collector(Box::new(self));
         endpoint.publish(registry, move || health.readiness());

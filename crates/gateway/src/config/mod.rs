@@ -15,6 +15,7 @@ use http_api::{HttpConfig, HttpToml, RawPagesConfig};
 use i18n::{Language, refusal};
 use serde::Deserialize;
 use settings::{Overlay, OverlayError};
+use softphone::SoftphoneToml;
 use telephony::{AriLogin, ConnectorConfig, PhoneRoutes, RecordingsConfig, WaitingConfig};
 use upstream::numbers::{NumberPlan, is_keypad_number};
 use upstream::outbound::Secret;
@@ -89,6 +90,7 @@ struct GatewayToml {
     asterisk: Option<AsteriskToml>,
     http: Option<HttpToml>,
     pages: Option<RawPagesConfig>,
+    softphone: Option<SoftphoneToml>,
     #[serde(default)]
     numbers: NumberPlan,
     #[serde(default)]
@@ -236,7 +238,8 @@ impl ServicesConfig {
     /// Relative paths are resolved against the file's directory.
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
         let overlay = Overlay::from_env(VARIABLE_PREFIX)
-            .with_alternatives("asterisk.password", "asterisk.password_file");
+            .with_alternatives("asterisk.password", "asterisk.password_file")
+            .with_alternatives("softphone.turn_secret", "softphone.turn_secret_file");
         let has_file =
             overlay.is_empty() || path != Path::new(DEFAULT_CONFIG_FILE) || path.exists();
         let text = if has_file { read(path)? } else { String::new() };
@@ -278,6 +281,16 @@ impl ServicesConfig {
                 "[pages] requires [http], which sets the gateway's listen address".to_owned(),
             ));
         }
+        let softphone = written.softphone.take().map(|table| {
+            if pages.is_none() {
+                let what = "[softphone] requires [pages], which enables the web app";
+                return Err(invalid(what.to_owned()));
+            }
+            let file = table.turn_secret_file.as_ref().map(|file| read(&dir.join(file)));
+            let secret = file.transpose()?.map(|text| first_line(&text).to_owned());
+            table.validate(secret).map_err(invalid)
+        });
+        let softphone = softphone.transpose()?;
         let http = written.http.take().map(|http| http.validate_http(pages, dir));
         let http = http.transpose().map_err(invalid)?;
         let lookup_secret = written.lookups.secret.take().map(|text| {
@@ -288,6 +301,7 @@ impl ServicesConfig {
         let http = http.map(|http| HttpConfig {
             lookup_secret: lookup_secret.clone(),
             numbers: written.numbers.clone(),
+            softphone,
             ..http
         });
         let (identity, source) = (dir.join(&written.identity), written.source);

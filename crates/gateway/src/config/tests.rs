@@ -57,6 +57,26 @@ fn http_needs_no_asterisk_but_requires_tls_off_loopback() {
 }
 
 #[test]
+fn softphone_requires_pages_and_reads_secret_file() {
+    let dir = tempfile::tempdir().expect("a directory");
+    let path = dir.path().join("gateway.toml");
+    let load = |secret: &str, pages: &str| {
+        let text = format!(
+            "identity = 'me'\nsite = 'lviv'\n[http]\nlisten = '127.0.0.1:8080'\n{pages}\n\
+             [softphone]\nmedia_address = '192.0.2.1'\nturn = ['turn:turn.example']\n{secret}"
+        );
+        fs::write(&path, text).expect("a file");
+        let services = ServicesConfig::load(&path).map_err(|error| error.to_string());
+        services.map(|services| services.http.and_then(|http| http.softphone).expect("a softphone"))
+    };
+    let (file, pages) = ("turn_secret_file = 'key'", "[pages]\naddress = 'http://127.0.0.1:8080'");
+    assert!(load(file, "").is_err_and(|error| error.contains("requires [pages]")));
+    assert!(load(file, pages).is_err_and(|error| error.contains("/key: ")));
+    fs::write(dir.path().join("key"), "secret\n").expect("a file");
+    assert_eq!(load(file, pages), Ok(load("turn_secret = 'secret'", pages).expect("valid")));
+}
+
+#[test]
 fn pages_section_requires_http_section() {
     let dir = tempfile::tempdir().expect("a folder");
     let path = dir.path().join("gateway.toml");
@@ -187,8 +207,17 @@ fn sample_mentions_every_accepted_key() {
     let sample = include_str!("../../../../deploy/asterisk/gateway.toml");
     let is_word = |c: char| c.is_alphanumeric() || c == '_';
     let words: BTreeSet<&str> = sample.split(|c| !is_word(c)).collect();
-    let tables =
-        ["asterisk", "http", "pages", "numbers", "phones", "waiting", "recordings", "lookups"];
+    let tables = [
+        "asterisk",
+        "http",
+        "pages",
+        "numbers",
+        "phones",
+        "waiting",
+        "recordings",
+        "lookups",
+        "softphone",
+    ];
     let tables = tables.map(|table| format!("identity = \"me\"\nsite = \"lviv\"\n[{table}]\n"));
     for before in std::iter::once(String::new()).chain(tables) {
         // The error for an unknown key lists all valid keys.

@@ -98,6 +98,12 @@ impl StaticFiles {
         Self { csp, headers, web_dir: web_dir.map(PathBuf::from), assets: Mutex::default() }
     }
 
+    /// Lets the web app, but no embedded CRM page, request the microphone.
+    pub fn allow_microphone(&mut self) {
+        let policy = HeaderValue::from_static("camera=(), geolocation=(), microphone=(self)");
+        self.headers.insert("permissions-policy", policy);
+    }
+
     /// Serves the static file at `path`, or returns `None` if there is no such file. Responds with
     /// 304 if the browser's copy is current. `frame_origins` supplies the CRM origins that the
     /// agent workspace may embed in an iframe.

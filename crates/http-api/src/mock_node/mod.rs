@@ -83,6 +83,7 @@ struct MockState {
     desktop: Option<UnboundedSender<api::DesktopEvent>>,
     /// Whether the mock node simulates a network partition by failing every RPC with `Unavailable`.
     is_partitioned: bool,
+    are_sessions_revoked: bool,
     /// The number of agent session streams that have been opened on the mock node.
     opened: usize,
     /// The epoch of a simulated agent session on another gateway. If set, the mock node reports
@@ -141,6 +142,11 @@ impl Drop for OwnWatch {
 }
 
 impl MockNode {
+    /// Rejects every user's session from now on.
+    pub fn revoke_sessions(&self) {
+        self.with_state(|seen| seen.are_sessions_revoked = true);
+    }
+
     /// Starts a mock node, and returns it with the identity of a gateway that trusts it.
     pub async fn start() -> (Self, Identity) {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a port");
@@ -381,7 +387,7 @@ impl MockNode {
                 }
             };
         };
-        if role == "nobody" {
+        if role == "nobody" || self.with_state(|seen| seen.are_sessions_revoked) {
             return refuse(Code::Unauthenticated, "this session is over");
         }
         let mut rights = PERMISSIONS.lines().map(str::split_whitespace);

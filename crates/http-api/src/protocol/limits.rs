@@ -61,6 +61,9 @@ pub(crate) const WORKSPACES_MAX: usize = 4_000;
 /// Maximum number of concurrent agent workspace event streams per sign-in session. More than one
 /// can overlap briefly, but each new stream ends the earlier ones.
 pub(crate) const WORKSPACES_PER_SESSION_MAX: usize = 4;
+/// Maximum number of concurrent softphone event streams per sign-in session, including replaced
+/// streams that are handing over a call.
+pub(crate) const SOFTPHONES_PER_SESSION_MAX: usize = 8;
 
 /// Maximum number of concurrent HTTP read requests, which leaves CPU time for contact and agent
 /// commands.

@@ -45,8 +45,9 @@ pub(crate) enum Access {
     Anonymous,
     /// Web app: a user's session cookie.
     User,
-    /// Web app: a user's session cookie, which the handler matches with an agent session on this
-    /// gateway. No node may see the cookie, so the response is no evidence of its validity.
+    /// Web app: a user's session cookie, which the handler matches with an agent session or a call
+    /// leg on this gateway. No node may see the cookie, so the response is no evidence of its
+    /// validity.
     AgentSession,
 }
 

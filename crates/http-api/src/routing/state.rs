@@ -5,6 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use acd::ssh_key::PublicKey;
 use client::Client;
+use softphone::SoftphoneServer;
 use tokio::sync::Semaphore;
 use upstream::crm::Crm;
 use upstream::numbers::NumberPlan;
@@ -30,6 +31,9 @@ pub(crate) struct AppState {
     /// Permits that limit concurrent agent workspace event streams, per sign-in session and in
     /// total.
     pub workspace_streams: Arc<Permits<PublicKey>>,
+    pub softphone_streams: Arc<Permits<PublicKey>>,
+    /// The SIP server, or `None` if the softphone is disabled.
+    pub softphone: Option<Arc<SoftphoneServer>>,
     pub reads: Arc<Semaphore>,
     pub reports: Arc<Semaphore>,
     pub uploads: Arc<Semaphore>,
@@ -60,6 +64,11 @@ impl AppState {
                 limits::WORKSPACES_PER_SESSION_MAX,
                 limits::WORKSPACES_MAX,
             ),
+            softphone_streams: Permits::new(
+                limits::SOFTPHONES_PER_SESSION_MAX,
+                limits::WORKSPACES_MAX,
+            ),
+            softphone: None,
             reads: at_once(limits::READS_MAX),
             reports: at_once(limits::REPORTS_MAX),
             uploads: at_once(limits::UPLOADS_MAX),
@@ -74,6 +83,14 @@ impl AppState {
             }),
             help_page,
         }
+    }
+
+    /// Enables the softphone's routes, and lets pages request the microphone.
+    pub fn with_softphone(mut self, server: Arc<SoftphoneServer>) -> Self {
+        if let Some((_, files)) = &mut self.pages {
+            files.allow_microphone();
+        }
+        Self { softphone: Some(server), ..self }
     }
 
     /// Returns the client for web app users' commands. It connects to the cluster or, in island

@@ -4,6 +4,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
+use softphone::SoftphoneConfig;
 use upstream::numbers::NumberPlan;
 use upstream::outbound::Secret;
 
@@ -26,6 +27,8 @@ pub struct HttpConfig {
     pub lookup_secret: Option<Secret>,
     /// The telephone numbering plan of this gateway's site, used to normalise customers' numbers.
     pub numbers: NumberPlan,
+    /// The browser softphone's settings, or `None` if it is disabled.
+    pub softphone: Option<SoftphoneConfig>,
 }
 
 /// The PEM files of a TLS certificate.
@@ -87,6 +90,7 @@ impl HttpToml {
             pages,
             lookup_secret: None,
             numbers: NumberPlan::default(),
+            softphone: None,
         })
     }
 }

@@ -21,6 +21,7 @@ use std::time::Duration;
 use client::islands::{Placement, Side};
 use client::{ClientError, Identity};
 use monitoring::Readiness;
+use softphone::SoftphoneServer;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinSet;
@@ -55,6 +56,9 @@ pub enum StartError {
     /// The address cannot be bound.
     #[error("cannot listen on {0}: {1}")]
     Listen(SocketAddr, io::Error),
+    /// The softphone's SIP address cannot be bound.
+    #[error("`softphone.listen` = {0}: {1}")]
+    SipListen(SocketAddr, io::Error),
     /// No client for the cluster can be created, or the cluster rejects the gateway's identity.
     #[error(transparent)]
     Cluster(#[from] ClientError),
@@ -94,7 +98,8 @@ impl HttpServer {
         placement: watch::Receiver<Placement>,
         help_page: HelpPageFn,
     ) -> Result<Self, StartError> {
-        let HttpConfig { listen, tls, trusted_proxies, pages, lookup_secret, numbers } = config;
+        let HttpConfig { listen, tls, trusted_proxies, pages, lookup_secret, numbers, softphone } =
+            config;
         let certificates = tls.map(Certificates::load).transpose();
         let certificates = certificates.map_err(StartError::Certificate)?;
         let listener = TcpListener::bind(listen).await;
@@ -106,7 +111,14 @@ impl HttpServer {
                        host only gateways";
             tracing::info!(domain, "{why}");
         }
-        let state = AppState::new(nodes, pages, help_page, lookup_secret, numbers);
+        let mut state = AppState::new(nodes, pages, help_page, lookup_secret, numbers);
+        if let Some(config) = softphone {
+            let listen = config.listen;
+            let server = SoftphoneServer::bind(config, upstream::softphone::owner_of).await;
+            let server = server.map_err(|error| StartError::SipListen(listen, error))?;
+            tracing::info!(listen = %server.address(), "softphone SIP server listening");
+            state = state.with_softphone(server);
+        }
         Ok(Self { trusted_proxies, ..Self::new(listener, state, certificates) })
     }
 
@@ -159,6 +171,9 @@ impl HttpServer {
             }
         });
         tasks.spawn(run_webhooks(state.nodes.clone()));
+        if let Some(server) = state.softphone.clone() {
+            tasks.spawn(server.run());
+        }
         loop {
             let accepted = tokio::select! {
                 accepted = listener.accept() => accepted,

@@ -68,6 +68,9 @@ pub(super) enum AgentAction {
         phone: Option<String>,
         #[serde(default)]
         alone: bool,
+        /// Selects the agent's own softphone, by default at this gateway's site.
+        #[serde(default)]
+        softphone: bool,
     },
     Call {
         contact: String,
@@ -110,6 +113,15 @@ pub(super) enum AgentAction {
         digits: String,
         /// A random number that a retry repeats, so that the tones are played once.
         id: u64,
+    },
+    /// The cumulative audio quality of one softphone connection.
+    CallQuality {
+        contact: String,
+        token: u64,
+        connection: u32,
+        packets: u32,
+        lost: u32,
+        jitter_ms: u32,
     },
     Complete {
         contact: String,
@@ -209,7 +221,7 @@ impl AgentAction {
             Self::NotReady { reason } => return Ok(Request::NotReady(NotReady { reason })),
             Self::OpenMedium { medium } => return parse_medium(&medium).map(Request::OpenMedium),
             Self::LogOut => return Ok(Request::LogOut(LogOut {})),
-            Self::UsePhone { site, phone, alone } => {
+            Self::UsePhone { site, phone, alone, .. } => {
                 let site = site.unwrap_or_else(|| home_site.to_owned());
                 let phone = phone.map(|name| stored::Phone { name, site });
                 return Ok(Request::UsePhone(UsePhone { phone, alone }));
@@ -235,6 +247,10 @@ impl AgentAction {
             }
             Self::SendDtmf { contact, token, digits, id } => {
                 Command::SendDtmf(work::SendDtmf { contact, token, digits, id })
+            }
+            Self::CallQuality { contact, token, connection, packets, lost, jitter_ms } => {
+                let quality = Some(stored::CallQuality { connection, packets, lost, jitter_ms });
+                Command::ReportQuality(work::ReportQuality { contact, token, quality })
             }
             Self::Complete { contact, token, disposition, resolved } => {
                 Command::Complete(work::Complete { contact, token, disposition, resolved })

@@ -7,7 +7,7 @@ use axum::extract::State;
 use client::SessionSecret;
 use hyper::{Response, StatusCode};
 
-use super::actions::TimedAction;
+use super::actions::{AgentAction, TimedAction};
 use super::calls;
 use super::session::WorkspaceSessions;
 use crate::cluster::request_context::RequestContext;
@@ -39,19 +39,21 @@ async fn stream_events(
 ) -> Result<Response<Body>, Problem> {
     let before = Some(query.number("session")?).filter(|number| *number > 0);
     let agent = context.agent().await?;
-    let permit = state.workspace_streams.acquire(&secret.public()).map_err(|full| {
-        let why = match full {
-            LimitReached::PerHolder => {
-                "this session has too many event streams: close some browser tabs"
-            }
-            LimitReached::Total => {
-                "this gateway has reached its event stream limit: use another gateway"
-            }
-        };
-        Problem::too_many_requests(why, limits::READ_PERMIT_TIMEOUT)
-    })?;
+    let permit = state.workspace_streams.acquire(&secret.public()).map_err(stream_limit_problem)?;
     let page_stream = workspaces.connect(&state.nodes, &agent, &secret, before).await?;
     Ok(page_stream.respond(permit))
+}
+
+pub(super) fn stream_limit_problem(full: LimitReached) -> Problem {
+    let why = match full {
+        LimitReached::PerHolder => {
+            "this session has too many event streams: close some browser tabs"
+        }
+        LimitReached::Total => {
+            "this gateway has reached its event stream limit: use another gateway"
+        }
+    };
+    Problem::too_many_requests(why, limits::READ_PERMIT_TIMEOUT)
 }
 
 /// Parses an agent action, such as accept, hold or transfer, from `body` and submits it to the
@@ -63,7 +65,18 @@ async fn perform_action(
     body: Body,
 ) -> Result<Response<Body>, Problem> {
     let written = TimedAction::parse(&read_body(body).await?)?;
-    let (ends, action) = (written.deadline()?, written.act);
+    let (ends, mut action) = (written.deadline()?, written.act);
+    if let AgentAction::UsePhone { softphone: true, phone, site, .. } = &mut action {
+        if phone.is_some() {
+            return Err(Problem::bad_request("`phone` cannot be combined with `softphone`"));
+        }
+        // The page names a site if its softphone stream is on another gateway.
+        if site.get_or_insert_with(|| state.nodes.site().to_owned()) == state.nodes.site() {
+            state.softphone_server()?;
+        }
+        let agent = context.agent().await.map_err(Problem::for_user)?;
+        *phone = Some(format!("{}{agent}", proto::SOFTPHONE_PREFIX));
+    }
     // The workspace may have failed over from the gateway of the agent's own site.
     let [home, calls_from] = match action.depends_on_site() {
         true => {

@@ -10,6 +10,7 @@ mod oidc;
 mod preview;
 mod session;
 mod sign_in;
+mod softphone;
 mod state;
 mod tunnel;
 mod wallboard;
@@ -22,6 +23,7 @@ pub(crate) fn routes() -> impl Iterator<Item = Route> {
         sign_in::routes(),
         oidc::routes(),
         agent::routes(),
+        softphone::routes(),
         lookups::routes(),
         preview::routes(),
         wallboard::routes(),

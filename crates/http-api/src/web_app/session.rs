@@ -50,7 +50,7 @@ use crate::views::{format_time, now_ms};
 const LINGER: Duration = Duration::from_secs(10);
 /// The interval between keep-alives on a workspace's event stream. A workspace fails over after
 /// three missed keep-alives.
-const KEEP_ALIVE_INTERVAL: Duration = Duration::from_millis(500);
+pub(super) const KEEP_ALIVE_INTERVAL: Duration = Duration::from_millis(500);
 /// How long the gateway may keep trying to open an agent session. After this time, it must check
 /// whether the agent has a newer session on another gateway. The period restarts when a workspace
 /// connects, or when the check finds no newer session.
@@ -559,7 +559,7 @@ fn end_reason(why: Why, signs_out: bool) -> &'static str {
 
 /// Formats a server-sent event named `name` with `data` as its payload. One `data:` line is enough,
 /// since compact JSON contains no line breaks.
-fn event(name: &str, data: &Value) -> Bytes {
+pub(super) fn event(name: &str, data: &Value) -> Bytes {
     Bytes::from(format!("event: {name}\ndata: {data}\n\n"))
 }
 

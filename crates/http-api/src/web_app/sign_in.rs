@@ -178,6 +178,7 @@ impl AppState {
             "renewed": user.vouched,
             "gateways": web_app.gateways(),
             "site": self.nodes.site(),
+            "softphone": self.softphone.is_some(),
             "notice": web_app.notice,
             "island": self.nodes.is_island(),
             "time_zone": self.nodes.time_zone(),

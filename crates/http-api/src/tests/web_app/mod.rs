@@ -4,6 +4,7 @@ mod island;
 mod roles;
 mod routing;
 mod sign_in;
+mod softphone;
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
@@ -65,6 +66,7 @@ async fn start_crm(answer: String) -> String {
 /// A gateway with the web app enabled, connected to a mock node.
 struct Gateway {
     address: SocketAddr,
+    sip_address: SocketAddr,
     node: MockNode,
 }
 
@@ -130,10 +132,12 @@ impl Gateway {
         let numbers = kyiv_numbers();
         let state = AppState::new(nodes, Some(pages), |_| Some("It means this."), None, numbers);
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a port");
-        let http = HttpServer::new(listener, state, None);
+        let sip_server = softphone::bind_server().await;
+        let sip_address = sip_server.address();
+        let http = HttpServer::new(listener, state.with_softphone(sip_server), None);
         let address = http.address().expect("bound");
         tokio::spawn(http.run(std::future::pending()));
-        Self { address, node }
+        Self { address, sip_address, node }
     }
 
     /// Sends an HTTP request to the test gateway, and returns once the response headers have
