@@ -182,7 +182,7 @@ async fn http_handshake(
 }
 
 /// Loads the system's trusted CA certificates.
-pub(super) fn system_roots() -> RootCertStore {
+pub fn system_roots() -> RootCertStore {
     let named = env::var_os("SSL_CERT_FILE").map(PathBuf::from);
     let mut files = named.into_iter().chain(CA_BUNDLE_PATHS.map(PathBuf::from));
     let found = files.find_map(|file| CertificateDer::pem_file_iter(file).ok());

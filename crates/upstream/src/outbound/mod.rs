@@ -28,6 +28,7 @@ use tokio::sync::{Semaphore, oneshot};
 use tokio::time::{Instant, timeout};
 use tokio_rustls::TlsConnector;
 
+pub use self::connection::system_roots;
 use self::connection::{Connection, RemoteServer};
 pub use self::signature::Secret;
 

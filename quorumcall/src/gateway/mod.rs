@@ -1,5 +1,7 @@
 //! `quorumcall gateway`: the Asterisk connector, the web app and the HTTP API.
 
+mod check;
+
 use std::path::{Path, PathBuf};
 
 use asterisk_setup::SetupArgs;
@@ -28,6 +30,15 @@ pub enum GatewayVerb {
     /// Inspects the running Asterisk and shows a plan. Writes only its own files and `#include`
     /// lines, and does not contact a cluster. Later runs default to the options of earlier ones.
     Setup(Box<SetupArgs>),
+    /// Diagnose the connection to Asterisk and the softphone's media path
+    ///
+    /// Checks ARI, SRTP, the softphone's PJSIP endpoint, the SIP listener, the media address, and
+    /// each STUN and TURN server. Run it on the host of a running gateway; calls are not affected.
+    Check {
+        /// Configuration file
+        #[arg(long, value_name = "FILE", env = "QUORUMCALL_GATEWAY_CONFIG", default_value = DEFAULT_CONFIG_FILE)]
+        config: PathBuf,
+    },
 }
 
 impl std::fmt::Debug for GatewayVerb {
@@ -37,6 +48,7 @@ impl std::fmt::Debug for GatewayVerb {
                 f.debug_struct("Run").field("config", config).finish_non_exhaustive()
             }
             Self::Setup(args) => args.fmt(f),
+            Self::Check { config } => f.debug_struct("Check").field("config", config).finish(),
         }
     }
 }
@@ -56,23 +68,16 @@ impl GatewayVerb {
         let ended = match self {
             Self::Run { config, run } => Self::run_gateway(config, run),
             Self::Setup(args) => return args.run(output),
+            Self::Check { config } => {
+                return check::run(&load_config(config, tr!("gateway-check-error"))?, output);
+            }
         };
         end_foreground(ended.as_ref().err().map(|failure| failure.code.exit_code()));
         ended.map(|()| String::new().into())
     }
 
     fn run_gateway(path: &Path, run: &RunOptions) -> Result<(), Failure> {
-        let served = ServicesConfig::load(path).map_err(|error| {
-            Failure::new(
-                ErrorCode::GatewayConfig,
-                tr!("gateway-start-failed"),
-                describe_config_error(&error),
-                match error {
-                    ConfigError::Variable { .. } => tr!("config-variable-remedy"),
-                    _ => tr!("gateway-config-invalid-remedy"),
-                },
-            )
-        })?;
+        let served = load_config(path, tr!("gateway-start-failed"))?;
         let identity = served.identity.clone();
         let asterisk = served.connector.as_ref().map(|config| config.asterisk.address.clone());
         let ended = run_in_foreground(run, |stop| serve(served, errors::text, stop));
@@ -86,6 +91,20 @@ impl GatewayVerb {
         })?;
         ended.map_err(|error| gateway_failure(error, &identity, &asterisk.unwrap_or_default()))
     }
+}
+
+fn load_config(path: &Path, heading: &str) -> Result<ServicesConfig, Failure> {
+    ServicesConfig::load(path).map_err(|error| {
+        Failure::new(
+            ErrorCode::GatewayConfig,
+            heading,
+            describe_config_error(&error),
+            match error {
+                ConfigError::Variable { .. } => tr!("config-variable-remedy"),
+                _ => tr!("gateway-config-invalid-remedy"),
+            },
+        )
+    })
 }
 
 /// Describes a configuration error, quoting the parser's message within localised text.

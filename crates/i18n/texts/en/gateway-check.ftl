@@ -1,0 +1,31 @@
+### `quorumcall gateway check`.
+
+gateway-check-ok = ok
+gateway-check-warning = warning
+gateway-check-failed = failed
+gateway-check-error = the gateway check failed
+gateway-check-error-cause = problems were found with { $targets }
+gateway-check-error-remedy = follow the advice for each failed check, and run the command again
+gateway-check-not-configured = not configured, so not checked
+gateway-check-ari-ok = Asterisk { $version } accepts the ARI credentials
+gateway-check-ari-failed = the ARI request failed ({ $error }); check that Asterisk is running, and the URL and password in [asterisk]
+gateway-check-srtp-ok = the module is running
+gateway-check-srtp-missing = the module is not running; install it, and load it in modules.conf
+gateway-check-endpoint-ok = uses WebRTC and calls { $contact }
+gateway-check-endpoint-missing = the PJSIP endpoint or its AOR does not exist; run `quorumcall gateway setup`
+gateway-check-endpoint-mismatch = { $option } is "{ $found }" instead of "{ $expected }"; run `quorumcall gateway setup`
+gateway-check-sip-ok = the gateway answers SIP requests
+gateway-check-sip-down = no response; start or restart the gateway on this host, and read its log
+gateway-check-sip-foreign = another SIP server uses this port; change `softphone.listen`, and run `quorumcall gateway setup`
+gateway-check-media-local = belongs to this host; browsers' access to the UDP ports in rtp.conf is not tested
+gateway-check-media-loopback = browsers cannot normally use a loopback address; set the address of a network interface
+gateway-check-media-remote = does not belong to this host; behind NAT, forward the UDP ports in rtp.conf to Asterisk
+gateway-check-stun-ok = reports this host's address as { $address }
+gateway-check-turn-ok = allocated the relay { $address }, with permission to reach the media address
+gateway-check-turn-absent = no TURN server is set, so calls fail on networks that block UDP
+gateway-check-turn-credentials = the credentials were rejected; compare the secret with coturn's static-auth-secret, and check both clocks
+gateway-check-turn-open = the server relays for anyone, without credentials; enable use-auth-secret in coturn
+gateway-check-turn-forbidden = the server does not relay to the media address; add that address to coturn's allowed-peer-ip
+gateway-check-server-unreachable = the connection failed ({ $error }); check the URL, the server and the firewall
+gateway-check-server-unexpected = the response is not valid STUN; check the URL's port and transport
+gateway-check-server-rejected = the server responded with error { $code }; check its log, quotas and relay ports

@@ -1,0 +1,31 @@
+### `quorumcall gateway check`.
+
+gateway-check-ok = норма
+gateway-check-warning = внимание
+gateway-check-failed = ошибка
+gateway-check-error = шлюз не прошёл проверку
+gateway-check-error-cause = обнаружены проблемы: { $targets }
+gateway-check-error-remedy = выполните рекомендации к каждой неудачной проверке и повторите команду
+gateway-check-not-configured = не настроено, проверка пропущена
+gateway-check-ari-ok = Asterisk { $version } принимает учётные данные ARI
+gateway-check-ari-failed = запрос ARI не удался ({ $error }); проверьте, работает ли Asterisk, а также URL и пароль в [asterisk]
+gateway-check-srtp-ok = модуль работает
+gateway-check-srtp-missing = модуль не запущен; установите его и добавьте в modules.conf
+gateway-check-endpoint-ok = использует WebRTC и вызывает { $contact }
+gateway-check-endpoint-missing = нет конечной точки PJSIP или её AOR; выполните `quorumcall gateway setup`
+gateway-check-endpoint-mismatch = { $option } имеет значение «{ $found }» вместо «{ $expected }»; выполните `quorumcall gateway setup`
+gateway-check-sip-ok = шлюз отвечает на запросы SIP
+gateway-check-sip-down = нет ответа; запустите или перезапустите шлюз на этом хосте и просмотрите его журнал
+gateway-check-sip-foreign = порт занят другим SIP-сервером; измените `softphone.listen` и выполните `quorumcall gateway setup`
+gateway-check-media-local = принадлежит этому хосту; доступ браузеров к UDP-портам из rtp.conf не проверяется
+gateway-check-media-loopback = браузеры обычно не могут использовать loopback-адрес; укажите адрес сетевого интерфейса
+gateway-check-media-remote = не принадлежит этому хосту; за NAT перенаправьте UDP-порты из rtp.conf на Asterisk
+gateway-check-stun-ok = определяет адрес этого хоста как { $address }
+gateway-check-turn-ok = выделен ретранслятор { $address } с разрешением на доступ к медиаадресу
+gateway-check-turn-absent = TURN-сервер не указан, поэтому в сетях, блокирующих UDP, звонки работать не будут
+gateway-check-turn-credentials = учётные данные отклонены; сверьте секрет со static-auth-secret в coturn и проверьте часы на обоих хостах
+gateway-check-turn-open = сервер ретранслирует трафик без аутентификации; включите use-auth-secret в coturn
+gateway-check-turn-forbidden = сервер не ретранслирует трафик на медиаадрес; добавьте его в allowed-peer-ip в coturn
+gateway-check-server-unreachable = не удалось подключиться ({ $error }); проверьте URL, сервер и межсетевой экран
+gateway-check-server-unexpected = получен некорректный ответ STUN; проверьте порт и транспорт в URL
+gateway-check-server-rejected = сервер вернул ошибку { $code }; проверьте его журнал, квоты и порты ретрансляции

@@ -1,0 +1,31 @@
+### `quorumcall gateway check`.
+
+gateway-check-ok = гаразд
+gateway-check-warning = увага
+gateway-check-failed = помилка
+gateway-check-error = шлюз не пройшов перевірку
+gateway-check-error-cause = виявлено проблеми: { $targets }
+gateway-check-error-remedy = виконайте поради до кожної невдалої перевірки й повторіть команду
+gateway-check-not-configured = не налаштовано, перевірку пропущено
+gateway-check-ari-ok = Asterisk { $version } приймає облікові дані ARI
+gateway-check-ari-failed = запит ARI не вдався ({ $error }); перевірте, чи працює Asterisk, а також URL і пароль у [asterisk]
+gateway-check-srtp-ok = модуль працює
+gateway-check-srtp-missing = модуль не запущено; встановіть його й додайте до modules.conf
+gateway-check-endpoint-ok = використовує WebRTC і викликає { $contact }
+gateway-check-endpoint-missing = немає кінцевої точки PJSIP або її AOR; виконайте `quorumcall gateway setup`
+gateway-check-endpoint-mismatch = { $option } має значення «{ $found }» замість «{ $expected }»; виконайте `quorumcall gateway setup`
+gateway-check-sip-ok = шлюз відповідає на запити SIP
+gateway-check-sip-down = немає відповіді; запустіть або перезапустіть шлюз на цьому хості й перегляньте його журнал
+gateway-check-sip-foreign = порт зайняв інший SIP-сервер; змініть `softphone.listen` і виконайте `quorumcall gateway setup`
+gateway-check-media-local = належить цьому хосту; доступ браузерів до UDP-портів із rtp.conf не перевіряється
+gateway-check-media-loopback = браузери зазвичай не можуть використати loopback-адресу; вкажіть адресу мережевого інтерфейсу
+gateway-check-media-remote = не належить цьому хосту; за NAT перенаправте UDP-порти з rtp.conf на Asterisk
+gateway-check-stun-ok = визначає адресу цього хоста як { $address }
+gateway-check-turn-ok = виділено ретранслятор { $address } із дозволом на доступ до медіаадреси
+gateway-check-turn-absent = TURN-сервер не вказано, тому в мережах, що блокують UDP, дзвінки не працюватимуть
+gateway-check-turn-credentials = облікові дані відхилено; звірте секрет зі static-auth-secret у coturn і перевірте обидва годинники
+gateway-check-turn-open = сервер ретранслює трафік без автентифікації; увімкніть use-auth-secret у coturn
+gateway-check-turn-forbidden = сервер не ретранслює трафік на медіаадресу; додайте її до allowed-peer-ip у coturn
+gateway-check-server-unreachable = не вдалося підключитися ({ $error }); перевірте URL, сервер і брандмауер
+gateway-check-server-unexpected = отримано некоректну відповідь STUN; перевірте порт і транспорт в URL
+gateway-check-server-rejected = сервер повернув помилку { $code }; перевірте його журнал, квоти й порти ретрансляції
