@@ -13,7 +13,8 @@ const CANDIDATES_MAX: usize = 16;
 ///
 /// Browsers may hide their addresses behind mDNS names, which Asterisk cannot resolve. Host names
 /// are replaced by `client`, the page's HTTP address. If that guess is wrong, ICE still discovers
-/// the page as a peer-reflexive candidate.
+/// the page as a peer-reflexive candidate. The placeholder 0.0.0.0 is replaced too, because Asterisk
+/// interprets it as hold.
 pub(crate) fn prepare_answer(sdp: &str, client: IpAddr) -> Result<String, &'static str> {
     if sdp.len() > BYTES_MAX || sdp.lines().count() > LINES_MAX {
         return Err("exceeds 16 KiB or 200 lines");
@@ -50,7 +51,7 @@ pub(crate) fn prepare_answer(sdp: &str, client: IpAddr) -> Result<String, &'stat
 }
 
 fn is_address(text: &str) -> bool {
-    text.parse::<IpAddr>().is_ok()
+    text.parse::<IpAddr>().is_ok_and(|address| !address.is_unspecified())
 }
 
 /// Returns the candidate with a numeric address, or `None` if Asterisk cannot use it.
@@ -84,15 +85,18 @@ pub(crate) mod tests {
 
     pub const CLIENT: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 7));
     pub const SDP: &str = "v=0\r\no=- 1 2 IN IP4 127.0.0.1\r\ns=-\r\nt=0 0\r\n\
-        m=audio 9 UDP/TLS/RTP/SAVPF 8\r\nc=IN IP4 0.0.0.0\r\na=ice-ufrag:abcd\r\n\
+        m=audio 9 UDP/TLS/RTP/SAVPF 8\r\nc=IN IP4 192.0.2.1\r\na=ice-ufrag:abcd\r\n\
         a=ice-pwd:efgh\r\na=fingerprint:sha-256 00:11\r\na=sendrecv\r\n";
 
     #[test]
-    fn host_names_become_client_address() {
+    fn hidden_addresses_become_client_address() {
         let with_host = |host| {
-            SDP.replace("0.0.0.0", host) + &format!("a=candidate:1 1 UDP 9 {host} 50 typ host\r\n")
+            SDP.replace("192.0.2.1", host)
+                + &format!("a=candidate:1 1 UDP 9 {host} 50 typ host\r\n")
         };
-        assert_eq!(prepare_answer(&with_host("a1.local"), CLIENT), Ok(with_host("192.0.2.7")));
+        for host in ["a1.local", "0.0.0.0"] {
+            assert_eq!(prepare_answer(&with_host(host), CLIENT), Ok(with_host("192.0.2.7")));
+        }
     }
 
     #[test]
