@@ -281,6 +281,16 @@ export type AuditPage = {
   next_cursor: string | null
 }
 
+/** The audio quality of one or more softphone calls. Packet loss is `lost` / `packets`. */
+export type CallQuality = {
+  /** Mean jitter per packet, in ms. */
+  jitter_ms: number
+  /** Number of lost packets. */
+  lost: number
+  /** Number of RTP packets expected, including lost ones. */
+  packets: number
+}
+
 /** An outbound campaign with its progress. */
 export type Campaign = {
   /** `dialling`, or the reason why not: `paused`, `ended`, `completed`, `outside-hours`, `queue-closed`, `no-trunk`, `no-agents` or `waiting`. */
@@ -364,8 +374,8 @@ export type CampaignSettings = {
   hours_from: string
   /** The end of the calling hours, at most `24:00`. */
   hours_to: string
-  /** The number of the queue's agents that stay available for inbound contacts. */
-  inbound_reserve: number
+  /** The number of the queue's agents that stay available for inbound contacts. If null, a tenth of those who also take inbound calls. */
+  inbound_reserve: number | null
   /** The disposition code with which agents mark an answering machine. */
   machine_disposition: string | null
   /** How calls start. */
@@ -404,8 +414,8 @@ export type CampaignSettingsPatch = {
   hours_from?: string
   /** The end of the calling hours, at most `24:00`. */
   hours_to?: string
-  /** The number of the queue's agents that stay available for inbound contacts. */
-  inbound_reserve?: number
+  /** The number of the queue's agents that stay available for inbound contacts. If null, a tenth of those who also take inbound calls. */
+  inbound_reserve?: number | null
   /** The disposition code with which agents mark an answering machine. */
   machine_disposition?: string | null
   /** How calls start. */
@@ -500,7 +510,7 @@ export type ClosedContact = {
   /** Number of transfers by agents. */
   transfers: number
   /** The contact's history in chronological order. Empty if it only waited in one queue until it closed. Omitted from events. */
-  way?: {
+  way?: ({
     /** Time since the contact arrived, in ms. */
     after_ms: number
     /** Agent who received the offer, or who finished wrap-up after a transfer. */
@@ -515,13 +525,15 @@ export type ClosedContact = {
     count?: number
     /** Hold time within the omitted events, for `shortened`. */
     hold_ms?: number
+    /** Audio quality of the agent's softphone, for `call-quality`. */
+    quality?: CallQuality | null
     /** Queue that the contact entered. */
     queue?: string
     /** Site where the agent was working. */
     site?: string
     /** Event type: enqueued, overflowed, transferred, offered, offer-ended, connected, held, retrieved, consulted, conferred, became-callback, hung-up, ended, wrap-up, wrapped-up, … */
     what: string
-  }[]
+  })[]
   /** Total wrap-up time of all agents. */
   wrap_up_ms: number
 }
@@ -699,7 +711,7 @@ export type Contact = {
   /** Channel on which the contact waits, if different from its own: a callback whose customer is on the line waits as `voice`. */
   waits_as?: string | null
   /** The contact's history in chronological order. Empty if it only waited in one queue until it closed. Omitted from events. */
-  way?: {
+  way?: ({
     /** Time since the contact arrived, in ms. */
     after_ms: number
     /** Agent who received the offer, or who finished wrap-up after a transfer. */
@@ -714,13 +726,15 @@ export type Contact = {
     count?: number
     /** Hold time within the omitted events, for `shortened`. */
     hold_ms?: number
+    /** Audio quality of the agent's softphone, for `call-quality`. */
+    quality?: CallQuality | null
     /** Queue that the contact entered. */
     queue?: string
     /** Site where the agent was working. */
     site?: string
     /** Event type: enqueued, overflowed, transferred, offered, offer-ended, connected, held, retrieved, consulted, conferred, became-callback, hung-up, ended, wrap-up, wrapped-up, … */
     what: string
-  }[]
+  })[]
   /** Total wrap-up time of all agents. */
   wrap_up_ms?: number
 }
@@ -1248,8 +1262,11 @@ export type DashboardAgents = {
   reset: boolean
 }
 
-/** The data of an `agents` or a `snapshot` event. */
-export type DashboardEvent = DashboardAgents | DashboardSnapshot
+/** The data of an `agents`, `snapshot` or `beat` event. */
+export type DashboardEvent = DashboardAgents | DashboardSnapshot | {
+  /** The gateway's clock. */
+  now: string | null
+}
 
 /** A node of the cluster. */
 export type DashboardNode = {
@@ -2101,7 +2118,7 @@ export type Record = {
   /** Number of transfers by agents. */
   transfers: number
   /** The contact's history in chronological order. Empty if it only waited in one queue until it closed. Omitted from events. */
-  way?: {
+  way?: ({
     /** Time since the contact arrived, in ms. */
     after_ms: number
     /** Agent who received the offer, or who finished wrap-up after a transfer. */
@@ -2116,13 +2133,15 @@ export type Record = {
     count?: number
     /** Hold time within the omitted events, for `shortened`. */
     hold_ms?: number
+    /** Audio quality of the agent's softphone, for `call-quality`. */
+    quality?: CallQuality | null
     /** Queue that the contact entered. */
     queue?: string
     /** Site where the agent was working. */
     site?: string
     /** Event type: enqueued, overflowed, transferred, offered, offer-ended, connected, held, retrieved, consulted, conferred, became-callback, hung-up, ended, wrap-up, wrapped-up, … */
     what: string
-  }[]
+  })[]
   /** Total wrap-up time of all agents. */
   wrap_up_ms: number
 }
@@ -2183,6 +2202,8 @@ export type ReportRow = {
   occupancy: number | null
   /** Outbound calls made by agents. */
   outgoing: OutgoingCounters
+  /** Audio quality of softphone calls. Omitted if there were none. */
+  quality?: CallQuality | null
   /** Time that agents spent ready. */
   ready_ms: number
   /** Repeat contact counters; null unless `repeat_days` was requested. */

@@ -241,6 +241,8 @@ pub(crate) fn never_null(schema: &mut Schema) {
         match field["type"].as_array().and_then(|types| types.first().cloned()) {
             Some(_) if name == RESOLVED => {}
             Some(known) => field["type"] = known,
+            // An optional reference to a named schema.
+            None if field.get("anyOf").is_some() => {}
             None => always.push(name.clone()),
         }
     }
