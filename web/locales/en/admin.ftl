@@ -121,6 +121,7 @@ admin-level-of-queue = Priority: { $name }
 admin-level-of-skill = Level: { $name }
 admin-channels = Channels
 admin-phone = Phone extension
+admin-softphone = Takes calls in the browser (softphone)
 admin-chats = Concurrent chats
 admin-scope = Scope
 admin-scope-hint = Limits the roles to these teams, queues and sites. If all are empty, the roles cover the whole centre.

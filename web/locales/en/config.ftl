@@ -92,6 +92,7 @@ config-field-phone = Phone
 config-field-queues = Queues
 config-field-roles = Roles
 config-field-site = Site
+config-field-softphone = Softphone
 config-field-strategy = Agent selection
 config-field-target-percent = Service level target
 config-field-target-within = Answered within

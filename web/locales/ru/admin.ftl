@@ -122,6 +122,7 @@ admin-level-of-queue = Приоритет: { $name }
 admin-level-of-skill = Уровень: { $name }
 admin-channels = Каналы
 admin-phone = Внутренний номер
+admin-softphone = Принимает звонки в браузере (софтфон)
 admin-chats = Одновременных чатов
 admin-scope = Область доступа
 admin-scope-hint = Ограничивает роли этими командами, очередями и площадками. Если списки пусты, роли действуют на весь центр.

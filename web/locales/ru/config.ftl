@@ -92,6 +92,7 @@ config-field-phone = Телефон
 config-field-queues = Очереди
 config-field-roles = Роли
 config-field-site = Площадка
+config-field-softphone = Софтфон
 config-field-strategy = Выбор оператора
 config-field-target-percent = Целевой уровень сервиса
 config-field-target-within = Порог ответа

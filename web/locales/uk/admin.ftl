@@ -122,6 +122,7 @@ admin-level-of-queue = Пріоритет: { $name }
 admin-level-of-skill = Рівень: { $name }
 admin-channels = Канали
 admin-phone = Внутрішній номер
+admin-softphone = Приймає дзвінки у браузері (софтфон)
 admin-chats = Одночасних чатів
 admin-scope = Область доступу
 admin-scope-hint = Обмежує ролі цими командами, чергами й майданчиками. Якщо списки порожні, ролі діють на весь центр.

@@ -92,6 +92,7 @@ config-field-phone = Телефон
 config-field-queues = Черги
 config-field-roles = Ролі
 config-field-site = Майданчик
+config-field-softphone = Софтфон
 config-field-strategy = Вибір оператора
 config-field-target-percent = Цільовий рівень сервісу
 config-field-target-within = Поріг відповіді

@@ -73,6 +73,13 @@ test('an edit keeps the fields that the form lacks', () => {
   assert.equal(entry.wrap_up, '30s')
 })
 
+test('a softphone replaces the desk phone', () => {
+  const [{entry}] = edit(anna, draft => Object.assign(draft, {softphone: true}))
+  assert.deepEqual([entry.softphone, entry.phone], [true, undefined])
+  const [{entry: back}] = edit({...anna, agent: entry}, draft => Object.assign(draft, {softphone: false, phone: '7'}))
+  assert.deepEqual([back.softphone, back.phone], [undefined, '7'])
+})
+
 test('a new skill is created only if it is still assigned', () => {
   const saved = draftOf(anna, 'kyiv')
   const draft = {...saved, newSkills: {welsh: 'Welsh', dutch: 'Dutch'}, skills: {welsh: 5}}

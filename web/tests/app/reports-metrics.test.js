@@ -35,6 +35,12 @@ test('totals compute ratios from the counters', () => {
   assert.deepEqual(figures(sums, 'offered', 'service-level', 'repeats', 'fcr'), ['4,500', '77.8%', '6', '75.0%'])
 })
 
+test('call quality is weighted by packets', () => {
+  const calls = (packets, lost, jitter_ms) => row(1, 1, {quality: {packets, lost, jitter_ms}})
+  const {sums} = totalOf([calls(900, 0, 2), calls(100, 25, 42), row(1, 1)])
+  assert.deepEqual(figures(sums, 'packet-loss', 'jitter'), ['2.5%', '6'])
+})
+
 test('an empty comparison period has counts of zero and no ratios', () => {
   assert.deepEqual(figures(row(5, 5).earlier, 'offered', 'service-level', 'asa'), ['0', '–', '–'])
   assert.equal(describeChange(metric('offered'), 5, 0), null)

@@ -7,6 +7,7 @@ import {
   formatDateTime,
   formatDuration,
   formatNumber,
+  formatPercent,
   formatPhone,
   formatTime,
   joinParts,
@@ -37,6 +38,7 @@ const EVENT_GLYPHS = {
   consulted: ['consult', 'violet'],
   conferred: ['conference', 'violet'],
   'became-callback': ['callback', 'teal'],
+  'call-quality': ['headset', 'neutral'],
   'hung-up': ['phone-end', 'neutral'],
   ended: ['phone-end', 'neutral'],
   stranded: ['alert', 'bad'],
@@ -54,7 +56,7 @@ export function timelineOf(record, directory) {
     history[0]?.what === 'enqueued'
       ? history
       : [{after_ms: 0, what: 'enqueued', queue: history.length ? undefined : record.queue}, ...history]
-  const entries = events.map(({after_ms, what, queue, agent, site, cause, contact, count}) => ({
+  const entries = events.map(({after_ms, what, queue, agent, site, cause, contact, count, quality}) => ({
     what,
     at: arrived + after_ms,
     related: contact,
@@ -64,6 +66,8 @@ export function timelineOf(record, directory) {
       directory.name('site', site),
       cause && describeCode('cause', cause),
       count && formatNumber(count),
+      quality &&
+        t('contacts-quality', {loss: formatPercent(quality.lost / quality.packets, 1), jitter: quality.jitter_ms}),
     ]),
   }))
   return [...entries, {what: 'closed', at: closed, related: undefined, detail: describeCode('outcome', record.outcome)}]

@@ -91,6 +91,20 @@ const METRICS = [
     countedAs: 'handled',
     value: sums => ratio(add(sums, 'handling_ms'), add(sums, 'handling_ms', 'available_ms')),
   },
+  {
+    id: 'packet-loss',
+    unit: 'percent',
+    countedAs: 'answered',
+    better: -1,
+    value: sums => ratio(add(sums, 'packets_lost'), add(sums, 'packets')),
+  },
+  {
+    id: 'jitter',
+    unit: 'count',
+    countedAs: 'answered',
+    better: -1,
+    value: sums => ratio(add(sums, 'jitter_sum_ms'), add(sums, 'packets')),
+  },
 ]
 const BY_ID = Object.fromEntries(METRICS.map(metric => [metric.id, metric]))
 
@@ -122,14 +136,18 @@ export const totalOf = rows => ({sums: total(rows.map(row => row.sums)), earlier
 
 /** @param {ReportRow} row @param {Reason[]} reasons */
 function sumsOf(
-  {contacts, repeats, outgoing, not_ready_ms, ready_ms, unreachable_ms, handling_ms, available_ms},
+  {contacts, repeats, outgoing, quality, not_ready_ms, ready_ms, unreachable_ms, handling_ms, available_ms},
   reasons,
 ) {
   const notReady = Object.entries(not_ready_ms).map(([reason, ms]) => ({
     [isBreak(reason, reasons) ? 'breaks_ms' : 'not_ready_ms']: ms,
   }))
   const outbound = {calls: outgoing.calls, reached: outgoing.reached, outbound_talk_ms: outgoing.talk_ms}
-  return total([contacts, repeats ?? {}, outbound, {ready_ms, unreachable_ms, handling_ms, available_ms}, ...notReady])
+  const audio = quality
+    ? {packets: quality.packets, packets_lost: quality.lost, jitter_sum_ms: quality.jitter_ms * quality.packets}
+    : {}
+  const times = {ready_ms, unreachable_ms, handling_ms, available_ms}
+  return total([contacts, repeats ?? {}, outbound, audio, times, ...notReady])
 }
 
 /** @param {ReportRow} row @param {Reason[]} reasons @returns {Row} */

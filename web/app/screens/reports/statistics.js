@@ -27,6 +27,7 @@ const LAYOUTS = {
   states: {tiles: [...STATE_PARTS, 'occupancy'], columns: ['at-work', ...STATE_PARTS]},
 }
 const OUTBOUND_COLUMNS = ['dialled', 'reached', 'outbound-talk']
+const QUALITY_COLUMNS = ['packet-loss', 'jitter']
 
 /** @returns {import('./table.js').Column} */
 const stateBarColumn = () => ({
@@ -60,6 +61,7 @@ export async function statisticsView(report) {
   const hasOutbound = subject !== 'states' && (total.sums.calls || total.earlier.calls)
   const hasRepeats = 'repeats' in total.sums
   const ids = [...LAYOUTS[subject].columns, ...(hasOutbound ? OUTBOUND_COLUMNS : [])]
+  if (subject !== 'states' && (total.sums.packets || total.earlier.packets)) ids.push(...QUALITY_COLUMNS)
   const metrics = ids.filter(id => hasRepeats || (id !== 'repeats' && id !== 'fcr')).map(metric)
   const table = reportTable(report, linesOf(report, rows), metrics, subject === 'states' ? [stateBarColumn()] : [])
   const comparison =

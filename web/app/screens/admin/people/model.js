@@ -17,6 +17,7 @@
  * @property {Levels} [skills]
  * @property {string[]} [teams]
  * @property {string | {name: string, site?: string}} [phone]
+ * @property {boolean} [softphone]
  * @property {Levels} [capacity]
  */
 
@@ -38,6 +39,7 @@
  * @property {boolean} isAgent
  * @property {string} site
  * @property {string} phone
+ * @property {boolean} softphone
  * @property {number} chats
  * @property {Levels} queues
  * @property {Levels} skills
@@ -127,6 +129,7 @@ export function draftOf(person, defaultSite) {
     isAgent: !person || Boolean(agent),
     site: agent?.home_site ?? defaultSite,
     phone: typeof phone === 'object' ? phone.name : (phone ?? ''),
+    softphone: Boolean(agent?.softphone),
     chats: agent?.capacity?.chat ?? CHATS_DEFAULT,
     queues: {...agent?.queues},
     skills: {...agent?.skills},
@@ -159,7 +162,9 @@ function agentOf(draft, old) {
   const {id, name, site, queues, skills} = draft
   /** @type {AgentEntry} */
   const agent = {...old, id, name, home_site: site, queues, skills, teams: idsOf(draft.teams)}
-  if (!draft.phone) delete agent.phone
+  if (draft.softphone) agent.softphone = true
+  else delete agent.softphone
+  if (!draft.phone || draft.softphone) delete agent.phone
   else if (typeof old?.phone === 'object') agent.phone = {...old.phone, name: draft.phone}
   else agent.phone = draft.phone
   if (draft.chats !== (old?.capacity?.chat ?? CHATS_DEFAULT)) {

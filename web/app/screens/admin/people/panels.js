@@ -72,9 +72,21 @@ export function profilePanel({draft, saved, isNew, config, user, onChange}) {
     label: t('admin-phone'),
     name: 'phone',
     value: draft.phone,
+    disabled: draft.softphone,
     autocomplete: 'off',
     oninput: withControl(({value}) => {
       draft.phone = value.trim()
+    }),
+  })
+  const softphone = h('input', {
+    class: 'switch',
+    type: 'checkbox',
+    role: 'switch',
+    name: 'softphone',
+    checked: draft.softphone,
+    oninput: withControl(({checked}) => {
+      draft.softphone = checked
+      phone.querySelector('input')?.toggleAttribute('disabled', checked)
     }),
   })
   const chats = field({
@@ -118,6 +130,7 @@ export function profilePanel({draft, saved, isNew, config, user, onChange}) {
       {class: 'form-section'},
       h('h3', null, t('admin-channels')),
       h('div', {class: 'field-pair'}, phone, chats),
+      h('label', {class: 'row'}, softphone, t('admin-softphone')),
     ),
   )
 
