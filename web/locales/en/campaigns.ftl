@@ -80,6 +80,7 @@ campaigns-abandon-limit = Abandonment limit (%)
 campaigns-abandon-limit-hint = Of each day’s answered calls.
 campaigns-abandon-prompt = Abandonment prompt
 campaigns-abandon-prompt-hint = Names your company if no agent is available.
+campaigns-reserve-automatic = Automatic
 campaigns-inbound-reserve = Agents reserved for inbound
 campaigns-consent = Basis of consent
 campaigns-consent-hint = Recorded with each call, unless its row has a “consent” value.

@@ -80,6 +80,7 @@ campaigns-abandon-limit = Лимит сброшенных (%)
 campaigns-abandon-limit-hint = От отвеченных звонков за день.
 campaigns-abandon-prompt = Аудио для сброшенных
 campaigns-abandon-prompt-hint = Называет вашу компанию, если нет свободного оператора.
+campaigns-reserve-automatic = Автоматически
 campaigns-inbound-reserve = Резерв операторов для входящих
 campaigns-consent = Основание согласия
 campaigns-consent-hint = Сохраняется с каждым звонком, если в строке нет значения «consent».

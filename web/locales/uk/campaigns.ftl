@@ -80,6 +80,7 @@ campaigns-abandon-limit = Ліміт скинутих (%)
 campaigns-abandon-limit-hint = Від дзвінків із відповіддю за день.
 campaigns-abandon-prompt = Аудіо для скинутих
 campaigns-abandon-prompt-hint = Називає вашу компанію, якщо немає вільного оператора.
+campaigns-reserve-automatic = Автоматично
 campaigns-inbound-reserve = Резерв операторів для вхідних
 campaigns-consent = Підстава згоди
 campaigns-consent-hint = Зберігається з кожним дзвінком, якщо в рядку немає значення «consent».

@@ -51,7 +51,7 @@ pub(crate) fn setting_options(settings: &CampaignSettings) -> [(&'static str, St
         ("conversion", settings.conversion_dispositions.join(",")),
         ("abandon-limit", format!("{}%", f64::from(settings.abandon_limit_permille) / 10.0)),
         ("abandon-prompt", settings.abandon_prompt().to_owned()),
-        ("inbound-reserve", settings.inbound_reserve.to_string()),
+        ("inbound-reserve", settings.inbound_reserve.map_or("auto".into(), |n| n.to_string())),
         ("consent", settings.consent().to_owned()),
     ]
 }

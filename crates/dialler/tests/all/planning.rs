@@ -53,6 +53,22 @@ fn rows_are_called_in_their_own_hours() {
     }
 }
 
+#[test]
+fn automatic_reserve_follows_inbound_traffic() {
+    let settings = CampaignSettings { attempts: 1, ..settings(DialMode::Progressive) };
+    let mut sim = Simulation::new(1, 20, settings, &list(10));
+    let available = |sim: &Simulation| sim.centre.campaign_staffing(sim.campaign()).available;
+    sim.run(Millis::minutes(15));
+    assert_eq!(available(&sim), 20, "outbound calls need no reserve");
+    sim.inbound_per_hour = 200.0;
+    sim.run(Millis::minutes(2));
+    sim.inbound_per_hour = 0.0;
+    sim.run(Millis::minutes(15));
+    assert_eq!(available(&sim), 18);
+    sim.run(Millis::minutes(15));
+    assert_eq!(available(&sim), 20);
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: 10, rng_seed: RngSeed::Fixed(1), ..Default::default() })]
 
@@ -81,8 +97,9 @@ fn measure_pacing() {
     const DAYS: u64 = 10;
     let (rows, shift) = (list(16_000), Millis::hours(8));
     // A reserve of all 20 agents gives the service level without a campaign.
-    let blended = [20, 0, 1, 2].map(|reserve| (Predictive, 0.3, 200.0, reserve));
-    let dedicated = [(Progressive, 0.3, 0.0, 0), (Predictive, 0.3, 0.0, 0)];
+    let blended =
+        [Some(20), Some(0), Some(1), None].map(|reserve| (Predictive, 0.3, 200.0, reserve));
+    let dedicated = [(Progressive, 0.3, 0.0, None), (Predictive, 0.3, 0.0, None)];
     for (mode, answer_rate, inbound_per_hour, inbound_reserve) in
         dedicated.into_iter().chain(blended)
     {
@@ -103,7 +120,7 @@ fn measure_pacing() {
         }
         let in_target = waits.iter().filter(|wait| **wait <= Millis::seconds(20)).count();
         println!(
-            "{mode:?}, {inbound_per_hour} inbound/h, reserve {inbound_reserve}: outbound occupancy {:.1} %, abandoned {:.2} %, service level {:.1} %",
+            "{mode:?}, {inbound_per_hour} inbound/h, reserve {inbound_reserve:?}: outbound occupancy {:.1} %, abandoned {:.2} %, service level {:.1} %",
             100.0 * handle_ms as f64 / (20 * DAYS * shift.0) as f64,
             100.0 * f64::from(abandoned) / f64::from(answered),
             100.0 * in_target as f64 / waits.len() as f64,

@@ -98,7 +98,7 @@ export function settingsFields(settings, directory, prompts) {
       ),
       modeChoices(settings.mode, onMode),
       predictive,
-      number('inbound_reserve', t('campaigns-inbound-reserve'), {min: 0, max: 100_000}),
+      number('inbound_reserve', t('campaigns-inbound-reserve'), {min: 0, max: 100_000, required: false, placeholder: t('campaigns-reserve-automatic')}),
       input('consent', t('campaigns-consent'), {required: false, hint: t('campaigns-consent-hint')}),
     ),
     formSection(
@@ -163,7 +163,6 @@ export function readSettings(form, createdAt) {
     'retry_no_answer_minutes',
     'retry_busy_minutes',
     'retry_machine_minutes',
-    'inbound_reserve',
   ]
   const texts = ['queue', 'mode', 'hours_from', 'machine_disposition', 'consent']
   const isPredictive = text('mode') === 'predictive'
@@ -171,6 +170,7 @@ export function readSettings(form, createdAt) {
     ...Object.fromEntries(numbers.map(name => [name, Number(text(name))])),
     ...Object.fromEntries(texts.map(name => [name, text(name) || null])),
     caller_id: callerId,
+    inbound_reserve: text('inbound_reserve') ? Number(text('inbound_reserve')) : null,
     time_zone: text('time_zone') || undefined,
     weekdays: data.getAll('weekdays').map(Number),
     hours_to: hoursTo,

@@ -71,9 +71,10 @@ pub(super) struct SettingsArgs {
     /// Prompt that an abandoned call hears; required in predictive mode.
     #[arg(long, value_name = "PROMPT")]
     abandon_prompt: Option<String>,
-    /// Number of the queue's agents to keep available for inbound contacts. Initially 0.
-    #[arg(long, value_name = "N")]
-    inbound_reserve: Option<u32>,
+    /// Number of the queue's agents to keep available for inbound contacts. Initially `auto`: a
+    /// tenth of those who also take inbound calls.
+    #[arg(long, value_name = "N", value_parser = parse_reserve)]
+    inbound_reserve: Option<InboundReserve>,
     /// Basis of consent for rows without their own, up to 200 bytes.
     #[arg(long, value_name = "TEXT")]
     consent: Option<String>,
@@ -146,6 +147,16 @@ impl SettingsArgs {
 pub(super) fn invalid(why: &str) -> Failure {
     let (what, remedy) = (tr!("campaign-settings-invalid"), tr!("campaign-settings-remedy"));
     Failure::new(ErrorCode::InvalidArgument, what, sanitise(why), remedy)
+}
+
+/// A number of agents, or `None` for `auto`.
+type InboundReserve = Option<u32>;
+
+fn parse_reserve(text: &str) -> Result<InboundReserve, String> {
+    match text.eq_ignore_ascii_case("auto") {
+        true => Ok(None),
+        false => text.parse().map(Some).map_err(|_| tr!("campaign-expected-reserve").into()),
+    }
 }
 
 fn parse_caller_id(text: &str) -> Result<String, String> {

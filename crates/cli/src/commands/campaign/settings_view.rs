@@ -38,7 +38,10 @@ impl SettingsView {
             (tr!("campaign-fact-conversion-codes"), it.conversion_dispositions.join(", ")),
             (tr!("campaign-fact-limit"), self.abandon_limit()),
             (tr!("campaign-fact-prompt"), it.abandon_prompt().into()),
-            (tr!("campaign-fact-reserve"), it.inbound_reserve.to_string()),
+            (
+                tr!("campaign-fact-reserve"),
+                it.inbound_reserve.map_or("auto".into(), |n| n.to_string()),
+            ),
             (tr!("campaign-fact-consent"), it.consent().into()),
         ]
     }

@@ -51,8 +51,9 @@ pub(super) struct CampaignSettings {
     abandon_limit_permille: u32,
     /// The prompt that an abandoned call hears. Required in predictive mode.
     abandon_prompt: Option<String>,
-    /// The number of the queue's agents that stay available for inbound contacts.
-    inbound_reserve: u32,
+    /// The number of the queue's agents that stay available for inbound contacts. If null, a tenth
+    /// of those who also take inbound calls.
+    inbound_reserve: Option<u32>,
     /// The basis of consent for rows without a `consent` value; at most 200 bytes.
     consent: Option<String>,
 }
