@@ -26,6 +26,9 @@ log:
 
 clusterDomain: cluster.local
 
+# An existing service account for all pods. Its token is not mounted.
+serviceAccountName: default
+
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 65532
@@ -46,6 +49,7 @@ node:
   service:
     type: LoadBalancer
     annotations: {}
+    loadBalancerClass: ""
     loadBalancerSourceRanges: []
   storage:
     size: 20Gi
@@ -63,6 +67,7 @@ node:
   resources:
     requests: {cpu: "2", memory: 1Gi}
   podAnnotations: {}
+  podLabels: {}
   # affinity, nodeSelector, priorityClassName, tolerations and topologySpreadConstraints, as in a pod.
   scheduling: {}
 
@@ -82,6 +87,7 @@ gateway:
   service:
     type: ClusterIP
     annotations: {}
+    loadBalancerClass: ""
     loadBalancerSourceRanges: []
   # Routes the host of `url`. Needs trustedProxies.
   ingress:
@@ -96,6 +102,7 @@ gateway:
   resources:
     requests: {cpu: 250m, memory: 256Mi}
   podAnnotations: {}
+  podLabels: {}
   scheduling: {}
 
 # Encrypted backups of the whole cluster, and their restore check.
@@ -118,6 +125,7 @@ backup:
   resources:
     requests: {cpu: 250m, memory: 1Gi}
   podAnnotations: {}
+  podLabels: {}
   scheduling: {}
 
 restore:

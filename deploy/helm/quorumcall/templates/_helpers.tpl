@@ -27,6 +27,9 @@ app.kubernetes.io/component: {{ last . }}
 {{- define "quorumcall.podMetadata" -}}
 labels:
   {{- include "quorumcall.labels" . | nindent 2 }}
+  {{- with (get (first .).Values (last .)).podLabels }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
 {{- with (get (first .).Values (last .)).podAnnotations }}
 annotations:
   {{- toYaml . | nindent 2 }}
@@ -36,6 +39,7 @@ annotations:
 {{- define "quorumcall.podSpec" -}}
 {{- $values := (first .).Values -}}
 {{- $scheduling := (get $values (last .)).scheduling -}}
+serviceAccountName: {{ quote $values.serviceAccountName }}
 automountServiceAccountToken: false
 {{- /* A Service named quorumcall-node would inject QUORUMCALL_NODE_* variables. */}}
 enableServiceLinks: false
@@ -109,6 +113,9 @@ readinessProbe:
 type: {{ .type }}
 {{- if eq .type "LoadBalancer" }}
 externalTrafficPolicy: Local
+{{- with .loadBalancerClass }}
+loadBalancerClass: {{ quote . }}
+{{- end }}
 {{- with .loadBalancerSourceRanges }}
 loadBalancerSourceRanges: {{ toJson . }}
 {{- end }}
