@@ -162,9 +162,18 @@ pub fn run(arguments: Vec<OsString>, out: &mut impl Write, err: &mut impl Write)
     admin_tui::register_explainer(explain::explanation);
     cli::register_codes(explain::error_codes);
     i18n::set_language_from_args(&arguments);
-    let program = match parse(arguments) {
+    let program = match parse(arguments.clone()) {
         Ok(program) => program,
-        Err(error) => return cli::print_usage(&error, out, err),
+        Err(error) => {
+            if arguments.windows(2).any(|pair| pair == ["gateway", "run"])
+                && let Some(event) = node::program::json_usage_error(&error, &arguments)
+            {
+                // Fails only if stderr is closed. The exit code still reports the failure.
+                let _ = writeln!(err, "{event}");
+                return ExitCode::from(2);
+            }
+            return cli::print_usage(&error, out, err);
+        }
     };
     program.options.set_process_language();
     let Command::Ssh(SshVerb::Enter { ticket, socket }) = &program.command else {

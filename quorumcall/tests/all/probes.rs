@@ -196,3 +196,14 @@ fn invalid_variable_is_named_in_a_json_error() {
         assert!(error.contains(&format!("__{key}")) && !error.contains("hunter2"), "{error}");
     }
 }
+
+#[test]
+fn usage_error_follows_the_log_format() {
+    for program in ["node", "gateway"] {
+        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_quorumcall"));
+        command.args([program, "run", "--confg"]).env("QUORUMCALL_LOG_FORMAT", "json");
+        let output = command.output().expect("the process runs");
+        assert_eq!(output.status.code(), Some(2));
+        assert!(json(text(&output.stderr))["fields"]["message"].to_string().contains("--confg"));
+    }
+}
