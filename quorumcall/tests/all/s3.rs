@@ -159,7 +159,7 @@ fn only_verified_uploads_expire_backups() {
     upload.kill().unwrap();
     upload.wait().unwrap();
     stalled.unwrap();
-    assert_fails(save().env("AWS_SECRET_ACCESS_KEY", "wrong"), "E-OBJECT-STORAGE");
+    assert_fails(save().env("AWS_SECRET_ACCESS_KEY", "wrong"), "SignatureDoesNotMatch:");
     assert_fails(save().env("AWS_ACCESS_KEY_ID", "key\n"), "AWS_ACCESS_KEY_ID has an invalid");
     assert_fails(save().env_remove("AWS_ACCESS_KEY_ID"), "no credentials");
     assert_fails(save().env_remove("AWS_ALLOW_HTTP"), "AWS_ALLOW_HTTP=true");

@@ -143,10 +143,15 @@ fn check_settings(builder: &AmazonS3Builder) -> Result<(), String> {
     }
 }
 
-/// Formats an error with its root cause, such as a refused connection or an untrusted certificate.
+/// Formats the server's error code and message, or else the error with its root cause, such as a
+/// refused connection or an untrusted certificate.
 fn describe(error: &object_store::Error) -> String {
     let root = std::iter::successors(error.source(), |&cause| cause.source()).last();
     let text = error.to_string().replace('\n', " ");
+    let element = |tag: &str| text.split_once(tag)?.1.split('<').next();
+    if let (Some(code), Some(message)) = (element("<Code>"), element("<Message>")) {
+        return format!("{code}: {message}");
+    }
     match root.map(ToString::to_string).filter(|root| !text.contains(root)) {
         Some(root) => format!("{text}: {root}"),
         None => text,
