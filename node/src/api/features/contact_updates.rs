@@ -1,8 +1,9 @@
 //! The `ContactUpdates` service: changes that integrations make to contacts.
 
+use std::sync::Arc;
+
 use acd::codec::submission_from_stored;
 use acd::command::{Command, ContactCommand};
-use acd::ids::ContactId;
 use acd::record::ContactRecord;
 use acd::rejection::Rejection;
 use acd::text::{Label, Notes};
@@ -43,23 +44,29 @@ pub(super) const SECTIONS: &[SessionSection] = &[];
 pub(super) const GAUGES: &[StateGauge] = &[];
 
 pub(super) fn add_to<RT: AsyncRuntime>(routes: Routes, context: &ServiceContext<RT>) -> Routes {
-    let server = ContactUpdatesServer::from_arc(context.administration.clone());
+    let service = ContactUpdatesService { administration: context.administration.clone() };
+    let server = ContactUpdatesServer::new(service);
     routes.add_service(server.max_decoding_message_size(MESSAGE_BYTES_MAX))
 }
 
+struct ContactUpdatesService<RT: AsyncRuntime> {
+    administration: Arc<AdministrationService<RT>>,
+}
+
 #[tonic::async_trait]
-impl<RT: AsyncRuntime> ContactUpdates for AdministrationService<RT> {
+impl<RT: AsyncRuntime> ContactUpdates for ContactUpdatesService<RT> {
     async fn update(&self, request: Request<wire::Update>) -> Result<Response<Answer>, Status> {
-        Ok(self.intake.submit(submission(request, wire::Command::Update)?).await)
+        Ok(self.administration.intake.submit(submission(request, wire::Command::Update)?).await)
     }
 
     async fn discard(&self, request: Request<wire::Discard>) -> Result<Response<Answer>, Status> {
-        Ok(self.intake.submit(submission(request, wire::Command::Discard)?).await)
+        Ok(self.administration.intake.submit(submission(request, wire::Command::Discard)?).await)
     }
 
     /// The state forgets a contact soon after it closes, so this node checks a closed contact's
     /// existence, owner and earlier amendments in the records.
     async fn annotate(&self, request: Request<wire::Annotate>) -> Result<Response<Answer>, Status> {
+        let AdministrationService { intake, node, state, records, .. } = &*self.administration;
         let caller = authenticated_caller(&request)?;
         let mut submission =
             match submission_from_stored(submission(request, wire::Command::Annotate)?) {
@@ -67,16 +74,16 @@ impl<RT: AsyncRuntime> ContactUpdates for AdministrationService<RT> {
                 Err(why) => return Ok(rejection_response(&why)),
             };
         // Catch up first, because the contact may have just arrived, closed or been erased.
-        if let Some(answer) = self.check_still_admitted(&caller).await? {
+        if let Some(answer) = self.administration.check_still_admitted(&caller).await? {
             return Ok(Response::new(answer_to_wire(answer)));
         }
         if let Command::Contact(ContactCommand::Annotate { contact, notes, disposition, resolved }) =
             &mut submission.command
-            && !self.is_live_contact(contact)
+            && state.view().centre().contact(contact).is_none()
         {
-            let erased = ErasedCustomers::by(self.state.view().centre());
-            let is_gateway = self.intake.is_gateway(&caller.principal);
-            let (records, state, id) = (self.records.clone(), self.state.clone(), contact.clone());
+            let erased = ErasedCustomers::by(state.view().centre());
+            let is_gateway = intake.is_gateway(&caller.principal);
+            let (records, state, id) = (records.clone(), state.clone(), contact.clone());
             let find = move || {
                 let is_own =
                     |record: &ContactRecord| is_gateway || record.ingress == caller.principal;
@@ -90,7 +97,7 @@ impl<RT: AsyncRuntime> ContactUpdates for AdministrationService<RT> {
             let Some((record, amendments)) = found.latest() else {
                 let why = Rejection::Unknown { kind: "contact", id: contact.as_str().to_owned() };
                 let may_be_on_peer =
-                    found.is_incomplete(None) && not_found_message(&self.node, "").is_none();
+                    found.is_incomplete(None) && not_found_message(node, "").is_none();
                 return Ok(match may_be_on_peer {
                     true => retry_later_response(TRY_ANOTHER_NODE),
                     false => rejection_response(&why),
@@ -100,13 +107,7 @@ impl<RT: AsyncRuntime> ContactUpdates for AdministrationService<RT> {
                 return Ok(rejection_response(&why));
             }
         }
-        Ok(self.intake.submit_decoded(&submission).await)
-    }
-}
-
-impl<RT: AsyncRuntime> AdministrationService<RT> {
-    fn is_live_contact(&self, id: &ContactId) -> bool {
-        self.state.view().centre().contact(id).is_some()
+        Ok(intake.submit_decoded(&submission).await)
     }
 }
 
