@@ -1,14 +1,52 @@
 //! Runs the HTTP API's contract tests, which are in `tests/contract`, against a real gateway.
 
-use std::fs;
-use std::process::Command;
+use std::io::Write;
+use std::process::{Command, Stdio};
+use std::sync::Mutex;
+use std::{fs, thread};
 
+use serde_json::{Value, json};
 use test_support::{ClusterPermit, require_cached};
 
-use crate::http::{Gateway, bootstrap_for_http};
+use crate::http::{Gateway, HttpResponse, bootstrap_for_http};
 use crate::world::{reserve_address, text};
 
 const DIR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/contract");
+
+/// Responses that are checked against the OpenAPI document when the log is dropped.
+#[derive(Default)]
+pub struct ResponseLog(Mutex<Vec<Value>>);
+
+impl ResponseLog {
+    /// Records the response to `request`, and returns its body if that is JSON.
+    pub fn record(&self, request: &str, response: HttpResponse) -> Value {
+        let (status, content_type) = (response.status, response.headers["content-type"].clone());
+        let body = if content_type.ends_with("json") { response.json() } else { Value::Null };
+        // The web app's private routes are not in the document.
+        if request.contains(" /v1/") {
+            self.0.lock().expect("not poisoned").push(json!({
+                "request": request, "status": status, "content_type": content_type, "body": body,
+            }));
+        }
+        body
+    }
+}
+
+impl Drop for ResponseLog {
+    fn drop(&mut self) {
+        let responses = self.0.get_mut().expect("not poisoned");
+        if responses.is_empty() || thread::panicking() {
+            return;
+        }
+        let mut python = Command::new(require_cached("venv/bin/python"));
+        python.arg(format!("{DIR}/conformance.py")).stdin(Stdio::piped()).stderr(Stdio::piped());
+        let mut python = python.spawn().expect("Python starts");
+        let input = format!("[{},{}]", http_api::openapi(), json!(responses));
+        python.stdin.take().expect("piped").write_all(input.as_bytes()).expect("Python reads");
+        let output = python.wait_with_output().expect("Python exits");
+        assert!(output.status.success(), "{}", text(&output.stderr));
+    }
+}
 
 /// Runs the Python test module `module` against a new single-node cluster and its gateway.
 fn run_contract_tests(module: &str) {

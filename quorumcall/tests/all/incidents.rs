@@ -7,6 +7,7 @@ use acd::ids::PrincipalId;
 use serde_json::json;
 use test_support::ClusterPermit;
 
+use crate::api_contract::ResponseLog;
 use crate::http::Gateway;
 use crate::sites::{bootstrap_three_sites, text};
 use crate::world::{World, expect_success, json as parsed, reserve_address};
@@ -63,7 +64,8 @@ fn site_loss_has_notes_and_a_post_mortem() {
     let id = id.to_string();
     assert_eq!([&oleh, &oleh, &vera].map(|key| add_note(key, &id)), [204, 204, 403]);
     assert_eq!(add_note(&oleh, "999"), 404);
-    let get = |key: &str| gateway.request(key.trim(), "GET /v1/incidents/last", "", "").json();
+    let (responses, last) = (ResponseLog::default(), "GET /v1/incidents/last");
+    let get = |key: &str| responses.record(last, gateway.request(key.trim(), last, "", ""));
     let scoped = get(&vera);
     assert_eq!((&scoped["notes"], &scoped["changes"]), (&json!([]), &json!([])));
     assert!(scoped["analysis"].is_null() && get(&oleh)["analysis"].is_object(), "{scoped}");

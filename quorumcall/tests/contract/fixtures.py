@@ -11,7 +11,8 @@ from queue import Queue
 from threading import Thread
 from typing import Any
 
-from gateway import integration, user
+from conformance import check_response
+from gateway import DOCUMENT, integration, user
 
 # Values of path parameters that exist after `populate`.
 IDS = {
@@ -74,7 +75,8 @@ def webhook(status: int = 204) -> Iterator[Queue[Any]]:
         Thread(target=server.serve_forever, daemon=True).start()
         url = f"http://127.0.0.1:{server.server_port}/"
         settings = {"url": url, "addresses": ["127.0.0.1"], "events": ["contact.offered"]}
-        integration("setup").send("PUT", "/v1/webhooks/crm", settings)
+        created = integration("setup").send("PUT", "/v1/webhooks/crm", settings)
+        check_response(DOCUMENT, "PUT /v1/webhooks/crm", 201, "application/json", created)
         try:
             yield attempts
         finally:

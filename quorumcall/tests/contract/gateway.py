@@ -12,7 +12,8 @@ from pathlib import Path
 from typing import Any
 
 import httpx
-from jsonschema import Draft202012Validator
+
+from conformance import validate
 
 URL = os.environ["GATEWAY_URL"]
 TIMEOUT_S = 120
@@ -107,14 +108,9 @@ def caller_of(operation: dict[str, Any]) -> Caller:
     return integration("crm" if operation["path"].startswith("/v1/contacts") else "setup")
 
 
-def validate(value: Any, schema: dict[str, Any]) -> None:
-    """Checks a value against a schema of the document, which must also name all of its top-level fields."""
-    schema = {**schema, "unevaluatedProperties": False, "components": DOCUMENT["components"]}
-    Draft202012Validator(schema).validate(value)
-
-
 def validate_event(event: Any) -> None:
-    validate(event, {"$ref": DOCUMENT["components"]["schemas"]["Event"]["discriminator"]["mapping"][event["type"]]})
+    variants = DOCUMENT["components"]["schemas"]["Event"]["discriminator"]["mapping"]
+    validate(DOCUMENT, event, {"$ref": variants[event["type"]]})
 
 
 def run(directory: Path, *command: str | Path) -> str:

@@ -12,10 +12,11 @@ from tempfile import TemporaryDirectory
 from typing import Any
 from unittest import TestCase
 
+from conformance import validate
 from fixtures import IDS, offer, populate, tone, webhook
-from gateway import DOCUMENT, OPERATIONS, STREAMS, URL, caller_of, integration, run, validate
+from gateway import DOCUMENT, OPERATIONS, STREAMS, URL, caller_of, integration, run
 
-# The objects of these reads need a PBX, an outage or a particular audit entry.
+# The objects of these reads need a PBX, an outage or a particular audit entry. Their own tests use conformance.py.
 WITHOUT_FIXTURE = {"getVoicemailAudio", "getIncident", "previewUndo"}
 READS = [it for it in OPERATIONS if it["method"] == "get" and it["operationId"] not in STREAMS | WITHOUT_FIXTURE]
 
@@ -51,7 +52,7 @@ class ClientTests(TestCase):
                 response = call(operation["operationId"], **arguments)
                 self.assertIsNotNone(response.parsed)
                 if content := operation["responses"]["200"]["content"].get("application/json"):
-                    validate(json.loads(response.content), content["schema"])
+                    validate(DOCUMENT, json.loads(response.content), content["schema"])
                     for fraction in re.findall(rb'T\d\d:\d\d:\d\d([.\d]*)Z"', response.content):
                         self.assertEqual(len(fraction), len(".000"))
 

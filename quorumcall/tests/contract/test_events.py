@@ -5,6 +5,7 @@ from threading import Semaphore
 from typing import Any
 from unittest import TestCase
 
+from conformance import validate
 from fixtures import enqueue, offer, webhook, withdraw
 from gateway import DOCUMENT, TIMEOUT_S, integration, user, validate_event
 
@@ -17,6 +18,10 @@ crm = integration("crm")
 
 def position() -> str:
     return str(crm.send("GET", "/v1/queues")["last_event_id"])
+
+
+def order_of(event_id: str) -> list[int]:
+    return [int(number) for number in event_id.split("-")[:2]]
 
 
 def ids(page: Any) -> list[str]:
@@ -59,6 +64,34 @@ class EventTests(TestCase):
                 else:
                     live.remove(event["subject"])
             self.assertEqual(sorted(live), expected)
+
+    def test_paged_state_then_changes_has_no_gap_or_duplicate(self) -> None:
+        contacts = [f"paged-{number}" for number in range(4)]
+        for contact in contacts:
+            enqueue(contact, "sales")
+            self.addCleanup(withdraw, contact)
+        pages = []
+        for page in crm.pages("/v1/contacts", text="paged-", order="created", limit=2):
+            pages.append(page)
+            for contact in contacts:
+                crm.send("PATCH", f"/v1/contacts/{contact}", {"priority": len(pages)})
+        enqueue("after-pages", "sales")
+        read_at = {contact: order_of(page["last_event_id"]) for page in pages for contact in ids(page)}
+        priorities = {it["contact"]: [it["priority"]] for page in pages for it in page["contacts"]}
+        since = min((page["last_event_id"] for page in pages), key=order_of)
+        kinds = "contact.priority-changed,contact.enqueued"
+        for event in crm.events_until("contact.enqueued", "after-pages", since=since, type=kinds)[:-1]:
+            if order_of(event["id"]) > read_at[event["subject"]]:
+                priorities[event["subject"]].append(event["data"]["to"])
+        self.assertEqual(list(priorities.values()), [[0, 1, 2], [0, 1, 2], [1, 2], [1, 2]])
+
+    def test_dashboard_stream_matches_its_schema(self) -> None:
+        with user("olena").stream("/v1/dashboard") as messages:
+            for message in messages:
+                validate(DOCUMENT, message, {"$ref": "#/components/schemas/DashboardEvent"})
+                if "queues" in message:
+                    return
+        self.fail("the stream ended without a snapshot")
 
     def test_pages_survive_changes_to_the_list(self) -> None:
         for order in ["queue", "created"]:
@@ -131,6 +164,10 @@ class EventTests(TestCase):
             crm.send("GET", "/v1/customers/c-18/contacts")["contacts"][0],
         ]:
             self.assertEqual({name: contact[name] for name in record}, record)
+
+    def test_invalid_body_names_its_field(self) -> None:
+        problem = crm.http.patch("/v1/contacts/any", json={"attributes": {"topic": 7}}).json()
+        self.assertIn("attributes.topic: invalid type", problem["detail"])
 
     def test_examples_match_their_schemas(self) -> None:
         schemas = DOCUMENT["components"]["schemas"]

@@ -14,7 +14,7 @@ from unittest import TestCase
 from fixtures import IDS, populate
 from gateway import DOCUMENT, OPERATIONS, STREAMS, URL, caller_of, integration, run, user
 
-# These operations can store a URL, which the gateway would then call.
+# These operations can store a URL, which the gateway would then call. Their own tests use conformance.py.
 WITH_URLS = {"putWebhook", "saveWebhook", "planConfiguration", "applyConfiguration", "undoAction"}
 # Valid values of request fields, without which few changes would succeed.
 BODY_VALUES = {"queue": "sales", "site": "kyiv", "number": "+380440000003", "reason": "test"}

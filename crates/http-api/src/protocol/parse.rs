@@ -54,9 +54,13 @@ pub(crate) fn parse_time(text: &str) -> Result<u64, Problem> {
     Ok(u64::try_from(at.as_millisecond()).unwrap_or(0))
 }
 
-/// Parses a JSON request body.
+/// Parses a JSON request body. The problem for an invalid value names its field.
 pub(crate) fn parse_json<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
-    serde_json::from_slice(body).map_err(|error| Problem::bad_request(error.to_string()))
+    let mut json = serde_json::Deserializer::from_slice(body);
+    let value = serde_path_to_error::deserialize(&mut json)
+        .map_err(|error| Problem::bad_request(error.to_string()))?;
+    json.end().map_err(|error| Problem::bad_request(error.to_string()))?;
+    Ok(value)
 }
 
 /// Reads a request body within the size and time limits, and strips any byte-order mark.

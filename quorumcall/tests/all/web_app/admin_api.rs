@@ -7,6 +7,7 @@ use test_support::ClusterPermit;
 
 use super::fixture::WebFixture;
 use super::pbx::MockPbx;
+use crate::api_contract::ResponseLog;
 use crate::http::{HttpResponse, send};
 use crate::receiver::start_receiver;
 use crate::world::{TEST_TIMEOUT, json as parsed};
@@ -18,6 +19,7 @@ const ANNA: &str = "/v1/admin/accounts/anna";
 pub(super) struct Session<'a> {
     centre: &'a WebFixture,
     cookie: String,
+    responses: ResponseLog,
 }
 
 impl<'a> Session<'a> {
@@ -30,9 +32,10 @@ impl<'a> Session<'a> {
     fn accept(centre: &'a WebFixture, link: &str) -> Option<Self> {
         let invitation = link.strip_prefix("/#welcome=").expect("an invitation link");
         let body = json!({ "invitation": invitation, "password": PASSWORD });
-        let response = Self { centre, cookie: String::new() }.send("POST /seat/welcome", "", &body);
+        let anonymous = Self { centre, cookie: String::new(), responses: ResponseLog::default() };
+        let response = anonymous.send("POST /seat/welcome", "", &body);
         let (cookie, _) = response.headers.get("set-cookie")?.split_once(';')?;
-        Some(Self { centre, cookie: cookie.to_owned() })
+        Some(Self { cookie: cookie.to_owned(), ..anonymous })
     }
 
     pub(super) fn send(&self, request: &str, headers: &str, body: &Value) -> HttpResponse {
@@ -48,7 +51,7 @@ impl<'a> Session<'a> {
     #[track_caller]
     fn expect(&self, status: u16, request: &str, body: &Value) -> Value {
         let response = self.send(request, "", body);
-        let (actual, body) = (response.status, response.json());
+        let (actual, body) = (response.status, self.responses.record(request, response));
         assert_eq!(actual, status, "{request}: {body}");
         body
     }
@@ -243,7 +246,9 @@ fn audit_log_pages_backwards_and_undo_keeps_later_changes() {
     lead.post(409, &path, &undo(3));
     viewer.post(403, &path, &undo(2));
     for _retry in 0..2 {
-        let done = lead.send(&format!("POST {path}"), "Idempotency-Key: 1\r\n", &undo(2)).json();
+        let request = format!("POST {path}");
+        let response = lead.send(&request, "Idempotency-Key: 1\r\n", &undo(2));
+        let done = lead.responses.record(&request, response);
         assert_eq!(done, json!({ "undone": 2, "rejections": [] }));
     }
     lead.post(409, &path, &undo(2));

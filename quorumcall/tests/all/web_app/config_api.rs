@@ -40,6 +40,7 @@ fn web_edits_and_the_file_agree() {
     assert_eq!(invalid["errors"][0]["field"], "holidays");
     let holiday = edit(1, json!(["2099-01-01"]));
     let fields = json!([{ "field": "holidays", "before": null, "after": "2099-01-01" }]);
+    assert_eq!(user.post(200, "/v1/config/plan", &holiday)["changes"][0]["fields"], fields);
     assert_eq!(user.post(200, "/v1/config/apply", &holiday)["changes"][0]["fields"], fields);
     assert_eq!(user.post(200, "/v1/config/apply", &holiday)["changes"], json!([]), "a retry");
     assert_eq!(user.post(409, "/v1/config/apply", &edit(1, json!([])))["code"], "stale-revision");

@@ -9,6 +9,7 @@ use proto::api::v1::DeliverVoicemailRequest;
 use test_support::ClusterPermit;
 use tokio::runtime::Runtime;
 
+use super::admin_api::Session;
 use super::agent::answer;
 use super::axe::assert_accessible;
 use super::fixture::WebFixture;
@@ -82,4 +83,6 @@ fn only_the_assigned_agent_plays_a_voicemail_and_calls_back() {
         assert!(started.elapsed() < TEST_TIMEOUT, "playback is not audited");
         test_support::back_off(started);
     }
+    // A session checks its responses against the OpenAPI document.
+    Session::of(&centre, "iryna").get("/v1/contacts/vm-1/voicemail");
 }

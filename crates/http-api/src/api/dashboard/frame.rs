@@ -20,19 +20,24 @@ const AGENTS_PER_EVENT: usize = 100;
 /// A node counts as up if it has responded within this time. Peers are polled every second.
 const NODE_SILENCE_MS: u64 = 3_000;
 
-/// The data of an `agents` or a `snapshot` event.
+/// The data of an `agents`, `snapshot` or `beat` event.
 #[derive(Serialize, JsonSchema)]
 #[serde(untagged)]
 pub(super) enum DashboardEvent {
     Agents(DashboardAgents),
     Snapshot(Box<DashboardSnapshot>),
+    Beat {
+        /// The gateway's clock.
+        now: Option<Time>,
+    },
 }
 
 impl DashboardEvent {
-    fn encode(&self) -> Bytes {
+    pub(super) fn encode(&self) -> Bytes {
         let name = match self {
             Self::Agents(_) => "agents",
             Self::Snapshot(_) => "snapshot",
+            Self::Beat { .. } => "beat",
         };
         // Cannot fail: all keys are strings.
         let data = serde_json::to_string(self).unwrap_or_default();

@@ -21,7 +21,6 @@ use futures::stream;
 use hyper::Response;
 use hyper::body::Bytes;
 use proto::api::v1 as api;
-use serde_json::json;
 use tokio::sync::mpsc;
 use tokio::time::{MissedTickBehavior, interval, sleep_until};
 
@@ -80,10 +79,7 @@ async fn open(
     Ok(event_stream(stream::unfold((updates, beats), |(mut updates, mut beats)| async move {
         let event = tokio::select! {
             update = updates.recv() => update?,
-            _ = beats.tick() => {
-                let beat = json!({ "now": format_time(now_ms()) });
-                Bytes::from(format!("event: beat\ndata: {beat}\n\n"))
-            }
+            _ = beats.tick() => DashboardEvent::Beat { now: format_time(now_ms()) }.encode(),
         };
         Some((event, (updates, beats)))
     })))
