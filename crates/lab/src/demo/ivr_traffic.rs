@@ -126,7 +126,7 @@ mod tests {
 
     #[test]
     fn callers_are_queued_contained_or_abandon() {
-        let (flow, mut rng) = (Arc::new(initial_flow()), Rng::new(7, RNG_STREAM));
+        let (flow, mut rng) = (Arc::new(initial_flow(false)), Rng::new(7, RNG_STREAM));
         let id = ContactId::new("c").expect("a valid id");
         let sessions: Vec<_> =
             (0..1_000).map(|_| walk(flow.clone(), id.clone(), &mut rng)).collect();

@@ -21,7 +21,7 @@ use super::ivr_traffic;
 use super::progress::{Progress, output_failure};
 use super::report::{DemoReport, ReportInputs};
 use super::scenario::args::{DemoArgs, SiteTarget};
-use super::scenario::{campaign, flow};
+use super::scenario::{campaign, flow, headset};
 use super::status_line::status_text;
 use super::telephony::Telephony;
 use super::tracking::failover::ScheduledAction;
@@ -97,6 +97,9 @@ impl DemoRun<'_> {
         let terms = floor.shared.terms();
         floor.start_arrivals();
         tokio::spawn(ivr_traffic::run(badges.clone(), self.args.seed, floor.phase()));
+        if let Some(pbx) = self.telephony.pbx() {
+            pbx.start_echo_caller(floor.client.clone(), floor.phase());
+        }
         let started = Instant::now();
         let (faults, keys) = mpsc::unbounded_channel();
         let (story_writer, narration) = watch::channel(None);
@@ -213,7 +216,13 @@ impl DemoRun<'_> {
             .await
             .map_err(|error| not_open(&error))?;
         let what = tr!("demo-configure-failed");
-        flow::install(&floor.client)
+        let pbx = self.telephony.pbx();
+        if pbx.is_some() {
+            headset::install(&floor.client, now)
+                .await
+                .map_err(|error| not_open(&FloorError::Client { what, error }))?;
+        }
+        flow::install(&floor.client, pbx.is_some())
             .await
             .map_err(|error| not_open(&FloorError::Client { what, error }))?;
         campaign::install(&floor.client, agents, now)
@@ -221,7 +230,8 @@ impl DemoRun<'_> {
             .map_err(|error| not_open(&FloorError::Client { what, error }))?;
         progress.say(tr!("demo-progress-logins"));
         let client = floor.client.clone();
-        let pages = WebApp::open(self.dir.path(), &identities.gateway_file, &client, now, notice);
+        let pages =
+            WebApp::open(self.dir.path(), &identities.gateway_file, &client, now, notice, pbx);
         let (connected, pages) = tokio::join!(floor.connect(identities, agents, seed), pages);
         connected.map_err(|error| not_open(&error))?;
         Ok(pages)

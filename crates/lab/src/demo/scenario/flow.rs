@@ -24,18 +24,21 @@ const PROMPTS: [(&str, &[u8]); 10] = [
     ("your-order", include_bytes!("prompts/your-order.ogg")),
 ];
 
-/// Returns the flow as it is before the user edits it.
-pub(crate) fn initial_flow() -> Flow {
+/// Returns the flow as it is before the user edits it. Voicemails go to a queue of the user, which
+/// depends on whether the demo has a PBX.
+pub(crate) fn initial_flow(has_pbx: bool) -> Flow {
+    let queue = if has_pbx { super::headset::QUEUE } else { "support" };
+    let flow = include_str!("flow.toml").replace("{user_queue}", queue);
     // The parser checks the flow's references to queues.
-    let text = concat!(include_str!("centre.toml"), include_str!("flow.toml"));
-    let file = CentreFile::parse(text).expect("the built-in file is valid");
+    let text = [include_str!("centre.toml"), include_str!("headset.toml"), &flow].concat();
+    let file = CentreFile::parse(&text).expect("the built-in file is valid");
     file.flows[0].to_object().expect("the built-in flow is valid")
 }
 
 /// Uploads the prompts and creates the flow. The queues must exist.
-pub(crate) async fn install(client: &Client) -> Result<(), ClientError> {
+pub(crate) async fn install(client: &Client, has_pbx: bool) -> Result<(), ClientError> {
     try_join_all(PROMPTS.map(|(id, file)| upload_prompt(client, id, file))).await?;
-    let object = Object::from(initial_flow());
+    let object = Object::from(initial_flow(has_pbx));
     let put = Put { rules: CLUSTER_VERSION_MAX, object, expected: None };
     client.administer(&Command::Config(ConfigCommand::Put(put)), REASON).await.map(drop)
 }

@@ -4,6 +4,7 @@ pub(super) mod args;
 pub(super) mod campaign;
 pub(super) mod conclusions;
 pub(super) mod flow;
+pub(super) mod headset;
 pub(super) mod plan;
 pub(super) mod rng;
 pub(super) mod surge;

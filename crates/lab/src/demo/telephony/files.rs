@@ -2,7 +2,7 @@
 
 use std::fs::{self, DirBuilder};
 use std::io;
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
 
@@ -23,6 +23,10 @@ const ETC_TEMPLATES: [(&str, &str); 9] = [
     ("rtp.conf", include_str!("etc/rtp.conf")),
 ];
 
+/// The softphones' endpoint, whose example addresses serve as placeholders.
+const SOFTPHONE_SAMPLE: &str =
+    include_str!("../../../../../deploy/asterisk/pjsip-quorumcall-softphone.conf");
+
 /// Asterisk's listen addresses and the connector's password.
 #[derive(Clone, Debug)]
 pub(super) struct AsteriskAccess {
@@ -30,6 +34,10 @@ pub(super) struct AsteriskAccess {
     pub sip: SocketAddr,
     /// The ARI address for the connector.
     pub ari: SocketAddr,
+    /// The SIP address of the gateway that answers for the softphone.
+    pub softphone: SocketAddr,
+    /// The address for the softphone's audio.
+    pub media: IpAddr,
     /// The connector's password.
     pub password: String,
 }
@@ -37,12 +45,18 @@ pub(super) struct AsteriskAccess {
 /// Writes Asterisk's files into a new directory that only this user can read.
 pub(super) fn write(dir: &Path, access: &AsteriskAccess) -> io::Result<()> {
     DirBuilder::new().mode(0o700).create(dir)?;
-    for name in ["etc", "lib", "lib/recording", "log", "music", "run"] {
+    for name in ["etc", "lib", "lib/outgoing", "lib/recording", "log", "music", "run"] {
         fs::create_dir(dir.join(name))?;
     }
     for (name, text) in ETC_TEMPLATES {
         fs::write(dir.join("etc").join(name), fill(text, dir, access))?;
     }
+    // Without a transport, Asterisk resolves the host name for each call, which stalls offline.
+    let endpoint = SOFTPHONE_SAMPLE
+        .replace("type = endpoint\n", "type = endpoint\ntransport = udp\n")
+        .replace("192.0.2.10", &access.media.to_string())
+        .replace("127.0.0.1:5070", &access.softphone.to_string());
+    fs::write(dir.join("etc/pjsip-quorumcall-softphone.conf"), endpoint)?;
     fs::write(dir.join("music/tune.sln"), tune::generate_sln())
 }
 
@@ -80,6 +94,8 @@ mod tests {
         AsteriskAccess {
             sip: "192.0.2.7:15060".parse().expect("a valid address"),
             ari: "127.0.0.1:40123".parse().expect("a valid address"),
+            softphone: "192.0.2.7:40124".parse().expect("a valid address"),
+            media: [192, 0, 2, 7].into(),
             password: "secret".into(),
         }
     }

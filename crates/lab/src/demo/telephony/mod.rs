@@ -2,13 +2,15 @@
 //!
 //! ```text
 //!  any SIP phone ── sip:600@… ──▶ Asterisk ◀── ARI ──▶ quorumcall gateway run ◀── streams ──▶ cluster
-//!                                    └─ the agents' phones: an extension that talks
+//!                                    ├─ the agents' phones: an extension that talks
+//!                                    └─ the user's softphone, through the web app's gateway
 //! ```
 //!
 //! The installed Asterisk is started as the current user with its own files. Any instance already
 //! running, and its ports, are left alone. Both processes are [guarded](crate::local::guard), so they exit
 //! with the demo.
 
+mod echo_caller;
 mod files;
 mod installed;
 mod tune;
@@ -20,11 +22,14 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use cli::{ErrorCode, Failure};
+use client::Client;
 use i18n::tr;
 use tokio::net::UdpSocket;
+use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 
 use self::files::AsteriskAccess;
+use super::tracking::shared_state::Phase;
 use crate::local::guard::GuardedChild;
 use crate::local::{Port, bind_any};
 
@@ -100,7 +105,7 @@ impl Telephony {
 impl Pbx {
     async fn start(program: &Path, dir: &Path, host: IpAddr) -> io::Result<Self> {
         let home = std::path::absolute(dir)?;
-        let access = allocate_access(host)?;
+        let access = allocate_access(host, media_address(host))?;
         files::write(&home.join(DIR), &access)?;
         let config = home.join(DIR).join("etc/asterisk.conf");
         let args = [OsStr::new("-f"), OsStr::new("-C"), config.as_os_str()];
@@ -124,6 +129,17 @@ impl Pbx {
         format!("sip:{NUMBER}@{}", self.access.sip)
     }
 
+    /// Returns the `[softphone]` table for the web app's gateway.
+    pub fn softphone_config(&self) -> String {
+        let AsteriskAccess { media, softphone, .. } = self.access;
+        format!("[softphone]\nmedia_address = \"{media}\"\nlisten = \"{softphone}\"\n")
+    }
+
+    /// Starts calling the user whenever they are available, until the demo closes.
+    pub fn start_echo_caller(&self, client: Client, phase: watch::Receiver<Phase>) {
+        tokio::spawn(echo_caller::run(self.home.join(DIR).join("lib"), client, phase));
+    }
+
     /// Starts this binary as the connector with `identity`, after which agents answer calls.
     pub fn start_connector(&self, identity: &Path) -> Result<GuardedChild, Failure> {
         let start = || {
@@ -136,8 +152,20 @@ impl Pbx {
     }
 }
 
+/// Returns the address for the softphone's audio. ICE avoids loopback, so a loopback `host` is
+/// replaced by the source address of the default route, if there is one.
+fn media_address(host: IpAddr) -> IpAddr {
+    let default_source = || {
+        let socket = std::net::UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0)).ok()?;
+        // This selects a route and sends nothing. The address is reserved for documentation.
+        socket.connect((Ipv4Addr::new(203, 0, 113, 1), 9)).ok()?;
+        Some(socket.local_addr().ok()?.ip())
+    };
+    if host.is_loopback() { default_source().unwrap_or(host) } else { host }
+}
+
 /// Picks free ports on `host` and a new connector password for the demo's Asterisk.
-fn allocate_access(host: IpAddr) -> io::Result<AsteriskAccess> {
+fn allocate_access(host: IpAddr, media: IpAddr) -> io::Result<AsteriskAccess> {
     let free = |port| {
         let udp = std::net::UdpSocket::bind((host, port))?;
         let address = udp.local_addr()?;
@@ -146,7 +174,9 @@ fn allocate_access(host: IpAddr) -> io::Result<AsteriskAccess> {
     // A port that is free for UDP may be taken for TCP.
     let sip = free(SIP_PORT).or_else(|_| bind_any(free))?;
     let ari = Port::reserve()?.address;
-    Ok(AsteriskAccess { sip, ari, password: format!("{:032x}", rand::random::<u128>()) })
+    let softphone = std::net::UdpSocket::bind((host, 0))?.local_addr()?;
+    let password = format!("{:032x}", rand::random::<u128>());
+    Ok(AsteriskAccess { sip, ari, softphone, media, password })
 }
 
 /// Returns whether a SIP server responds at this address.
@@ -184,10 +214,10 @@ mod tests {
     #[tokio::test]
     async fn sip_probe_detects_server_on_allocated_port() {
         let host = IpAddr::from(Ipv4Addr::LOCALHOST);
-        let first = allocate_access(host).expect("free ports");
+        let first = allocate_access(host, host).expect("free ports");
         assert!(!sip_responds(first.sip).await);
         let phone = UdpSocket::bind(first.sip).await.expect("the port is free");
-        let other = allocate_access(host).expect("free ports");
+        let other = allocate_access(host, host).expect("free ports");
         assert_ne!((first.sip, first.password), (other.sip, other.password));
         tokio::spawn(async move {
             loop {

@@ -26,6 +26,7 @@ use tokio::time::{sleep, timeout};
 
 use self::sign_in_proxy::SignInProxy;
 use super::scenario::plan::{SITES, USER_AGENT_ID};
+use super::telephony::Pbx;
 use crate::local::Port;
 use crate::local::guard::GuardedChild;
 
@@ -51,23 +52,27 @@ struct WebAppHandles {
 impl WebApp {
     /// Starts the web app on a gateway with `identity`. `client` must have the admin role.
     /// `notice` is shown on every screen, and is the last status line. Without one, the screens
-    /// say only that the traffic is accelerated.
+    /// say only that the traffic is accelerated. With a `pbx`, the web app has a softphone.
     pub async fn open(
         dir: &Path,
         identity: &Path,
         client: &Client,
         now: LogTime,
         notice: Option<String>,
+        pbx: Option<&Pbx>,
     ) -> Self {
         let shown = notice.as_deref().unwrap_or(tr!("demo-pace-notice"));
-        let mut app = match serve(dir, identity, client, now, shown).await {
+        let mut app = match serve(dir, identity, client, now, shown, pbx).await {
             Ok((address, sandbox_lines, serving)) => {
                 let wall = format!("{address}/wall");
-                let status_lines = vec![
+                let mut status_lines = vec![
                     tr!("demo-web-app-link", address),
                     tr!("demo-admin-link", address = format!("{address}/admin")),
                     tr!("demo-wallboard-link", address = wall),
                 ];
+                if pbx.is_some() {
+                    status_lines.insert(1, tr!("demo-softphone-hint").to_owned());
+                }
                 Self { status_lines, sandbox_lines, _serving: Some(serving) }
             }
             Err(why) => {
@@ -88,13 +93,15 @@ async fn serve(
     client: &Client,
     now: LogTime,
     notice: &str,
+    pbx: Option<&Pbx>,
 ) -> io::Result<(String, Vec<String>, WebAppHandles)> {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?;
     let port = Port::reserve()?;
     let gateway = port.address;
     let proxy = SignInProxy::new(listener.local_addr()?, gateway, &invite(client, now).await?);
     let log = dir.join("pages.log");
-    let text = config(&std::path::absolute(identity)?, gateway, proxy.address(), notice);
+    let mut text = config(&std::path::absolute(identity)?, gateway, proxy.address(), notice);
+    text.extend(pbx.map(Pbx::softphone_config));
     let mut process =
         GuardedChild::start_gateway(&identity.with_file_name("pages.toml"), &text, &log)?;
     let sandbox_lines = sandbox::open(client, gateway).await?;
