@@ -180,6 +180,15 @@ impl Config {
         )
     }
 
+    /// Adds the endpoint of the browser softphones. Browsers send audio to `media_address`, and the
+    /// gateway listens for SIP at `gateway`.
+    pub fn softphones(self, media_address: IpAddr, gateway: SocketAddr) -> Self {
+        let sample = include_str!("../../../deploy/asterisk/pjsip-quorumcall-softphone.conf");
+        self.append("pjsip.conf", sample)
+            .substitute("pjsip.conf", "192.0.2.10", &media_address.to_string())
+            .substitute("pjsip.conf", "127.0.0.1:5070", &gateway.to_string())
+    }
+
     /// Routes `number` to `queue`. By default, 600 routes to `support` and 601 to `sales`.
     pub fn queue(self, number: &str, queue: &str) -> Self {
         let line = format!(
@@ -487,6 +496,30 @@ impl Asterisk {
                 Command::new("kill").args(["-s", signal, &process.id().to_string()]).status();
             assert!(sent.is_ok_and(|status| status.success()), "failed to send signal {signal}");
         }
+    }
+
+    /// Measures Asterisk's CPU usage for `period`, as a fraction of one core. Threads that exit
+    /// meanwhile are not counted.
+    ///
+    /// # Panics
+    ///
+    /// Panics if Asterisk is not running.
+    pub fn cpu_usage(&self, period: Duration) -> f64 {
+        let id = self.process.as_ref().expect("Asterisk is running").id();
+        // The process's own counters have a resolution of only 10 ms.
+        let nanos_by_thread = || -> BTreeMap<_, u64> {
+            let threads = fs::read_dir(format!("/proc/{id}/task")).expect("Asterisk is running");
+            let nanos = threads.flatten().filter_map(|thread| {
+                let counters = fs::read_to_string(thread.path().join("schedstat")).ok()?;
+                Some((thread.file_name(), counters.split(' ').next()?.parse().ok()?))
+            });
+            nanos.collect()
+        };
+        let before = nanos_by_thread();
+        thread::sleep(period);
+        let used = nanos_by_thread().into_iter();
+        let used = used.map(|(thread, nanos)| nanos - before.get(&thread).unwrap_or(&0));
+        Duration::from_nanos(used.sum()).div_duration_f64(period)
     }
 
     /// Switches on an agent phone that was added with [`Config::phone`].

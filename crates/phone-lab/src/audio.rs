@@ -157,6 +157,37 @@ pub(crate) struct RtpStream {
     /// Pending DTMF digits, current one first, each with its duration in packets.
     pending_dtmf: VecDeque<(u8, u16)>,
     dtmf_step: u16,
+    pub silence_meter: Option<SilenceMeter>,
+}
+
+/// Adds up the interruptions of one voice in a stream.
+pub(crate) struct SilenceMeter {
+    tones: Tones,
+    last_heard_at: Instant,
+    past_gaps: Duration,
+}
+
+impl SilenceMeter {
+    /// The shortest gap that counts as an interruption rather than as jitter.
+    const GAP_MIN: Duration = Duration::from_millis(60);
+
+    pub fn new(voice: &str) -> Self {
+        let tones = audible_tones(&voice_packet(voice).map(decode));
+        Self { tones, last_heard_at: Instant::now(), past_gaps: Duration::ZERO }
+    }
+
+    /// Returns the length of all interruptions, including one in progress.
+    pub fn total(&self) -> Duration {
+        let gap = self.last_heard_at.elapsed();
+        self.past_gaps + if gap < Self::GAP_MIN { Duration::ZERO } else { gap }
+    }
+
+    fn on_packet(&mut self, payload: &[u8; SAMPLES_PER_PACKET]) {
+        if audible_tones(&payload.map(decode)) & self.tones == self.tones {
+            self.past_gaps = self.total();
+            self.last_heard_at = Instant::now();
+        }
+    }
 }
 
 impl RtpStream {
@@ -183,6 +214,7 @@ impl RtpStream {
             timestamp: 0,
             pending_dtmf: VecDeque::new(),
             dtmf_step: 0,
+            silence_meter: None,
         }
     }
 
@@ -255,6 +287,9 @@ impl RtpStream {
                 self.recent_packets.push_front((sound, tones));
                 self.last_received_at = Instant::now();
                 self.packets_received += 1;
+                if let Some(meter) = &mut self.silence_meter {
+                    meter.on_packet(&sound);
+                }
             }
             TELEPHONE_EVENT if payload.len() >= 4 && payload[1] & 0x80 != 0 => {
                 // The end of a digit is sent several times, always with the digit's start
@@ -314,6 +349,12 @@ pub fn recorded_voices(file: &Path) -> io::Result<Vec<String>> {
     let file = fs::read(file)?;
     let (samples, _) = file.get(HEADER_BYTES..).unwrap_or_default().as_chunks::<2>();
     let samples: Vec<_> = samples.iter().copied().map(i16::from_le_bytes).collect();
+    Ok(voices_in(&samples))
+}
+
+/// Returns the sequence of voices in 8 kHz `samples`, in the form of [`recorded_voices`]. A voice
+/// must last for 60 ms.
+pub fn voices_in(samples: &[i16]) -> Vec<String> {
     let (packets, _) = samples.as_chunks();
     let detected: Vec<_> = packets.iter().map(audible_tones).collect();
     let steady = detected
@@ -321,7 +362,7 @@ pub fn recorded_voices(file: &Path) -> io::Result<Vec<String>> {
         .filter(|some| some.iter().all(|other| *other == some[0]));
     let mut steady: Vec<_> = steady.map(|some| voice_names(some[0]).join("+")).collect();
     steady.dedup();
-    Ok(steady)
+    steady
 }
 
 #[cfg(test)]

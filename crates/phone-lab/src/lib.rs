@@ -37,18 +37,21 @@
 //!   and restarted.
 //! - [`phone`]: a phone, its calls, and the voices heard on them.
 //! - [`network`]: the isolated network in which everything runs.
+//! - [`host`]: another computer in that network, such as an agent's laptop.
 
 pub mod asterisk;
 mod audio;
 mod device;
 mod dialog;
+pub mod host;
 pub mod network;
 pub mod phone;
 mod signalling;
 mod sip;
 
 pub use asterisk::{Asterisk, Config};
-pub use audio::{recorded_voices, voice_samples};
+pub use audio::{recorded_voices, voice_samples, voices_in};
+pub use host::Host;
 pub use phone::{AutoResponse, BusyLamp, Call, CallEnd, Dial, Phone};
 
 /// Runs the calling test, which starts Asterisk, in its own network namespace

@@ -10,9 +10,13 @@ use std::fs;
 use std::net::{IpAddr, SocketAddr};
 use std::process::{Command, Stdio};
 
+use test_support::ClusterPermit;
+
 /// The environment variable that tells a test process that it is already inside its own network
 /// namespace.
 const IN_NAMESPACE_ENV: &str = "QUORUMCALL_PHONE_LAB";
+/// The name prefix of the network devices that lead to [hosts](crate::Host).
+pub(crate) const HOST_LINK_PREFIX: &str = "phonelab";
 
 /// Returns a command that runs `program` in a new loopback-only network namespace.
 ///
@@ -75,12 +79,33 @@ pub fn heal() {
     nft("delete table ip lab\n");
 }
 
+/// Adds an address at which [hosts](crate::Host) can reach the test's servers.
+///
+/// # Panics
+///
+/// Panics outside a test network.
+pub fn add_address(address: IpAddr) {
+    assert_isolated();
+    run(Command::new("ip").args(["address", "replace", &address.to_string(), "dev", "lo"]));
+}
+
 fn nft(rules: &str) {
+    assert_isolated();
+    run(Command::new("nft").arg(rules));
+}
+
+/// Panics unless this process is in a test network.
+pub(crate) fn assert_isolated() {
     let devices = fs::read_to_string("/proc/self/net/dev").expect("Linux");
-    let devices: Vec<_> =
+    let mut devices: Vec<_> =
         devices.lines().filter_map(|line| Some(line.split_once(':')?.0.trim())).collect();
+    devices.retain(|device| !device.starts_with(HOST_LINK_PREFIX));
     assert_eq!(devices, ["lo"], "only a test network may be modified");
-    let done = Command::new("nft").arg(rules).output().expect("nft (Debian's nftables)");
+}
+
+/// Runs `command`, and panics if it fails.
+pub(crate) fn run(command: &mut Command) {
+    let done = command.output().unwrap_or_else(|error| panic!("{command:?}: {error}"));
     assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
 }
 
@@ -91,6 +116,21 @@ fn nft(rules: &str) {
 /// Panics if the test fails, if it cannot create a namespace, or if the closure is not defined in
 /// the test function itself.
 pub fn run_isolated<F: AsyncFnOnce()>(test: F) {
+    isolate(ClusterPermit::acquire_idle, "env", test);
+}
+
+/// Like [`run_isolated`], for a CPU-intensive test. At most two such tests run concurrently, each in
+/// its own session: Linux shares the CPU equally between sessions (see autogroups in `sched(7)`).
+///
+/// # Panics
+///
+/// Panics in the same cases as [`run_isolated`].
+pub fn run_isolated_heavy<F: AsyncFnOnce()>(test: F) {
+    isolate(ClusterPermit::acquire_loaded, "setsid", test);
+}
+
+/// Reruns the test in a new namespace, through the program `launcher`.
+fn isolate<F: AsyncFnOnce()>(acquire_permit: fn() -> ClusterPermit, launcher: &str, test: F) {
     if env::var_os(IN_NAMESPACE_ENV).is_some() {
         let runtime =
             tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build();
@@ -99,7 +139,7 @@ pub fn run_isolated<F: AsyncFnOnce()>(test: F) {
     test_support::require_root("create a network namespace");
     test_support::require_program("setpriv", "util-linux");
     test_support::require_program("ip", "iproute2");
-    let _turn = test_support::ClusterPermit::acquire_idle();
+    let _turn = acquire_permit();
     let program = env::current_exe().expect("the current executable's path");
-    test_support::rerun_test::<F>(command(program).env(IN_NAMESPACE_ENV, "1"));
+    test_support::rerun_test::<F>(command(launcher).arg(program).env(IN_NAMESPACE_ENV, "1"));
 }

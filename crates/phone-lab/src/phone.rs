@@ -7,7 +7,7 @@ use std::fmt;
 use std::net::{IpAddr, SocketAddr};
 use std::panic::Location;
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use tokio::task::JoinHandle;
 
@@ -371,6 +371,21 @@ impl Call {
     /// Mutes or unmutes the microphone, without signalling the peer.
     pub fn mute(&self, mute: bool) {
         self.device.state().stream(&self.id).expect("the call has an audio stream").is_muted = mute;
+    }
+
+    /// Starts measuring the interruptions of `voice`, for [`Self::silence`].
+    pub fn measure_silence(&self, voice: &str) {
+        let mut state = self.device.state();
+        let stream = state.stream(&self.id).expect("the call has an audio stream");
+        stream.silence_meter = Some(audio::SilenceMeter::new(voice));
+    }
+
+    /// Returns how long the voice has been inaudible since [`Self::measure_silence`]. Gaps under
+    /// 60 ms are not counted.
+    pub fn silence(&self) -> Duration {
+        let mut state = self.device.state();
+        let stream = state.stream(&self.id).expect("the call has an audio stream");
+        stream.silence_meter.as_ref().expect("the measurement has started").total()
     }
 
     /// Blind-transfers the peer to `number` and returns the response code: 202 if Asterisk accepts
