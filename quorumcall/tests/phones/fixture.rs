@@ -285,7 +285,8 @@ impl PhoneFixture {
         connector
     }
 
-    fn connector(&self, site: &str, asterisk: &Asterisk, waiting: &str) -> Connector {
+    /// Configures a site's connector without starting it.
+    pub fn connector(&self, site: &str, asterisk: &Asterisk, waiting: &str) -> Connector {
         let dir = self.cluster.dir().join(format!("pbx-{site}"));
         fs::create_dir_all(&dir).expect("writable");
         let name = format!("pbx-{site}");
@@ -526,6 +527,13 @@ impl Connector {
         command.arg(self.dir.join("gateway.toml")).stdin(Stdio::null());
         command.stdout(file.try_clone().expect("a second handle")).stderr(file);
         self.process = Some(command.spawn().expect("the process starts"));
+    }
+
+    /// Appends `settings` to the configuration, for the next start.
+    pub fn append_config(&self, settings: &str) {
+        let path = self.dir.join("gateway.toml");
+        let text = fs::read_to_string(&path).expect("a configuration");
+        fs::write(&path, text + settings).expect("writable");
     }
 
     /// Restarts the connector with `from` replaced by `to` in its configuration.

@@ -9,6 +9,7 @@ mod calls;
 mod campaigns;
 mod faults;
 mod fixture;
+mod gateway_check;
 mod load;
 #[path = "../all/receiver.rs"]
 mod receiver;
@@ -16,6 +17,7 @@ mod setup;
 #[allow(dead_code, reason = "the tests of the program need more of it")]
 #[path = "../all/sites/mod.rs"]
 mod sites;
+mod softphone;
 
 use std::time::{Duration, Instant};
 

@@ -39,7 +39,7 @@ fn row_of(call: &Call) -> usize {
 }
 
 /// Answers the next call to `customers`, and waits for the voice of `agent`.
-async fn answer_next(customers: &Phone, agent: &str) -> Call {
+pub async fn answer_next(customers: &Phone, agent: &str) -> Call {
     let call = customers.next_incoming_call().await;
     call.answer();
     call.until_hears(agent).await;
@@ -56,20 +56,20 @@ fn now_ms() -> u64 {
     Timestamp::now().as_millisecond().unsigned_abs()
 }
 
-fn rows(count: usize) -> Vec<CallListRow> {
+pub fn rows(count: usize) -> Vec<CallListRow> {
     (0..count).map(|row| CallListRow { number: number(row), ..Default::default() }).collect()
 }
 
 /// Manages the test's campaign through the client library.
-struct Supervisor(Client);
+pub struct Supervisor(Client);
 
 impl Supervisor {
-    fn of(centre: &PhoneFixture) -> Self {
+    pub fn of(centre: &PhoneFixture) -> Self {
         Self(centre.operator_client())
     }
 
     /// Starts a campaign with one attempt per row, in a time zone where it is noon.
-    async fn start_campaign(&self, mode: DialMode, rows: Vec<CallListRow>) {
+    pub async fn start_campaign(&self, mode: DialMode, rows: Vec<CallListRow>) {
         let part = self.0.ask(CallListRows { columns: Vec::new(), rows }).await.expect("uploaded");
         let asset = part.asset.expect("an asset").try_into().expect("a valid asset");
         let settings = CampaignSettings {

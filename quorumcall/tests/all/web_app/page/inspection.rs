@@ -7,7 +7,7 @@ use std::{env, thread};
 use serde_json::{Value, json};
 
 use super::Page;
-use crate::world::TEST_TIMEOUT;
+use crate::sites::TEST_TIMEOUT;
 
 /// Minimum interval between polls of a page.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -135,11 +135,8 @@ impl Page<'_> {
 
     /// Polls `probe` until it returns a value. Letting `probe` wait inside the page saves the
     /// browser most of the work.
-    pub(super) fn poll_until_some<T>(
-        &self,
-        description: &str,
-        mut probe: impl FnMut() -> Option<T>,
-    ) -> T {
+    #[track_caller]
+    pub fn poll_until_some<T>(&self, description: &str, mut probe: impl FnMut() -> Option<T>) -> T {
         let start = Instant::now();
         loop {
             let polled_at = Instant::now();

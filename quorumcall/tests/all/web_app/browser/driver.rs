@@ -16,8 +16,7 @@ use std::thread;
 use rustix::process::{Pid, Signal, kill_process_group};
 use serde_json::{Value, json};
 
-use super::hostnames::DOMAIN;
-use crate::world::{TEST_TIMEOUT, loopback_ip};
+use crate::sites::TEST_TIMEOUT;
 
 /// Name of the headless Chromium binary. It uses two thirds of the CPU time of
 /// `chromium --headless`, which keeps invisible windows.
@@ -25,9 +24,11 @@ const BROWSER_BINARY: &str = "chromium-headless-shell";
 /// Shell script that starts Chromium with DevTools on a pipe: Chromium reads commands from file
 /// descriptor 3, replies on 4, and exits when the pipe closes.
 const PIPE_WRAPPER_SCRIPT: &str = r#"exec "$0" "$@" 3<&0 4>&1 </dev/null >/dev/null"#;
-const OPTIONS: [&str; 7] = [
+const OPTIONS: [&str; 9] = [
     "--remote-debugging-pipe",
     "--mute-audio",
+    "--use-fake-device-for-media-stream",
+    "--use-fake-ui-for-media-stream",
     "--disable-gpu",
     "--disable-dev-shm-usage",
     // Do not contact external hosts.
@@ -85,18 +86,17 @@ impl Browser {
     }
 
     /// Starts a browser with a fresh profile in `dir` and a log file next to that directory.
-    pub fn start(dir: &Path, time_zone: &str) -> Self {
+    /// `command` must run `sh`, and `options` are additional Chromium flags.
+    pub fn launch(mut command: Command, dir: &Path, options: &[&str]) -> Self {
         Self::require();
         let profile = format!("--user-data-dir={}", dir.display());
-        let names = format!("--host-resolver-rules=MAP *.{DOMAIN} {}", loopback_ip());
         let log = File::create(dir.with_extension("err")).expect("writable");
-        let mut command = Command::new("sh");
-        command.args(["-c", PIPE_WRAPPER_SCRIPT, BROWSER_BINARY, &profile, &names]);
+        command.args(["-c", PIPE_WRAPPER_SCRIPT, BROWSER_BINARY, &profile]);
         if rustix::process::geteuid().is_root() {
             // Chromium does not start as root with the sandbox enabled.
             command.arg("--no-sandbox");
         }
-        command.args(OPTIONS).env("TZ", time_zone).process_group(0);
+        command.args(OPTIONS).args(options).process_group(0);
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(log);
         let mut process = command.spawn().expect("the process starts");
         let commands = Mutex::new(process.stdin.take().expect("a pipe"));
