@@ -1,5 +1,5 @@
-//! `quorumcall demo --asterisk`: a real caller reaches an agent and the IVR flow, and killing the
-//! demo leaves no processes behind.
+//! `quorumcall demo --asterisk`: a real caller reaches an agent and the IVR flow, the user takes a
+//! call in a browser, and killing the demo leaves no processes behind.
 
 use std::fs::{self, File, Permissions};
 use std::os::unix::fs::{PermissionsExt, symlink};
@@ -8,11 +8,16 @@ use std::process::{Child, Command, Stdio};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use phone_lab::{Phone, with_asterisk};
+use phone_lab::{Phone, voice_samples, with_asterisk};
 use tempfile::TempDir;
 
 use crate::fixture::poll_until;
 use crate::sites::{Operator, TEST_TIMEOUT};
+use crate::softphone::browser::Browser;
+use crate::softphone::laptop::wav_file;
+use crate::softphone::page::Page;
+use crate::softphone::tab::Tab;
+use crate::softphone::with_browsers;
 
 /// A demo process that uses the test Asterisk. Its output is printed if the test fails.
 struct Demo {
@@ -24,6 +29,11 @@ struct Demo {
 
 impl Demo {
     fn start() -> Self {
+        Self::start_with(Command::new(env!("CARGO_BIN_EXE_quorumcall")), "20")
+    }
+
+    /// Starts a demo with `agents` simulated agents. `demo` is a command that runs the binary.
+    fn start_with(mut demo: Command, agents: &str) -> Self {
         let root = test_support::cache_dir().join("asterisk");
         fs::create_dir_all(root.join("tmp")).expect("the cache is writable");
         let dir = TempDir::with_prefix_in("demo-", root.join("tmp"));
@@ -40,9 +50,8 @@ impl Demo {
         let search_path = std::env::var("PATH").expect("PATH is set");
 
         let output_file = File::create(path.join("said")).expect("writable");
-        let mut demo = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
         demo.args(["demo", "--asterisk", "--profile", "wan", "--headless", "--duration", "1h"]);
-        demo.args(["--agents", "20", "--history", "0", "--data"]);
+        demo.args(["--agents", agents, "--history", "0", "--data"]);
         demo.arg(path.join("data")).env("PATH", format!("{}:{search_path}", path.display()));
         demo.stdin(Stdio::null()).stdout(Stdio::null()).stderr(output_file);
         let process = demo.spawn().expect("the binary starts");
@@ -98,7 +107,7 @@ impl Demo {
 impl Drop for Demo {
     fn drop(&mut self) {
         if std::thread::panicking() {
-            for file in ["said", "data/gateway.log", "data/asterisk.log"] {
+            for file in ["said", "data/gateway.log", "data/pages.log", "data/asterisk.log"] {
                 let text = fs::read_to_string(self.path.join(file)).unwrap_or_default();
                 println!("-- {file}\n{text}");
             }
@@ -132,6 +141,32 @@ fn demo_agent_answers_call_and_no_process_outlives_demo() {
 }
 
 #[test]
+fn demo_user_hears_own_echo_in_browser() {
+    with_browsers(async || {
+        super::add_network_interface();
+        // Linux shares the CPU between sessions, so the browser cannot starve the nodes.
+        let mut command = Command::new("setsid");
+        command.arg(env!("CARGO_BIN_EXE_quorumcall"));
+        let mut demo = Demo::start_with(command, "2");
+        let voice = demo.path.join("voice.wav");
+        fs::write(&voice, wav_file(&voice_samples("anna", Duration::from_secs(10))))
+            .expect("writable");
+        let microphone = format!("--use-file-for-fake-audio-capture={}", voice.display());
+        let browser =
+            Browser::launch(Command::new("sh"), &demo.path.join("browser"), &[&microphone]);
+        let line = demo.wait_for_line("said", "Take calls in a browser");
+        let url = line.rsplit(' ').next().expect("a URL");
+        let tab = Tab::load(Page::open(&browser, "about:blank"), "anna", url);
+
+        tab.go_available();
+        tab.perform("Answer");
+        tab.until_hears("anna");
+        tab.perform("End call");
+        demo.wait_for_line("data/asterisk.log", "Call completed to Local/s@echo-caller");
+    });
+}
+
+#[test]
 fn demo_flow_serves_simulated_and_real_callers() {
     with_asterisk(async || {
         let mut demo = Demo::start();
@@ -159,7 +194,7 @@ fn demo_flow_serves_simulated_and_real_callers() {
         });
         call.send_dtmf("#");
         demo.wait_for_prompt("message-saved");
-        demo.operator().watch_until(&["contact", "list", "--queue", "support"], |json| {
+        demo.operator().watch_until(&["contact", "list", "--queue", "headset"], |json| {
             json["contacts"]
                 .as_array()
                 .into_iter()

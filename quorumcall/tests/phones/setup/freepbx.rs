@@ -117,7 +117,7 @@ fn set_up(asterisk: &Asterisk, options: &str) -> Output {
     run.expect("a shell")
 }
 
-fn files(dir: &Path) -> BTreeMap<String, String> {
+pub(super) fn files(dir: &Path) -> BTreeMap<String, String> {
     let files = fs::read_dir(dir).expect("a folder").flatten();
     let read = |file: fs::DirEntry| {
         let name = file.file_name().to_string_lossy().into_owned();
