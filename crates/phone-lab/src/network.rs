@@ -116,21 +116,21 @@ pub(crate) fn run(command: &mut Command) {
 /// Panics if the test fails, if it cannot create a namespace, or if the closure is not defined in
 /// the test function itself.
 pub fn run_isolated<F: AsyncFnOnce()>(test: F) {
-    isolate(ClusterPermit::acquire_idle, "env", test);
+    isolate(ClusterPermit::acquire_idle, test);
 }
 
-/// Like [`run_isolated`], for a CPU-intensive test. At most two such tests run concurrently, each in
-/// its own session: Linux shares the CPU equally between sessions (see autogroups in `sched(7)`).
+/// Like [`run_isolated`], but no other test runs concurrently. Real-time audio in a browser needs
+/// most of a small machine.
 ///
 /// # Panics
 ///
 /// Panics in the same cases as [`run_isolated`].
-pub fn run_isolated_heavy<F: AsyncFnOnce()>(test: F) {
-    isolate(ClusterPermit::acquire_loaded, "setsid", test);
+pub fn run_isolated_alone<F: AsyncFnOnce()>(test: F) {
+    isolate(ClusterPermit::acquire_exclusive, test);
 }
 
-/// Reruns the test in a new namespace, through the program `launcher`.
-fn isolate<F: AsyncFnOnce()>(acquire_permit: fn() -> ClusterPermit, launcher: &str, test: F) {
+/// Reruns the test in a new namespace.
+fn isolate<F: AsyncFnOnce()>(acquire_permit: fn() -> ClusterPermit, test: F) {
     if env::var_os(IN_NAMESPACE_ENV).is_some() {
         let runtime =
             tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build();
@@ -141,5 +141,5 @@ fn isolate<F: AsyncFnOnce()>(acquire_permit: fn() -> ClusterPermit, launcher: &s
     test_support::require_program("ip", "iproute2");
     let _turn = acquire_permit();
     let program = env::current_exe().expect("the current executable's path");
-    test_support::rerun_test::<F>(command(launcher).arg(program).env(IN_NAMESPACE_ENV, "1"));
+    test_support::rerun_test::<F>(command(program).env(IN_NAMESPACE_ENV, "1"));
 }

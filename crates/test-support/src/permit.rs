@@ -26,6 +26,11 @@ impl ClusterPermit {
         Self::acquire_capacity(1)
     }
 
+    /// Blocks until no other test cluster runs, and returns a permit that keeps it so.
+    pub fn acquire_exclusive() -> Self {
+        Self::acquire_capacity(CLUSTER_CAPACITY)
+    }
+
     fn acquire_capacity(room: usize) -> Self {
         // Poisoning is harmless: a failed test has still stopped its cluster.
         let free = AVAILABLE.lock().unwrap_or_else(PoisonError::into_inner);

@@ -13,6 +13,9 @@ use node::program::{RunOptions, end_foreground, run_in_foreground};
 
 use crate::errors;
 
+/// The file that `gateway setup` writes by default.
+const INSTALLED_CONFIG_FILE: &str = "/etc/quorumcall/gateway.toml";
+
 /// Gateway subcommands.
 #[derive(Subcommand)]
 pub enum GatewayVerb {
@@ -69,6 +72,9 @@ impl GatewayVerb {
             Self::Run { config, run } => Self::run_gateway(config, run),
             Self::Setup(args) => return args.run(output),
             Self::Check { config } => {
+                let installed = Path::new(INSTALLED_CONFIG_FILE);
+                let is_unset = config == Path::new(DEFAULT_CONFIG_FILE) && !config.exists();
+                let config = if is_unset && installed.exists() { installed } else { config };
                 return check::run(&load_config(config, tr!("gateway-check-error"))?, output);
             }
         };

@@ -68,9 +68,9 @@ roles = ["supervisor"]
 /// The name and voice of the customer.
 const CUSTOMER: &str = "ann";
 
-/// Like [`phone_lab::with_asterisk`], but at most two such tests run concurrently.
+/// Like [`phone_lab::with_asterisk`], but no other test runs concurrently.
 pub fn with_browsers<F: AsyncFnOnce()>(test: F) {
     test_support::require_cached("asterisk");
     browser::Browser::require();
-    network::run_isolated_heavy(test);
+    network::run_isolated_alone(test);
 }

@@ -122,7 +122,10 @@ function settingsFacts({settings, created_by, created_at}, directory) {
     [t('campaigns-machine-disposition'), disposition(settings.machine_disposition)],
     [t('campaigns-conversion-dispositions'), settings.conversion_dispositions.map(disposition).join(', ')],
     [t('campaigns-abandon-prompt'), settings.abandon_prompt],
-    [t('campaigns-inbound-reserve'), settings.inbound_reserve === null ? t('campaigns-reserve-automatic') : formatNumber(settings.inbound_reserve)],
+    [
+      t('campaigns-inbound-reserve'),
+      settings.inbound_reserve === null ? t('campaigns-reserve-automatic') : formatNumber(settings.inbound_reserve),
+    ],
     [t('campaigns-consent'), settings.consent],
     [t('campaigns-created'), joinParts([created_by, formatDateTime(created_at)])],
   ])

@@ -98,7 +98,12 @@ export function settingsFields(settings, directory, prompts) {
       ),
       modeChoices(settings.mode, onMode),
       predictive,
-      number('inbound_reserve', t('campaigns-inbound-reserve'), {min: 0, max: 100_000, required: false, placeholder: t('campaigns-reserve-automatic')}),
+      number('inbound_reserve', t('campaigns-inbound-reserve'), {
+        min: 0,
+        max: 100_000,
+        required: false,
+        placeholder: t('campaigns-reserve-automatic'),
+      }),
       input('consent', t('campaigns-consent'), {required: false, hint: t('campaigns-consent-hint')}),
     ),
     formSection(
