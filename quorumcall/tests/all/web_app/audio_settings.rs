@@ -75,7 +75,8 @@ fn agent_selects_audio_devices_and_needs_a_microphone_to_go_available() {
 
     page.reload();
     page.wait_for_script(IS_READY);
-    page.find("heading", "Not ready");
+    page.click("button", "Go available");
+    page.find("heading", "Available");
     page.evaluate(
         "failure = 'NotFoundError'; track.stop(); track.dispatchEvent(new Event('ended'))",
     );

@@ -132,6 +132,18 @@ fn conversation_survives_page_laptop_and_gateway_failures() {
         anna.perform("Resume");
         anna.until_talking(&call).await;
 
+        // Muting needs no gateway, and outlasts the replacement of the leg.
+        let old_legs = kyiv.softphone_legs();
+        kyiv.gateway.kill();
+        anna.perform("Mute");
+        call.until_silent().await;
+        kyiv.gateway.start();
+        poll_until("the old leg ends", || !kyiv.softphone_legs().contains(&old_legs[0]));
+        anna.until_hears(CUSTOMER);
+        assert!(call.audible_voices().await.is_empty());
+        anna.perform("Unmute");
+        until_recovered(&kyiv, &anna, &call).await;
+
         for failure in Failure::ALL {
             let silence = failure.inject(&mut kyiv, &laptop, &mut anna, &call).await;
             println!("{failure:?}: {silence:.2?} of silence");
@@ -207,5 +219,10 @@ fn agent_takes_calls_after_blocked_microphone_pbx_restart_and_long_sleep() {
         anna.wait_for_connections("");
         anna.go_available();
         anna.answer(&call).await;
+
+        // So does the loss of the agent's sign-in.
+        centre.must_succeed(&["identity", "revoke", "anna", "--yes", "--reason", "left"]);
+        call.until_hears("music").await;
+        centre.wait_for_queue_length(1);
     });
 }

@@ -39,8 +39,8 @@ const chooseTarget = async (interaction, purpose) => (await lazy.target()).choos
 
 /** Lists the controls of a conversation. They keep their places from connecting to the end. @param {Interaction} interaction */
 function controlsOf(interaction) {
-  const {contact} = interaction
-  const {state, muted, channel} = contact
+  const {contact, isMuted: muted} = interaction
+  const {state, channel} = contact
   const [enabled, isHeld, isConnected] = [isTalking(contact), state === 'held', state === 'connected']
   const isRecording = contact.recorded && !interaction.saved.isPaused
   const isCustomer = !contact.consult_of
@@ -51,7 +51,7 @@ function controlsOf(interaction) {
       label: muted ? t('agent-unmute') : t('agent-mute'),
       icon: 'mic',
       key: 'M',
-      run: () => interaction.send('mute', {muted: !muted}),
+      run: () => interaction.setMuted(!muted),
       enabled: isConnected,
       active: muted,
     },
@@ -257,7 +257,7 @@ export function callCard(workspace, interaction) {
           (interaction.saved.isPaused
             ? badge(t('agent-recording-paused'), 'neutral')
             : badge(t('agent-recording'), 'bad', {dot: true})),
-        contact.muted && badge(t('agent-muted'), 'warn'),
+        interaction.isMuted && badge(t('agent-muted'), 'warn'),
         badge(label, tone),
         stateTimer(workspace, interaction, {class: 'call__timer num'}),
       ),

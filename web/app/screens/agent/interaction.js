@@ -32,6 +32,10 @@ export class Interaction {
   crm = new CrmPop(this)
   /** Runs before the agent gives up the contact. */
   onRelease = () => {}
+  /** The call's legs on this tab's softphone. @type {import('../../softphone/leg.js').Leg[]} */
+  legs = []
+  /** Whether the softphone is muted without the cluster's confirmation. */
+  isMutedLocally = false
   #markLive = () => {}
   /** Settles when the conversation starts or the contact is gone. The cluster accepts no notes earlier. */
   #live = new Promise(resolve => {
@@ -64,6 +68,10 @@ export class Interaction {
     return this.contact.state === 'offered'
   }
 
+  get isMuted() {
+    return this.isMutedLocally || this.contact.muted
+  }
+
   get isCampaignCall() {
     const {channel, attributes, consult_of} = this.contact
     return channel === 'outgoing' && 'campaign' in attributes && 'attempt' in attributes && !consult_of
@@ -82,6 +90,7 @@ export class Interaction {
   /** @param {import('./model.js').Contact} contact */
   update(contact) {
     this.contact = contact
+    if (contact.muted) this.isMutedLocally = false
     if (this.isLive) this.#markLive()
   }
 
@@ -114,8 +123,25 @@ export class Interaction {
     }
   }
 
-  end() {
-    return this.isLive ? this.sendAfterNotes('end') : this.send('end')
+  /** A softphone mutes itself first, because its audio continues while the cluster is unreachable. @param {boolean} muted */
+  async setMuted(muted) {
+    const isLocal = this.legs.length > 0
+    this.isMutedLocally = muted && isLocal
+    try {
+      await this.send('mute', {muted})
+    } catch (error) {
+      if (!isLocal || this.contact.muted) throw error
+    }
+  }
+
+  /** Ends the contact. If the cluster is unreachable, a softphone hangs up by itself. */
+  async end() {
+    try {
+      await (this.isLive ? this.sendAfterNotes('end') : this.send('end'))
+    } catch (error) {
+      if (isOpen(error)) for (const leg of this.legs) leg.hangUp()
+      throw error
+    }
   }
 
   complete() {

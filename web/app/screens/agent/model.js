@@ -119,11 +119,15 @@ export function contactStatus({state, channel}, isPreview = false) {
   return {label: t('agent-state-connected', {medium}), tone: 'good'}
 }
 
+/** The not-ready reason of a softphone that has lost its microphone. */
+export const NO_MICROPHONE = 'no-microphone'
+
 /** Returns the label and tone of the agent's presence. @param {Presence} presence @param {Code[]} reasons */
 export function presenceStatus({state, reason, reason_kind: kind}, reasons) {
   if (state === 'ready') return {label: t('agent-available'), tone: 'good'}
   if (state === 'unreachable') return {label: t('agent-unreachable'), tone: 'bad'}
-  if (kind !== 'said' && kind !== 'supervisor') return {label: t('agent-not-ready'), tone: 'neutral'}
+  const isBreak = (kind === 'said' || kind === 'supervisor') && reason !== NO_MICROPHONE
+  if (!isBreak) return {label: t('agent-not-ready'), tone: 'neutral'}
   const code = reasons.find(({id}) => id === reason)
   return {label: code ? nameOf(code) : reason && reason !== 'break' ? reason : t('agent-break'), tone: 'warn'}
 }

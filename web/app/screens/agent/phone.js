@@ -6,6 +6,8 @@ import {deselectSoftphone, isSoftphone, selectSoftphone, softphoneAgent} from '.
 import {reportFailure} from './errors.js'
 import {loadSoftphone} from './lazy.js'
 
+const RETRY_MS = 3_000
+
 export class AgentPhone {
   /** @type {import('./softphone.js').AgentSoftphone | undefined} */
   softphone
@@ -32,6 +34,7 @@ export class AgentPhone {
   /** Reads the phone from the cluster, where `centre.toml` may have assigned the softphone. Returns whether it could. */
   async read() {
     const current = await get('/seat/phone').catch(() => null)
+    if (!current && store.state.user?.softphone) setTimeout(() => this.workspace.session.state && this.read(), RETRY_MS)
     this.#name = current?.phone ?? null
     if (isSoftphone(this.#name)) selectSoftphone(this.workspace.agent)
     this.workspace.invalidate()
@@ -42,7 +45,7 @@ export class AgentPhone {
   update() {
     const {state, over} = this.workspace.session
     this.#reading = state && (this.#reading ?? this.read())
-    if (over) deselectSoftphone()
+    if (over && !this.softphone?.hasConversation) deselectSoftphone()
     if (this.isSoftphoneSelected !== this.#wasSelected) this.sync().catch(reportFailure)
     this.#wasSelected = this.isSoftphoneSelected
     this.softphone?.update()

@@ -22,7 +22,7 @@ import {
 } from '../../softphone/widgets.js'
 import {orFieldError} from './dialogs/submit.js'
 import {describeFailure} from './errors.js'
-import {contactStatus, isCall, isTalking} from './model.js'
+import {contactStatus, isCall, isTalking, NO_MICROPHONE} from './model.js'
 import {audioContext, canRing, enableAudio, ring} from './ring.js'
 
 /**
@@ -63,6 +63,7 @@ export class AgentSoftphone {
   /** Set while the phone is connecting. @type {ReturnType<typeof setTimeout> | undefined} */
   #offlineTimer
   #isOffline = false
+  #hasPaused = false
   /** A summary of the phone's visible state when it last requested a render. */
   #appearance = ''
 
@@ -94,9 +95,9 @@ export class AgentSoftphone {
     return this.workspace.interactions.filter(({contact}) => isCall(contact) && contact.state !== 'wrap-up')
   }
 
-  /** A call that the user has started elsewhere, such as the playback of a recording. */
+  /** A call without a card: the playback of a recording, or a conversation that has outlived its session. */
   get #otherLeg() {
-    return this.#phone.state.legs.findLast(leg => !leg.isConversation)
+    return this.#phone.state.legs.findLast(leg => !leg.isConversation || this.workspace.session.over)
   }
 
   /** @param {Leg} leg */
@@ -104,6 +105,16 @@ export class AgentSoftphone {
     return this.workspace.interactions.find(
       ({contact}) => contact.contact === invite.contact && contact.token === invite.token,
     )
+  }
+
+  /** After a completed transfer, the consultation's leg carries the customer's call. @param {Leg} leg */
+  #callOn(leg) {
+    const canInherit = leg.isConversation && leg.hasAudio
+    return this.#interactionOf(leg) ?? this.#calls.find(({contact}) => canInherit && isTalking(contact))
+  }
+
+  get hasConversation() {
+    return this.#phone.state.legs.some(leg => leg.isConversation && leg.stage === 'up')
   }
 
   /** Returns whether the phone can take calls, and otherwise tells the agent why not. */
@@ -141,12 +152,28 @@ export class AgentSoftphone {
       if (interaction) interaction.onRelease = () => this.#reportAll()
       if (leg.isConversation && !this.#reported.has(leg)) this.#reported.set(leg, 0)
     }
+    for (const call of this.#calls) {
+      call.legs = this.#phone.state.legs.filter(leg => this.#callOn(leg) === call)
+      // The leg of a held call may carry a consultation.
+      const isMuted = call.isMuted && call.contact.state === 'connected'
+      for (const leg of call.legs) if (leg.isMuted !== isMuted) leg.setMuted(isMuted)
+    }
     for (const [leg, samples] of this.#reported) {
       if (leg.stage === 'closed') this.#onLegClosed(leg)
       else if (leg.quality.samples >= (samples ? samples + REPORT_INTERVAL : FIRST_REPORT)) this.#report(leg)
     }
     setHeadsetCall(this.#headsetCall())
     this.#updateStatus()
+    this.#pauseWithoutMicrophone()
+  }
+
+  /** Makes an idle agent not ready when the microphone is lost, so that no offer fails. */
+  #pauseWithoutMicrophone() {
+    const isIdle = this.workspace.session.state?.presence.state === 'ready' && !this.#calls.length
+    const mustPause = isIdle && this.#status === 'no-microphone' && !microphone.state.track
+    // If the request fails, the next offer has the same effect.
+    if (mustPause && !this.#hasPaused) act({do: 'not-ready', reason: NO_MICROPHONE}).catch(() => {})
+    this.#hasPaused = mustPause
   }
 
   #updateStatus() {
@@ -179,11 +206,10 @@ export class AgentSoftphone {
     const {totals, samples} = leg.quality
     if (samples === this.#reported.get(leg)) return
     this.#reported.set(leg, samples)
-    // After a completed transfer, the consultation's leg carries the customer's call.
-    const inherited = leg.hasAudio ? this.#calls.find(({contact}) => isTalking(contact)) : undefined
-    const interaction = this.#interactionOf(leg) ?? inherited
     // The figures are cumulative, so the next report makes up for a lost one.
-    interaction?.send('call-quality', totals).catch(() => {})
+    this.#callOn(leg)
+      ?.send('call-quality', totals)
+      .catch(() => {})
   }
 
   /** @returns {import('../../softphone/headset.js').HeadsetCall | undefined} */
@@ -196,7 +222,7 @@ export class AgentSoftphone {
     /** @param {string} id @param {() => unknown} action */
     const perform = (id, action) => () => workspace.perform(`${id} ${call.key}`, action)
     // The system shows the title on the lock screen, so it does not name the customer.
-    const common = {title: contactStatus(contact, call.isPreview).label, isMuted: contact.muted}
+    const common = {title: contactStatus(contact, call.isPreview).label, isMuted: call.isMuted}
     if (call.isOffered) {
       return {
         ...common,
@@ -208,7 +234,7 @@ export class AgentSoftphone {
     return {
       ...common,
       hangUp: perform('end', () => (consult ? call.send('end-consult', {consult: consult.contact}) : call.end())),
-      toggleMute: perform('mute', () => call.send('mute', {muted: !contact.muted})),
+      toggleMute: perform(call.isMuted ? 'unmute' : 'mute', () => call.setMuted(!call.isMuted)),
     }
   }
 
@@ -261,7 +287,7 @@ export class AgentSoftphone {
     return h(
       'div',
       {key: 'audio', class: 'row row--wrap softphone-status'},
-      leg && !contact.muted && levelMeter(),
+      leg && !interaction.isMuted && levelMeter(),
       qualityBadge(leg),
     )
   }

@@ -9,7 +9,7 @@ import {MONITOR_MODES, monitorAgent, monitorableContacts} from './monitor.js'
 
 /** Builds Monitor, Whisper and Barge, if the agent is on a call in the user's scope. @param {ActionContext} context @param {Agent} agent */
 export function monitorButtons(context, agent) {
-  if (!monitorableContacts(context.user, agent).length) return null
+  if (agent.agent === context.user.person || !monitorableContacts(context.user, agent).length) return null
   const buttons = MONITOR_MODES.map(mode =>
     button(t(`dashboard-mode-${mode}`), {small: true, onclick: () => monitorAgent(context, agent, mode)}),
   )
