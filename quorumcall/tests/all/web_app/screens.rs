@@ -74,10 +74,12 @@ pub fn assert_fits(page: &Page<'_>, name: &str) {
 }
 
 /// Returns whether `node`'s accessible name looks untranslated: it has no Cyrillic letter, and a
-/// word that is neither an acronym nor in `user_text`.
+/// word that is not an acronym, a random id or part of `user_text`.
 fn is_untranslated(node: &AxNode, user_text: &str) -> bool {
     let is_cyrillic = |letter: char| ('\u{400}'..='\u{4ff}').contains(&letter);
-    let mut words = node.name.split(|letter: char| !letter.is_alphabetic());
+    let is_id = |part: &str| part.len() >= 12 && part.bytes().all(|byte| byte.is_ascii_hexdigit());
+    let parts = node.name.split_whitespace().filter(|part| !is_id(part));
+    let mut words = parts.flat_map(|part| part.split(|letter: char| !letter.is_alphabetic()));
     UI_TEXT_ROLES.contains(&node.role.as_str())
         && !node.name.contains(is_cyrillic)
         && words.any(|word| word.contains(char::is_lowercase) && !user_text.contains(word))
