@@ -15,7 +15,7 @@ const NAMED = new Set(
   snapshot-save drill-run identity-reactivate elevate agent-teams site-delete site-return
   site-failover cluster-transfer-leader cluster-finalize-upgrade node-add node-remove
   queue-callbacks principal-limit campaign-create campaign-set campaign-pause campaign-resume
-  campaign-end campaign-delete campaign-export dnc-add dnc-remove dnc-import dnc-delete`.split(/\s+/),
+  campaign-end campaign-delete campaign-export dnc-add dnc-remove dnc-import dnc-delete inbox-delete`.split(/\s+/),
 )
 
 /** @param {string} command A command's name, such as `agent put`. */

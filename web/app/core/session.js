@@ -3,6 +3,7 @@ import {ask, learn, placeOf, Refusal} from '../../link.js'
 import {renew, stay} from '../../renewal.js'
 import {end, leave} from '../../signed-in.js'
 import {stopwatch} from '../../stopwatch.js'
+import {clearDrafts} from './drafts.js'
 import {setTimeZone} from './format.js'
 import {store} from './store.js'
 
@@ -92,8 +93,15 @@ export async function refreshUser() {
   }
 }
 
+/** Signs out at the gateway, and returns the identity provider's sign-out page, if it has one. */
+export async function requestSignOut() {
+  const response = await ask('POST', '/seat/sign-out', {})
+  clearDrafts()
+  return response?.then
+}
+
 /** Ends the session, also at the identity provider. @param {string} [next] The page to load afterwards. */
-export const endSession = next => leave(async () => (await ask('POST', '/seat/sign-out', {}))?.then ?? next)
+export const endSession = next => leave(async () => (await requestSignOut()) ?? next)
 
 /** Replaces what `signOut` does, for a screen that must finish work first. @param {() => any} handler */
 export function setSignOutHandler(handler) {

@@ -11,6 +11,13 @@ const textsOf = message => (typeof message === 'string' ? [message] : [...messag
 const variablesOf = message =>
   [...new Set(captures(textsOf(message).join(), /\$(\w+)/g).concat(message.selector ?? []))].sort()
 
+/** The message files of modules that do not rely on a route's, by a part of the modules' paths. */
+const OWN_MESSAGES = {
+  softphone: ['softphone'],
+  'components/transcript': ['transcript'],
+  'agent/conversation/': ['conversation', 'transcript'],
+}
+
 const files = readdirSync(locate('locales/en'))
 const idsIn = file => captures(read(`locales/en/${file}`), /^([\w-]+) *=/gm)
 const ids = files.flatMap(idsIn)
@@ -35,8 +42,7 @@ test('ids are unique', () => {
 test('every id in use is in a file that its screen loads', () => {
   const missing = scripts.flatMap(name => {
     const route = routes.find(({screen}) => name.startsWith(`screens/${screen}/`))
-    // The softphone loads its own messages.
-    const own = name.includes('softphone') ? ['softphone'] : []
+    const own = Object.entries(OWN_MESSAGES).flatMap(([part, files]) => (name.includes(part) ? files : []))
     const loaded = ['core', ...own, ...(route?.messages ?? [])].flatMap(file => idsIn(`${file}.ftl`))
     const available = name.startsWith('charts/') ? ids : loaded
     return literalIds(read(`app/${name}`))

@@ -3,7 +3,7 @@ import {badge, button} from '../../components/widgets.js'
 import {h, icon} from '../../core/dom.js'
 import {formatDuration, formatPhone, joinParts} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
-import {keyHint} from '../../core/shortcuts.js'
+import {describeKeys, keyHint} from '../../core/shortcuts.js'
 import {lazy} from './lazy.js'
 import {
   addressOf,
@@ -39,7 +39,7 @@ const chooseTarget = async (interaction, purpose) => (await lazy.target()).choos
 
 /** Lists the controls of a conversation. They keep their places from connecting to the end. @param {Interaction} interaction */
 function controlsOf(interaction) {
-  const {contact, isMuted: muted} = interaction
+  const {contact, isMuted: muted, conversation} = interaction
   const {state, channel} = contact
   const [enabled, isHeld, isConnected] = [isTalking(contact), state === 'held', state === 'connected']
   const isRecording = contact.recorded && !interaction.saved.isPaused
@@ -55,15 +55,24 @@ function controlsOf(interaction) {
       enabled: isConnected,
       active: muted,
     },
-    !isVoicemail(contact) && {
-      id: 'hold',
-      label: isHeld ? t('agent-resume') : t('agent-hold'),
-      icon: 'hold',
-      key: 'H',
-      run: () => interaction.send(isHeld ? 'retrieve' : 'hold'),
+    conversation !== undefined && {
+      id: 'call',
+      label: t('agent-call'),
+      icon: 'phone',
+      key: 'U',
+      run: () => conversation.call(),
       enabled,
-      active: isHeld,
     },
+    !isVoicemail(contact) &&
+      (!conversation || isHeld) && {
+        id: 'hold',
+        label: isHeld ? t('agent-resume') : t('agent-hold'),
+        icon: 'hold',
+        key: 'H',
+        run: () => interaction.send(isHeld ? 'retrieve' : 'hold'),
+        enabled,
+        active: isHeld,
+      },
     isCall(contact) &&
       (isCustomer || channel === 'outgoing') && {
         id: 'keypad',
@@ -123,6 +132,7 @@ function conversationControls(workspace, interaction) {
         type: 'button',
         class: ['control', id === 'end' && 'control--end', active && 'control--active'],
         'aria-expanded': id === 'keypad' ? String(active) : null,
+        title: interaction.conversation && describeKeys(`Alt+${key}`),
         disabled: !enabled,
         ...bind(key),
         // By label, so that Resume works even if the response to Hold is still on its way.
@@ -153,7 +163,7 @@ function offerControls(workspace, interaction) {
     ...bind('Enter'),
     ...workspace.trigger(`answer ${key}`, () => workspace.answer(interaction)),
   })
-  accept.append(keyHint('Enter'))
+  accept.append(keyHint(workspace.answerKeys))
   decline.append(keyHint('Alt+N'))
   const consequence = isCall(contact) ? t('agent-offer-timeout-call') : t('agent-offer-timeout-other')
   return h(
@@ -205,6 +215,7 @@ function consultRow(workspace, interaction, consult) {
       {class: 'row row--wrap'},
       isTalking(consult) &&
         !isConference &&
+        !interaction.conversation &&
         action('conference', 'J', () => interaction.send('conference', {consult: id})),
       isTalking(consult) && action('complete-transfer', 'G', () => interaction.sendAfterNotes('transfer', {to})),
       action('end-consult', 'Q', () => interaction.send('end-consult', {consult: id})),
@@ -223,7 +234,9 @@ export function callCard(workspace, interaction) {
   const waited = screenPop && screenPop.waited_ms >= 1_000 && contact.channel !== 'outgoing' ? screenPop.waited_ms : 0
   const {campaign, attempt, notes} = contact.attributes
   const details = joinParts([
-    contact.attributes.name && addressOf(contact) ? formatPhone(addressOf(contact)) : '',
+    contact.attributes.name && addressOf(contact) && !interaction.conversationStatus
+      ? formatPhone(addressOf(contact))
+      : '',
     interaction.isCampaignCall ? t('agent-campaign-call', {campaign, attempt}) : kindName(contact),
     screenPop?.queue_name ?? workspace.name('queues', contact.queue),
     waited ? t('agent-waited', {time: formatDuration(waited)}) : '',

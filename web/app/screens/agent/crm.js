@@ -77,7 +77,7 @@ export function guardFrames(onBlocked, signal) {
   }
   const restoreFocus = () => {
     const frame = document.activeElement
-    if (!(frame instanceof HTMLIFrameElement)) return
+    if (!(frame instanceof HTMLIFrameElement && frame.matches('.crm-frame'))) return
     if (!frame.inert && Date.now() > Number(frame.dataset.created) + LOADING_MS) return
     window.focus()
     if (lastFocused?.checkVisibility()) lastFocused.focus()

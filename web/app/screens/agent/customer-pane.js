@@ -11,6 +11,7 @@ import {
   channelIcon,
   channelName,
   customerName,
+  isAddressClaimed,
   isCall,
   isUnverified,
   isVoicemail,
@@ -36,6 +37,16 @@ export function pastDetails(workspace, {channel, queue, agent, outcome, waited_m
   return joinParts([channelName(channel), workspace.name('queues', queue), handler ?? '', wait])
 }
 
+/** @param {Workspace} workspace @param {string} contact @param {string} subtitle */
+function transcriptLink(workspace, contact, subtitle) {
+  const open = async () => (await lazy.conversation()).openTranscript(contact, subtitle)
+  return h(
+    'button',
+    {type: 'button', class: 'link', ...workspace.trigger(`transcript ${contact}`, open)},
+    t('agent-show-transcript'),
+  )
+}
+
 /** @param {Workspace} workspace @param {import('./model.js').PastContact} past */
 const historyItem = (workspace, past) =>
   h(
@@ -53,6 +64,7 @@ const historyItem = (workspace, past) =>
       ),
       past.notes && h('p', {class: 'note', dir: 'auto'}, past.notes),
       h('small', null, pastDetails(workspace, past)),
+      past.contact && Boolean(past.messages) && transcriptLink(workspace, past.contact, pastDetails(workspace, past)),
     ),
   )
 
@@ -119,7 +131,7 @@ export function customerPane(workspace, interaction) {
   const facts = [...(address ? [[addressLabel, formatPhone(address)]] : []), ...listedAttributes(contact)]
   const count = screenPop ? screenPop.past.length + screenPop.more : 0
   const badges = [
-    isUnverified(contact) && badge(t('agent-unverified'), 'bad'),
+    (isUnverified(contact) || isAddressClaimed(contact)) && badge(t('agent-unverified'), 'bad'),
     count > 0 && badge(t('agent-repeat-contact'), 'warn'),
   ].filter(Boolean)
   const reason = !interaction.isOffered && routingReason(screenPop?.why ?? '', contact.channel)
@@ -147,6 +159,7 @@ export function customerPane(workspace, interaction) {
           {class: 'facts'},
           ...facts.flatMap(([label, value]) => [h('dt', null, label), h('dd', null, h('bdi', null, value))]),
         ),
+      contact.consult_of && !isCall(contact) && transcriptLink(workspace, contact.consult_of, customerName(contact)),
       ...crmControls(workspace, interaction),
       doNotCallButton(workspace, interaction),
     ),
@@ -159,6 +172,7 @@ export function customerPane(workspace, interaction) {
         h('h2', null, t('agent-history')),
         count > 0 && h('span', {class: 'count'}, formatNumber(count)),
       ),
+      isAddressClaimed(contact) && h('p', {class: 'callout is-warn'}, icon('alert'), t('agent-address-claimed')),
       ...history(workspace, interaction),
     ),
   ]

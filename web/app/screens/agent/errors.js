@@ -19,6 +19,7 @@ const EXPLAINED = [
   'not-permitted',
   'number-not-callable',
   'needs-upgrade',
+  'unread-messages',
 ]
 
 /** @param {unknown} error */

@@ -2,12 +2,11 @@
  * The agent workspace. `Workspace` holds the state, and each view renders from it after every change. The session
  * itself, with its failover between sites and tabs, is in `seat.js`.
  */
-import {ask} from '../../../link.js'
 import {reload} from '../../../seat.js'
 import {h, patch} from '../../core/dom.js'
 import {joinParts} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
-import {setSignOutHandler} from '../../core/session.js'
+import {requestSignOut, setSignOutHandler} from '../../core/session.js'
 import {store} from '../../core/store.js'
 import {guardFrames} from './crm.js'
 import {prepareWindow} from './crm-window.js'
@@ -57,7 +56,8 @@ export function mount({root, toolbar: topBar, signal, user}) {
   const toolbar = new Toolbar(workspace, topBar)
   const sidebar = new Sidebar(workspace, signal)
   const [notices, panels, idle] = [new Notices(workspace), new Panels(workspace), new IdleView(workspace)]
-  const customer = h('section', {class: 'pane pane--customer', 'aria-label': t('agent-customer'), tabindex: 0})
+  const details = h('div', {class: 'pane pane--details', tabindex: 0})
+  const customer = h('section', {class: 'pane pane--customer', 'aria-label': t('agent-customer')}, details, panels.dock)
   const centre = h('div', {class: 'page'}, notices.element, panels.element, idle.element)
   root.append(toolbar.heading, h('div', {class: 'workspace'}, sidebar.element, centre, customer))
 
@@ -69,11 +69,12 @@ export function mount({root, toolbar: topBar, signal, user}) {
     notices.render()
     idle.render(notices.announcements(true), ownQueues.find(queue => queue.needs_you)?.name)
     customer.hidden = !selected
-    patch(customer, ...(selected ? customerPane(workspace, selected) : []))
+    patch(details, ...(selected ? customerPane(workspace, selected) : []))
     // Last, because it measures the layout.
     panels.render()
     const subject = selected ? customerName(selected.contact) : user.name
-    document.title = joinParts([toolbar.heading.textContent, subject])
+    const unread = workspace.interactions.reduce((sum, {conversation}) => sum + (conversation?.unreadCount ?? 0), 0)
+    document.title = (unread ? `(${unread}) ` : '') + joinParts([toolbar.heading.textContent, subject])
   })
 
   addShortcuts(workspace, signal)
@@ -85,14 +86,15 @@ export function mount({root, toolbar: topBar, signal, user}) {
   for (const type of ['pointerdown', 'keydown']) {
     addEventListener(type, () => canRing() || enableAudio().then(workspace.invalidate), {signal})
   }
-  // Another tab has changed a disposition or the phone, or acknowledged an announcement.
+  // Another tab has changed a disposition, a draft or the phone, or acknowledged an announcement.
   addEventListener('storage', workspace.invalidate, {signal})
+  document.addEventListener('visibilitychange', workspace.invalidate, {signal})
   addEventListener('hashchange', () => dialFromLink(workspace), {signal})
   setSignOutHandler(() =>
     workspace.perform('sign-out', async () => {
       if (workspace.session.state) await workspace.goOffline()
       // Reloads the other tabs too, and visits the identity provider if it has a sign-out page.
-      reload((await ask('POST', '/seat/sign-out', {}))?.then)
+      reload(await requestSignOut())
     }),
   )
 

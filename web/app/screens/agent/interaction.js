@@ -30,6 +30,10 @@ export class Interaction {
   areNotesTruncated = false
   acceptsCallbacks = true
   crm = new CrmPop(this)
+  /** Set if the contact has messages. @type {import('./model.js').ConversationStatus | undefined} */
+  conversationStatus
+  /** Set once the code for messages has loaded. @type {import('./conversation/index.js').Conversation | undefined} */
+  conversation
   /** Runs before the agent gives up the contact. */
   onRelease = () => {}
   /** The call's legs on this tab's softphone. @type {import('../../softphone/leg.js').Leg[]} */
@@ -107,6 +111,7 @@ export class Interaction {
 
   /** Sends the notes, and then an action that gives up the contact. @param {string} action @param {object} [fields] */
   async sendAfterNotes(action, fields) {
+    if (this.conversation && !(await this.conversation.confirmRelease())) return
     this.onRelease()
     // `Notes` retries by itself.
     await Promise.race([this.notes.flush().catch(() => {}), delay(NOTES_WAIT_MS)])

@@ -16,6 +16,11 @@ export const lazy = {
   phone: () => import('./dialogs/phone.js').catch(fail),
   contactList: () => import('./contact-list.js').catch(fail),
   search: () => import('./search.js').catch(fail),
+  conversation: async () => {
+    const module = await import('./conversation/index.js').catch(fail)
+    await module.loadResources().catch(fail)
+    return module
+  },
 }
 
 /** Loads the softphone with its messages and styles. It is not prefetched, because agents with desk phones never need it. */

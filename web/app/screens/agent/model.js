@@ -14,8 +14,13 @@ import {describeChoices, ivrPathOf} from '../reports/ivr-choices.js'
  * @typedef {Reason & {state: string, since?: string | null}} Presence
  * @typedef {{id: string, text: string, posted_by: string, posted_at: string | null}} Announcement
  * @typedef {{
+ *   contact: string, last_seq: number, last_customer_seq: number, read_seq: number, deliveries: number,
+ *   customer_typing_until: string | null, customer_left: boolean,
+ * }} ConversationStatus `deliveries` counts the replies whose delivery has succeeded or failed.
+ * @typedef {{
  *   presence: Presence, pending: Reason | null, closed_media: string[], contacts: Contact[], through?: string | null,
  *   outages?: Record<string, string>, island?: string | null, announcements?: Announcement[], session?: number,
+ *   conversations?: ConversationStatus[],
  * }} SessionState `through` is the site of the node that holds the session, and `session` its epoch.
  * @typedef {{
  *   state?: SessionState, gateway?: string, city?: string, lost?: number, over?: string, by?: string | null,
@@ -27,7 +32,7 @@ import {describeChoices, ivrPathOf} from '../reports/ivr-choices.js'
  * @typedef {{reasons: Code[], dispositions: Code[], cities: string[], has_window: boolean, home: string}} Choices
  * @typedef {{
  *   arrived_at: string | null, channel: string, queue: string, outcome: string, agent: string | null,
- *   disposition: string | null, notes: string, waited_ms: number,
+ *   disposition: string | null, notes: string, waited_ms: number, contact?: string, messages?: number,
  * }} PastContact
  * @typedef {{url: string, framed: boolean, by_hand: boolean}} CrmPage
  * @typedef {{
@@ -58,6 +63,9 @@ export const isTalking = ({state}) => state === 'connected' || state === 'held'
 /** @param {Contact} contact */
 export const isUnverified = ({attributes}) => attributes.redial === 'unverified'
 
+/** Whether a visitor typed the address into the offline form. @param {Contact} contact */
+export const isAddressClaimed = ({attributes}) => 'inbox' in attributes && attributes.unverified === 'true'
+
 /** @param {Contact[]} contacts @returns {Contact | undefined} */
 export const mostUrgent = contacts =>
   contacts.toSorted((a, b) => URGENCY.indexOf(a.state) - URGENCY.indexOf(b.state))[0]
@@ -66,15 +74,20 @@ export const mostUrgent = contacts =>
 export const addressOf = ({channel, attributes: {from, to, callback}}) =>
   (channel === 'outgoing' ? to : callback || from) ?? ''
 
+/** Distinguishes anonymous chat visitors by the end of their ids. @param {Record<string, string>} attributes */
+const anonymousName = ({inbox, customer}) =>
+  inbox && customer ? t('agent-visitor', {id: customer.slice(-4).toUpperCase()}) : t('agent-unknown-customer')
+
 /** Returns the customer's name, or else their number. @param {Pick<Contact, 'channel' | 'attributes'>} contact */
 export const customerName = contact =>
-  contact.attributes.name || (addressOf(contact) ? formatPhone(addressOf(contact)) : t('agent-unknown-customer'))
+  contact.attributes.name || (addressOf(contact) ? formatPhone(addressOf(contact)) : anonymousName(contact.attributes))
 
 /** Returns the labels and values of the attributes to list. Names with a dot are for integrations. @param {Contact} contact */
 export function listedAttributes(contact) {
   const path = ivrPathOf(contact.attributes)
   return Object.entries(contact.attributes).flatMap(([name, value]) => {
     if (SHOWN_ATTRIBUTES.includes(name) || name.includes('.') || (name === 'redial' && isUnverified(contact))) return []
+    if (name === 'unverified' && isAddressClaimed(contact)) return []
     if (name === 'voicemail' && isVoicemail(contact))
       return [[channelName(name), formatDuration(1_000 * Number(value))]]
     if (name === 'flow' && path) return [[t('agent-ivr-flow'), value]]

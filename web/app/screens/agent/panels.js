@@ -31,6 +31,8 @@ class Panel {
     this.disposition = h('div', {class: 'card disposition-card'})
     this.voicemail = isVoicemail(interaction.contact) ? new VoicemailCard(workspace, interaction) : null
     this.element = h('div', {class: 'panel'}, this.card, this.voicemail?.element, this.tools, this.disposition)
+    /** Holds the notes and disposition of a written conversation, below the customer's details. */
+    this.docked = h('div', {class: 'docked', hidden: true})
   }
 
   render() {
@@ -45,13 +47,33 @@ class Panel {
     patch(this.disposition, dispositionCard(workspace, interaction))
     patch(this.card, ...callCard(workspace, interaction))
     this.voicemail?.render()
+    this.#renderConversation()
     this.notes.render()
     this.keypad.render(interaction.isKeypadOpen && isTalking(interaction.contact))
     interaction.crm.update(element, isOffered)
   }
+
+  /** Gives the column to the messages. In wrap-up, the disposition takes the place of the reply box. */
+  #renderConversation() {
+    const {conversation, contact} = this.interaction
+    if (!conversation) return
+    const {element, docked, disposition} = this
+    if (conversation.element.parentNode !== element) {
+      this.card.after(conversation.element)
+      docked.append(this.tools)
+      this.notes.field.placeholder = t('agent-notes-internal')
+    }
+    const previous = contact.state === 'wrap-up' ? conversation.element : this.tools
+    if (previous.nextSibling !== disposition) previous.after(disposition)
+    docked.hidden = this.tools.hidden
+    conversation.element.hidden = this.tools.hidden
+    element.classList.toggle('panel--conversation', !this.tools.hidden)
+    conversation.render()
+  }
 }
 
 export class Panels {
+  dock = h('div', {class: 'dock'})
   element = h('div', {class: 'panels'})
   /** @type {Map<import('./interaction.js').Interaction, Panel>} */
   #panels = new Map()
@@ -67,11 +89,12 @@ export class Panels {
 
   render() {
     const {interactions, selected} = this.workspace
-    const hadFocus = this.element.contains(document.activeElement)
+    const hadFocus = [this.element, this.dock].some(part => part.contains(document.activeElement))
     for (const [interaction, panel] of this.#panels) {
       if (interaction.isActive) continue
       panel.voicemail?.close()
       panel.element.remove()
+      panel.docked.remove()
       this.#panels.delete(interaction)
     }
     const added = interactions.filter(interaction => !this.#panels.has(interaction))
@@ -79,16 +102,19 @@ export class Panels {
       const panel = new Panel(this.workspace, interaction)
       this.#panels.set(interaction, panel)
       this.element.prepend(panel.element)
+      this.dock.append(panel.docked)
     }
-    for (const panel of this.#panels.values()) panel.render()
     this.element.hidden = !interactions.length
+    // The selected panel is last, so that it can take the focus from a panel that has just been hidden.
+    for (const [interaction, panel] of this.#panels) if (interaction !== selected) panel.render()
+    if (selected) this.#panels.get(selected)?.render()
 
     const focused = document.activeElement
     const isFocusLost = focused === document.body || !focused?.checkVisibility() || focused.matches(':disabled')
     const offer = added.find(({isOffered}) => isOffered)
     // An offer does not interrupt an agent who is typing or using a dialog.
     const isFocusFree =
-      (isFocusLost || focused?.matches('button,summary,section')) && !document.querySelector('dialog[open]')
+      (isFocusLost || focused?.matches('button,summary,.pane')) && !document.querySelector('dialog[open]')
     if (offer && isFocusFree) this.#focus(offer, '[data-key=Enter]')
     else if (hadFocus && isFocusLost && selected) this.#focus(selected, '.call__name')
     this.#trackLayout()

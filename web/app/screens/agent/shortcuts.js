@@ -5,7 +5,7 @@
 import {t} from '../../core/i18n.js'
 import {addShortcut} from '../../core/shortcuts.js'
 
-const SELECTED = '.panel--selected'
+const SELECTED = ':is(.panel--selected, .docked)'
 const OFFER = '.panel--offer'
 
 /** The key, the end of its label's id, and where its control is. */
@@ -21,6 +21,8 @@ const SHORTCUTS = [
   ['Q', 'end-consult', SELECTED],
   ['T', 'transfer', SELECTED],
   ['E', 'end', SELECTED],
+  ['A', 'reply', SELECTED],
+  ['U', 'call', SELECTED],
   ['W', 'notes', SELECTED],
   ['S', 'resolved', SELECTED],
   ['B', 'schedule-callback', SELECTED],

@@ -99,6 +99,9 @@ export class Sidebar {
     const {contact} = interaction
     const {label, tone} = contactStatus(contact, interaction.isPreview)
     const kind = kindName(contact)
+    const conversation =
+      contact.state === 'connected' || interaction.conversation?.unreadCount ? interaction.conversation : undefined
+    const waiting = conversation?.waitingTime()
     const current = workspace.selected === interaction ? 'true' : null
     return h(
       'li',
@@ -116,8 +119,12 @@ export class Sidebar {
             h('b', {class: 'truncate'}, h('bdi', null, customerName(contact))),
             h('small', {class: 'push', 'aria-hidden': 'true'}, stateTimer(workspace, interaction)),
           ),
-          h('span', {class: `toned is-${tone}`}, label),
-          h('small', {class: 'truncate'}, joinParts([kind, workspace.name('queues', contact.queue)])),
+          conversation?.preview() ?? h('span', {class: `toned is-${tone}`}, label),
+          h(
+            'small',
+            {class: 'truncate'},
+            waiting ? [`${kind} · `, waiting] : joinParts([kind, workspace.name('queues', contact.queue)]),
+          ),
         ),
       ),
     )

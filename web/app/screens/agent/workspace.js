@@ -5,12 +5,14 @@ import {sendRest} from '../../../notes.js'
 import {act, begin, isFirst, sit} from '../../../seat.js'
 import {announce} from '../../components/toast.js'
 import {get} from '../../core/api.js'
+import {Draft, expireDrafts} from '../../core/drafts.js'
 import {isolate} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
+import {describeKeys} from '../../core/shortcuts.js'
 import {openEmptyWindow} from './crm-window.js'
 import {reportFailure} from './errors.js'
 import {delay, Interaction} from './interaction.js'
-import {prefetch} from './lazy.js'
+import {lazy, prefetch} from './lazy.js'
 import {contactStatus, customerName, isCall, mostUrgent} from './model.js'
 import {AgentPhone} from './phone.js'
 import {notify, requestNotifications, ring, stopRinging} from './ring.js'
@@ -31,6 +33,8 @@ export class Workspace {
   interactions = []
   /** The interaction that shortcuts and typed text go to. @type {Interaction | undefined} */
   selected
+  /** Whether `selected` has replaced a closed interaction, without the agent's choice. */
+  isSelectionInherited = false
   /** When the agent's last action started or finished, by `performance.now()`. */
   actedAt = -Infinity
   /** The functions that render after a change. @type {Set<() => void>} */
@@ -49,6 +53,11 @@ export class Workspace {
     keepFor(agent)
     /** Settles when the code lists have loaded. */
     this.choicesLoaded = this.#loadChoices()
+  }
+
+  /** The keys to suggest for an offer. In a reply box, Enter would send the draft. */
+  get answerKeys() {
+    return this.selected?.conversation && this.selected.isLive ? 'Alt+Enter' : 'Enter'
   }
 
   connect() {
@@ -75,6 +84,7 @@ export class Workspace {
   /** @param {Interaction} interaction */
   select(interaction) {
     this.selected = interaction
+    this.isSelectionInherited = false
     this.actedAt = performance.now()
     this.invalidate()
   }
@@ -159,6 +169,7 @@ export class Workspace {
   /** @param {import('./model.js').Session} session */
   #onSession(session) {
     if (session.state && !this.session.state) prefetch()
+    const isSameSession = session.state && session.state.session === this.session.state?.session
     this.session = session
     const contacts = session.state?.contacts ?? []
     const before = this.interactions
@@ -167,6 +178,7 @@ export class Workspace {
       const interaction = known ?? new Interaction(contact, this.invalidate)
       const wasAnswered = known?.isOffered && contact.state !== 'offered'
       interaction.update(contact)
+      this.#updateConversation(interaction)
       // A contact that was answered automatically must not take over the agent's typing.
       if (wasAnswered && (!contact.auto_answer || isCall(contact))) this.selected = interaction
       // Progressive and predictive calls arrive without an offer.
@@ -174,15 +186,24 @@ export class Workspace {
         this.selected = interaction
         this.#announce(interaction)
       }
+      const isDialled = !known && contact.channel === 'outgoing' && !interaction.isOffered
+      if (isDialled && this.selected?.conversation) this.selected = interaction
       return interaction
     })
     const gone = before.filter(interaction => !this.interactions.includes(interaction))
-    for (const interaction of gone) interaction.close()
+    for (const interaction of gone) {
+      interaction.close()
+      // A contact that was requeued during a disconnection may return, so its draft stays until it expires.
+      const isOfferedAgain = contacts.some(({contact}) => contact === interaction.contact.contact)
+      if (isSameSession && !isOfferedAgain && !interaction.isOffered) interaction.conversation?.discardDraft()
+    }
     if (!this.selected?.isActive) {
+      this.isSelectionInherited = this.selected !== undefined
       const contact = mostUrgent(contacts.filter(({state}) => state !== 'offered')) ?? contacts[0]
       this.selected = this.interactions.find(interaction => interaction.contact === contact)
     }
     if (session.state && (gone.length || !this.#hasSentLeftovers)) {
+      expireDrafts(contacts.map(({contact}) => new Draft(this.agent, contact)))
       const unsent = forgetOthers(contacts)
       // A reload interrupted these notes, and their contacts have closed since.
       if (!this.#hasSentLeftovers && isFirst()) sendRest(unsent, sendNotes)
@@ -191,6 +212,20 @@ export class Workspace {
     const offers = this.interactions.filter(({isOffered}) => isOffered)
     if (!offers.length) stopRinging()
     for (const offer of offers) if (!before.includes(offer)) this.#onOffer(offer)
+    this.invalidate()
+  }
+
+  /** @param {Interaction} interaction */
+  async #updateConversation(interaction) {
+    const status = this.session.state?.conversations?.find(({contact}) => contact === interaction.contact.contact)
+    if (!status) return
+    interaction.conversationStatus = status
+    if (!interaction.conversation) {
+      const module = await lazy.conversation().catch(error => void reportFailure(error))
+      if (!module) return
+      interaction.conversation ??= new module.Conversation(this, interaction, status)
+    }
+    interaction.conversation.update(interaction.conversationStatus)
     this.invalidate()
   }
 
@@ -212,6 +247,7 @@ export class Workspace {
       status: contactStatus(contact, interaction.isPreview).label,
       customer: isolate(customerName(contact)),
       queue: isolate(queue),
+      keys: describeKeys(this.answerKeys),
     })
     announce(text)
     if (isFirst()) notify(text)

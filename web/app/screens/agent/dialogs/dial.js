@@ -15,9 +15,10 @@ const LAST_QUEUE_KEY = 'quorumcall.called-for.'
 
 /**
  * @param {import('../workspace.js').Workspace} workspace
- * @param {{number?: string, queue?: string, onOpen?: () => void}} preset
+ * @param {{number?: string, queue?: string, customer?: string, onOpen?: () => void}} preset `customer` adds the call
+ *   to that customer's history.
  */
-export async function openDial({agent, ownQueues}, {number = '', queue, onOpen}) {
+export async function openDial({agent, ownQueues}, {number = '', queue, customer, onOpen}) {
   const list = async (/** @type {string} */ filter) => (await get('/seat/targets', {filter})).queues
   const {queues, selected} = await queueOptions(
     list,
@@ -62,7 +63,7 @@ export async function openDial({agent, ownQueues}, {number = '', queue, onOpen})
       await beAtWork()
       const fieldOf = (/** @type {unknown} */ error) =>
         ['queue-closed', 'channel-not-taken'].includes(codeOf(error)) ? 'queue' : 'number'
-      await orFieldError(act({do: 'call', contact: contactId(call), ...call}), fieldOf)
+      await orFieldError(act({do: 'call', contact: contactId(call), ...call, customer}), fieldOf)
     },
   })
 }

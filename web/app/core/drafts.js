@@ -1,0 +1,70 @@
+/** Unsent replies, which this browser keeps across reloads and shares between tabs. */
+
+/**
+ * @typedef {import('../components/transcript.js').Attachment} Attachment
+ * @typedef {{
+ *   client_id: string, token: number, text: string, attachments: Attachment[], read: number, at: string,
+ *   seq?: number, failure?: string,
+ * }} Reply A submitted reply that is not in the transcript yet. It has `seq` once stored, or `failure` if rejected.
+ * @typedef {{text: string, attachments: Attachment[], outbox: Reply[]}} DraftContent
+ */
+
+const PREFIX = 'quorumcall.draft '
+/** How long a draft waits for a contact that was requeued while its agent was disconnected. */
+const ORPHAN_LIFETIME_MS = 12 * 3_600_000
+
+const storedKeys = () =>
+  Array.from({length: localStorage.length}, (_, index) => localStorage.key(index) ?? '').filter(key =>
+    key.startsWith(PREFIX),
+  )
+
+export class Draft {
+  /** The content, while the browser's storage is full. @type {string | undefined} */
+  #unsaved
+
+  /** @param {string} agent @param {string} contact */
+  constructor(agent, contact) {
+    this.key = `${PREFIX}${agent} ${contact}`
+  }
+
+  /** @returns {DraftContent} */
+  read() {
+    return {
+      text: '',
+      attachments: [],
+      outbox: [],
+      ...JSON.parse(this.#unsaved ?? localStorage.getItem(this.key) ?? '{}'),
+    }
+  }
+
+  /** @param {Partial<DraftContent>} changes */
+  write(changes) {
+    const content = {...this.read(), ...changes, savedAt: Date.now()}
+    if (!content.text && !content.attachments.length && !content.outbox.length) return this.remove()
+    this.#unsaved = JSON.stringify(content)
+    try {
+      localStorage.setItem(this.key, this.#unsaved)
+      this.#unsaved = undefined
+    } catch {
+      // The agent can still reply. Only a reload would lose the text.
+    }
+  }
+
+  remove() {
+    this.#unsaved = undefined
+    localStorage.removeItem(this.key)
+  }
+}
+
+/** Removes old drafts, except those in use. @param {Draft[]} inUse */
+export function expireDrafts(inUse, now = Date.now()) {
+  for (const key of storedKeys()) {
+    const isOld = now - JSON.parse(localStorage.getItem(key) ?? '{}').savedAt > ORPHAN_LIFETIME_MS
+    if (isOld && !inUse.some(draft => draft.key === key)) localStorage.removeItem(key)
+  }
+}
+
+/** Removes all drafts, so that the browser's next user does not find them. */
+export function clearDrafts() {
+  for (const key of storedKeys()) localStorage.removeItem(key)
+}

@@ -1,0 +1,223 @@
+/** An interaction's written conversation: its transcript, its reply box and its lines in the list of interactions. */
+import {COUNTS_FOR_MS} from '../../../../link.js'
+import {isFirst} from '../../../../seat.js'
+import {openDialog} from '../../../components/dialog.js'
+import {announce, toast} from '../../../components/toast.js'
+import {Transcript} from '../../../components/transcript.js'
+import {button} from '../../../components/widgets.js'
+import {describeError} from '../../../core/api.js'
+import {h, icon, patch} from '../../../core/dom.js'
+import {formatNumber, isolate} from '../../../core/format.js'
+import {t} from '../../../core/i18n.js'
+import {delay} from '../interaction.js'
+import {addressOf, customerName, isTalking, parseNumber} from '../model.js'
+import {notify} from '../ring.js'
+import {timer} from '../timer.js'
+import {dial} from '../toolbar.js'
+import {Composer} from './composer.js'
+import {ConversationState} from './state.js'
+import {findNumber} from './text.js'
+
+/** A message counts as read after this time on the screen. Until then, the cluster keeps the conversation open. */
+const READ_AFTER_MS = 1_000
+const PREVIEW_LENGTH = 80
+
+export class Conversation {
+  #transcript = new Transcript()
+  #notice = h('div', {class: 'conversation__notice'})
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #readTimer
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #typingTimer
+  #receivesTyping = false
+
+  /**
+   * @param {import('../workspace.js').Workspace} workspace
+   * @param {import('../interaction.js').Interaction} interaction
+   * @param {import('../model.js').ConversationStatus} status
+   */
+  constructor(workspace, interaction, status) {
+    this.workspace = workspace
+    this.interaction = interaction
+    this.state = new ConversationState(workspace, interaction, status)
+    this.composer = new Composer(this.state, () => this.#showLatest())
+    this.element = h('div', {class: 'conversation'}, this.#transcript.element, this.#notice, this.composer.element)
+    this.#transcript.element.addEventListener('scroll', () => this.state.unreadCount && workspace.invalidate())
+  }
+
+  get #isInView() {
+    return this.workspace.selected === this.interaction && !document.hidden && this.#transcript.showsLatest
+  }
+
+  /** The number of new messages that the agent is not looking at. */
+  get unreadCount() {
+    const {unreadCount} = this.state
+    return unreadCount && !this.#isInView ? unreadCount : 0
+  }
+
+  /** @param {import('../model.js').ConversationStatus} status */
+  update(status) {
+    const {state, interaction, workspace} = this
+    if (status.last_customer_seq > state.status.last_customer_seq && isTalking(interaction.contact)) {
+      const text = t('conversation-new-from', {customer: isolate(customerName(interaction.contact))})
+      if (workspace.selected !== interaction) announce(text)
+      if (isFirst()) notify(text)
+    }
+    state.update(status)
+    clearTimeout(this.#typingTimer)
+    if (state.typingMs) this.#typingTimer = setTimeout(workspace.invalidate, state.typingMs + 50)
+  }
+
+  /** Deletes the draft of a contact that the agent no longer has, once its last replies are settled. */
+  async discardDraft() {
+    const {outbox, draft} = this.state
+    const wasSending = outbox.next
+    await outbox.flush()
+    if (wasSending && outbox.replies.some(({failure}) => failure))
+      toast(t('conversation-lost-reply', {customer: isolate(customerName(this.interaction.contact))}), {tone: 'bad'})
+    draft.remove()
+  }
+
+  /** Resolves to whether the agent can end or transfer the conversation without losing a reply by accident. */
+  async confirmRelease() {
+    const {outbox, readReport} = this.state
+    if (this.interaction.contact.state === 'wrap-up') return true
+    await Promise.race([Promise.all([outbox.flush(), readReport]), delay(COUNTS_FOR_MS)])
+    if (outbox.next) {
+      toast(t('conversation-still-sending'), {tone: 'warn'})
+      return false
+    }
+    if (!this.composer.hasContent && !outbox.replies.some(({failure}) => failure)) return true
+    return openDialog({
+      title: t('conversation-discard-title'),
+      body: h('p', null, t('conversation-discard-detail')),
+      submitLabel: t('conversation-discard'),
+      danger: true,
+    })
+  }
+
+  /** Opens the dialler with the customer's number. The conversation stays open beside the call. */
+  call() {
+    const {contact} = this.interaction
+    const {phone = '', customer, unverified} = contact.attributes
+    const address = addressOf(contact)
+    const number = findNumber(this.state.messages) || parseNumber(phone) || (address.startsWith('+') ? address : '')
+    return dial(this.workspace, {number, customer: unverified ? undefined : customer || address || undefined})
+  }
+
+  /** Builds the line of the list that shows the latest activity and the unread mark. */
+  preview() {
+    const {unreadCount: count} = this
+    const {text, tone} = this.#activity()
+    return h(
+      'span',
+      {class: 'row'},
+      h(
+        'bdi',
+        {class: ['truncate grow', tone ? `toned is-${tone}` : 'interaction__text']},
+        text.slice(0, PREVIEW_LENGTH),
+      ),
+      count > 0 &&
+        h(
+          'span',
+          {class: 'count count--new', role: 'img', 'aria-label': t('conversation-unread', {count})},
+          formatNumber(count),
+        ),
+    )
+  }
+
+  /** Builds the time for which a chat's customer has been waiting for a reply, if they are. */
+  waitingTime() {
+    const {messages, status} = this.state
+    const unanswered = messages.slice(messages.findLastIndex(({author}) => author === 'agent') + 1)
+    const at = unanswered.find(({author}) => author === 'customer')?.at
+    if (!at || status.customer_left || this.interaction.contact.channel !== 'chat') return null
+    const since = Date.parse(at) - this.workspace.session.ahead
+    return h('span', {class: 'toned is-warn', 'aria-hidden': 'true'}, `${t('conversation-waiting')} `, timer({since}))
+  }
+
+  render() {
+    const {state, interaction, composer} = this
+    const {contact} = interaction
+    const isOpen = contact.state !== 'wrap-up'
+    const customer = contact.attributes.name || t('transcript-customer')
+    composer.element.hidden = !isOpen
+    composer.render()
+    this.#transcript.render(state.transcript, {
+      customer,
+      typing: isOpen && state.typingMs > 0 && t('conversation-is-typing', {customer: isolate(customer)}),
+      event: state.status.customer_left ? t('conversation-left') : !isOpen && t('conversation-ended'),
+      onEdit: isOpen && (reply => composer.edit(reply)),
+    })
+    patch(this.#notice, this.#noticeContent())
+    this.element.toggleAttribute('data-unread', state.status.last_customer_seq > state.readSeq)
+    this.#trackReading()
+    this.#directTyping(isOpen)
+  }
+
+  /** @returns {{text: string, tone?: string}} */
+  #activity() {
+    const {transcript, typingMs, status, draft} = this.state
+    const last = transcript.at(-1)
+    const {text} = draft.read()
+    if (last?.delivery === 'failed') return {text: t('transcript-failed'), tone: 'bad'}
+    if (status.customer_left) return {text: t('conversation-left'), tone: 'warn'}
+    if (typingMs) return {text: t('conversation-typing')}
+    if (text && !this.unreadCount && this.workspace.selected !== this.interaction)
+      return {text: t('conversation-draft', {text})}
+    const subject = transcript.find(({subject}) => subject)?.subject
+    return {text: subject || last?.text || last?.attachments[0]?.name || t('agent-loading')}
+  }
+
+  #noticeContent() {
+    const {error} = this.state
+    if (error)
+      return h(
+        'p',
+        {class: 'callout is-warn', role: 'status'},
+        icon('alert'),
+        `${t('conversation-load-failed')} ${describeError(error)}`,
+      )
+    if (!this.state.unreadCount || this.#transcript.showsLatest) return null
+    return button(t('conversation-show-new'), {
+      kind: 'primary',
+      small: true,
+      icon: 'arrow-down',
+      onclick: () => this.#showLatest(),
+    })
+  }
+
+  #showLatest() {
+    this.#transcript.scrollToLatest()
+    this.workspace.invalidate()
+  }
+
+  #trackReading() {
+    const {unreadCount, lastSeq} = this.state
+    if (!unreadCount || !this.#isInView) {
+      clearTimeout(this.#readTimer)
+      this.#readTimer = undefined
+      return
+    }
+    this.#readTimer ??= setTimeout(() => {
+      this.#readTimer = undefined
+      this.state.markRead(lastSeq)
+      this.workspace.invalidate()
+    }, READ_AFTER_MS)
+  }
+
+  /**
+   * Gives the reply box the focus when the conversation is selected, unless it has merely replaced a closed
+   * interaction: text meant for one customer must not reach another.
+   * @param {boolean} isOpen
+   */
+  #directTyping(isOpen) {
+    const {field} = this.composer
+    const receivesTyping = isOpen && !this.workspace.isSelectionInherited && field.checkVisibility()
+    const focused = document.activeElement
+    const isTypingElsewhere = focused?.matches('input, textarea') && focused.checkVisibility()
+    field.toggleAttribute('data-typed', receivesTyping)
+    if (receivesTyping && !this.#receivesTyping && !isTypingElsewhere) field.focus({preventScroll: true})
+    this.#receivesTyping = receivesTyping
+  }
+}

@@ -1,0 +1,165 @@
+/** The messages of one interaction. The session reports each change, and this class then reads what is new. */
+import {readMessages} from '../../../components/transcript.js'
+import {post} from '../../../core/api.js'
+import {Draft} from '../../../core/drafts.js'
+import {delay} from '../interaction.js'
+import {isTalking} from '../model.js'
+import {isTransient, Outbox} from './outbox.js'
+
+/** @typedef {import('../../../components/transcript.js').Message} Message */
+
+const RETRY_MIN_MS = 100
+const RETRY_MAX_MS = 3_000
+const TYPING_INTERVAL_MS = 5_000
+
+export class ConversationState {
+  /** The stored messages, in order. @type {Message[]} */
+  messages = []
+  /** Why the last read failed. @type {unknown} */
+  error
+  /** Settles when the cluster has the latest read position. */
+  readReport = Promise.resolve()
+  #readSeq = 0
+  #isLoading = false
+  #typedAt = -Infinity
+
+  /**
+   * @param {import('../workspace.js').Workspace} workspace
+   * @param {import('../interaction.js').Interaction} interaction
+   * @param {import('../model.js').ConversationStatus} status
+   */
+  constructor(workspace, interaction, status) {
+    this.workspace = workspace
+    this.interaction = interaction
+    this.status = status
+    this.path = `/seat/contacts/${encodeURIComponent(status.contact)}`
+    this.draft = new Draft(workspace.agent, status.contact)
+    this.outbox = new Outbox(this.draft, body => post(`${this.path}/messages`, body), workspace.invalidate)
+  }
+
+  /** The sequence number of the last message that has loaded. */
+  get lastSeq() {
+    return this.messages.at(-1)?.seq ?? 0
+  }
+
+  get readSeq() {
+    return Math.max(this.#readSeq, this.status.read_seq)
+  }
+
+  get unreadCount() {
+    return this.messages.filter(({author, seq}) => author === 'customer' && seq > this.readSeq).length
+  }
+
+  /** How much longer the customer counts as typing, in ms. */
+  get typingMs() {
+    const {customer_typing_until: until, customer_left: hasLeft} = this.status
+    return until && !hasLeft ? Math.max(0, Date.parse(until) - this.#now()) : 0
+  }
+
+  /** The stored messages, followed by the replies that are on their way. @returns {Message[]} */
+  get transcript() {
+    const {contact, channel} = this.interaction.contact
+    const ids = new Set(this.messages.map(({client_id}) => client_id))
+    const replies = this.outbox.replies
+      .filter(({client_id}) => !ids.has(client_id))
+      .map(reply => ({
+        ...reply,
+        contact,
+        seq: reply.seq ?? 0,
+        author: 'agent',
+        agent: this.workspace.agent,
+        delivery: reply.failure ? 'failed' : channel === 'chat' ? null : 'pending',
+      }))
+    return [...this.messages, ...replies]
+  }
+
+  /** @param {import('../model.js').ConversationStatus} status */
+  update(status) {
+    this.status = status
+    if (!this.interaction.isLive) return
+    this.#load()
+    this.outbox.flush()
+  }
+
+  /** Sends the draft. */
+  submit() {
+    const {contact, isLive} = this.interaction
+    // A message that arrived a moment ago is not what the agent is answering, so it stays unread.
+    this.outbox.submit({token: contact.token, read: this.readSeq, at: new Date(this.#now()).toISOString()})
+    this.#typedAt = -Infinity
+    if (isLive) this.outbox.flush()
+  }
+
+  reportTyping() {
+    const {contact} = this.interaction
+    if (contact.channel !== 'chat' || !isTalking(contact)) return
+    if (performance.now() - this.#typedAt < TYPING_INTERVAL_MS) return
+    this.#typedAt = performance.now()
+    // The indicator is only a hint, so a failure needs no retry.
+    post(`${this.path}/typing`, {token: contact.token}).catch(() => {})
+  }
+
+  /** @param {number} seq */
+  markRead(seq) {
+    if (seq <= this.readSeq) return
+    this.#readSeq = seq
+    this.readReport = this.#reportRead(seq)
+  }
+
+  #now() {
+    return Date.now() + this.workspace.session.ahead
+  }
+
+  /** @param {number} seq */
+  async #reportRead(seq) {
+    while (this.interaction.isActive && seq === this.#readSeq) {
+      try {
+        return await post(`${this.path}/read`, {token: this.interaction.contact.token, seq})
+      } catch (error) {
+        // A rejection means that the conversation is over for this agent.
+        if (!isTransient(error)) return
+        await delay(RETRY_MAX_MS)
+      }
+    }
+  }
+
+  /** Returns the position from which the transcript is behind the session, if it is. */
+  #staleAfter() {
+    const results = this.messages.filter(({delivery}) => delivery === 'sent' || delivery === 'failed').length
+    const pending = this.messages.find(({delivery}) => delivery === 'pending')
+    if (pending && results < this.status.deliveries) return pending.seq - 1
+    // A node that is backfilling its records may have omitted messages.
+    const gap = this.messages.findIndex(({seq}, index) => seq !== index + 1)
+    if (gap >= 0) return gap
+    return this.lastSeq < this.status.last_seq ? this.lastSeq : undefined
+  }
+
+  /** Reads until the transcript has caught up. The node that responds may lag behind the session's. */
+  async #load() {
+    if (this.#isLoading) return
+    this.#isLoading = true
+    let pause = RETRY_MIN_MS
+    while (this.interaction.isActive) {
+      const after = this.#staleAfter()
+      if (after === undefined) break
+      try {
+        this.#merge(await readMessages(this.status.contact, after))
+        this.error = undefined
+      } catch (error) {
+        this.error = error
+      }
+      this.workspace.invalidate()
+      if (this.#staleAfter() !== after) continue
+      await delay(pause)
+      pause = Math.min(2 * pause, RETRY_MAX_MS)
+    }
+    this.#isLoading = false
+  }
+
+  /** @param {Message[]} messages */
+  #merge(messages) {
+    const bySeq = new Map([...this.messages, ...messages].map(message => [message.seq, message]))
+    this.messages = [...bySeq.values()].sort((a, b) => a.seq - b.seq)
+    this.outbox.remove(this.messages)
+  }
+}
