@@ -2470,7 +2470,7 @@ pub struct QueueStatus {
     /// The queue's counters over the rolling window. Absent if the node runs an earlier release.
     #[prost(message, optional, tag = "18")]
     pub rolling: ::core::option::Option<RollingCounters>,
-    /// The call treatment. Absent if it is the default.
+    /// The call treatment, without canned replies. Absent if it is the default.
     #[prost(message, optional, tag = "19")]
     pub treatment: ::core::option::Option<super::super::stored::v1::CallTreatment>,
 }
@@ -4281,6 +4281,9 @@ pub struct ReportRow {
     /// The audio quality of softphone calls. Absent if there were none.
     #[prost(message, optional, tag = "13")]
     pub quality: ::core::option::Option<super::super::stored::v1::QualityCounters>,
+    /// The response times of written conversations. Absent if there were none.
+    #[prost(message, optional, tag = "14")]
+    pub responses: ::core::option::Option<super::super::stored::v1::ResponseCounters>,
 }
 /// Repeat contacts and first-contact resolution (FCR) for a queue, within a window of days.
 /// Customers are identified by the attribute `customer`, or else `from`, or else `callback`.
@@ -12864,6 +12867,428 @@ pub mod identities_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+/// An administrative command about an inbox.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SubmitInboxRequest {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub request: ::core::option::Option<super::super::stored::v1::Request>,
+    /// The reason, 1-200 bytes. Absent if none was given.
+    #[prost(string, optional, tag = "2")]
+    pub reason: ::core::option::Option<::prost::alloc::string::String>,
+    /// Required.
+    #[prost(message, optional, tag = "3")]
+    pub command: ::core::option::Option<super::super::stored::v1::ConversationCommand>,
+}
+/// A request for the inboxes.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListInboxesRequest {
+    /// Whether the response must reflect everything committed before the call.
+    #[prost(bool, tag = "1")]
+    pub linearizable: bool,
+}
+/// The inboxes.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListInboxesResponse {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub freshness: ::core::option::Option<Freshness>,
+    /// Sorted by id.
+    #[prost(message, repeated, tag = "2")]
+    pub inboxes: ::prost::alloc::vec::Vec<InboxStatus>,
+}
+/// An inbox and its backlog.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct InboxStatus {
+    /// The id.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The adapter that uses the inbox. Absent for gateways' inboxes.
+    #[prost(string, optional, tag = "2")]
+    pub owner: ::core::option::Option<::prost::alloc::string::String>,
+    /// The last holder of the lease. Absent if the inbox has never had a lease.
+    #[prost(string, optional, tag = "3")]
+    pub holder: ::core::option::Option<::prost::alloc::string::String>,
+    /// When the lease expires: ms since 1970.
+    #[prost(uint64, tag = "4")]
+    pub leased_until_ms: u64,
+    /// The time of the last lease renewal or message.
+    #[prost(uint64, tag = "5")]
+    pub used_ms: u64,
+    /// The number of live contacts.
+    #[prost(uint32, tag = "6")]
+    pub conversations: u32,
+    /// The number of replies in the outbox.
+    #[prost(uint32, tag = "7")]
+    pub unsent: u32,
+    /// The time of the oldest reply in the outbox.
+    #[prost(uint64, optional, tag = "8")]
+    pub oldest_unsent_ms: ::core::option::Option<u64>,
+}
+/// Generated client implementations.
+pub mod inboxes_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Lists and deletes inboxes. A gateway or adapter creates an inbox by using it.
+    #[derive(Debug, Clone)]
+    pub struct InboxesClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl<T> InboxesClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InboxesClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            InboxesClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Executes an administrative command, such as the deletion of an inbox.
+        pub async fn submit(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SubmitInboxRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Inboxes/Submit",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Inboxes", "Submit"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists all inboxes.
+        pub async fn list(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListInboxesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListInboxesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Inboxes/List",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Inboxes", "List"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod inboxes_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with InboxesServer.
+    #[async_trait]
+    pub trait Inboxes: std::marker::Send + std::marker::Sync + 'static {
+        /// Executes an administrative command, such as the deletion of an inbox.
+        async fn submit(
+            &self,
+            request: tonic::Request<super::SubmitInboxRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
+        /// Lists all inboxes.
+        async fn list(
+            &self,
+            request: tonic::Request<super::ListInboxesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListInboxesResponse>,
+            tonic::Status,
+        >;
+    }
+    /// Lists and deletes inboxes. A gateway or adapter creates an inbox by using it.
+    #[derive(Debug)]
+    pub struct InboxesServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> InboxesServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for InboxesServer<T>
+    where
+        T: Inboxes,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/quorumcall.api.v1.Inboxes/Submit" => {
+                    #[allow(non_camel_case_types)]
+                    struct SubmitSvc<T: Inboxes>(pub Arc<T>);
+                    impl<
+                        T: Inboxes,
+                    > tonic::server::UnaryService<super::SubmitInboxRequest>
+                    for SubmitSvc<T> {
+                        type Response = super::Answer;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SubmitInboxRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Inboxes>::submit(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SubmitSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Inboxes/List" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListSvc<T: Inboxes>(pub Arc<T>);
+                    impl<
+                        T: Inboxes,
+                    > tonic::server::UnaryService<super::ListInboxesRequest>
+                    for ListSvc<T> {
+                        type Response = super::ListInboxesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListInboxesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Inboxes>::list(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for InboxesServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "quorumcall.api.v1.Inboxes";
+    impl<T> tonic::server::NamedService for InboxesServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
 /// A request to append a note to an incident.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SubmitIncidentRequest {
@@ -15296,6 +15721,1199 @@ pub mod joining_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+/// A message as it was recorded, with its delivery status.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RecordedMessage {
+    /// The contact.
+    #[prost(string, tag = "1")]
+    pub contact: ::prost::alloc::string::String,
+    /// The message's number within the contact, from 1 and without gaps.
+    #[prost(uint32, tag = "2")]
+    pub seq: u32,
+    /// The inbox.
+    #[prost(string, tag = "3")]
+    pub inbox: ::prost::alloc::string::String,
+    /// The thread.
+    #[prost(string, tag = "4")]
+    pub thread: ::prost::alloc::string::String,
+    /// When the message was committed: ms since 1970.
+    #[prost(uint64, tag = "5")]
+    pub at_ms: u64,
+    /// Required.
+    #[prost(message, optional, tag = "6")]
+    pub message: ::core::option::Option<super::super::stored::v1::PostedMessage>,
+    /// The message's position among all messages, which is the same on every node. Later messages have greater cursors.
+    #[prost(string, tag = "7")]
+    pub cursor: ::prost::alloc::string::String,
+    /// The delivery status. Only `List` sets it.
+    #[prost(enumeration = "recorded_message::Delivery", tag = "8")]
+    pub delivery: i32,
+    /// Why the delivery failed.
+    #[prost(string, tag = "9")]
+    pub failure: ::prost::alloc::string::String,
+}
+/// Nested message and enum types in `RecordedMessage`.
+pub mod recorded_message {
+    /// The delivery status of a reply.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Delivery {
+        /// The message needs no delivery: it is from the customer, or a reply in a web chat.
+        Unspecified = 0,
+        /// The reply is in the outbox.
+        Pending = 1,
+        /// The mail server or messenger accepted the reply.
+        Sent = 2,
+        /// The reply will not be delivered.
+        Failed = 3,
+    }
+    impl Delivery {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "DELIVERY_UNSPECIFIED",
+                Self::Pending => "DELIVERY_PENDING",
+                Self::Sent => "DELIVERY_SENT",
+                Self::Failed => "DELIVERY_FAILED",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "DELIVERY_UNSPECIFIED" => Some(Self::Unspecified),
+                "DELIVERY_PENDING" => Some(Self::Pending),
+                "DELIVERY_SENT" => Some(Self::Sent),
+                "DELIVERY_FAILED" => Some(Self::Failed),
+                _ => None,
+            }
+        }
+    }
+}
+/// A request for a contact's messages.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListMessagesRequest {
+    /// The contact.
+    #[prost(string, tag = "1")]
+    pub contact: ::prost::alloc::string::String,
+    /// Only messages with a greater sequence number.
+    #[prost(uint32, tag = "2")]
+    pub after_seq: u32,
+    /// The maximum number of messages, up to 200. 0 means 200.
+    #[prost(uint32, tag = "3")]
+    pub limit: u32,
+    /// Whether the response must reflect everything committed before the call.
+    #[prost(bool, tag = "4")]
+    pub linearizable: bool,
+}
+/// A page of a contact's messages.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListMessagesResponse {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub freshness: ::core::option::Option<Freshness>,
+    /// Oldest first.
+    #[prost(message, repeated, tag = "2")]
+    pub messages: ::prost::alloc::vec::Vec<RecordedMessage>,
+    /// Whether later messages exist.
+    #[prost(bool, tag = "3")]
+    pub more: bool,
+    /// Whether this node's records are incomplete, so that messages may be missing.
+    #[prost(bool, tag = "4")]
+    pub incomplete: bool,
+    /// Absent if the contact has closed or has no messages.
+    #[prost(message, optional, tag = "5")]
+    pub conversation: ::core::option::Option<super::super::stored::v1::Conversation>,
+}
+/// The `DesktopEvent.Section` named `conversations`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct AgentConversations {
+    /// The conversations among the agent's offers and contacts, without `present_until_ms` and
+    /// `agent_typing_until_ms`. A consultation contributes the conversation that it is about.
+    #[prost(message, repeated, tag = "1")]
+    pub conversations: ::prost::alloc::vec::Vec<super::super::stored::v1::Conversation>,
+}
+/// A request for a thread's messages.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetThreadRequest {
+    /// The inbox.
+    #[prost(string, tag = "1")]
+    pub inbox: ::prost::alloc::string::String,
+    /// The thread.
+    #[prost(string, tag = "2")]
+    pub thread: ::prost::alloc::string::String,
+    /// The cursor after which the page begins. Absent selects the latest messages.
+    #[prost(string, optional, tag = "3")]
+    pub after: ::core::option::Option<::prost::alloc::string::String>,
+    /// The maximum number of messages, up to 200. 0 means 200.
+    #[prost(uint32, tag = "4")]
+    pub limit: u32,
+    /// The log index that the response must reflect, from `ThreadUpdates` or a command's answer.
+    #[prost(uint64, tag = "5")]
+    pub min_index: u64,
+}
+/// A page of a thread's messages. An unknown thread has none.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GetThreadResponse {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub freshness: ::core::option::Option<Freshness>,
+    /// Oldest first.
+    #[prost(message, repeated, tag = "2")]
+    pub messages: ::prost::alloc::vec::Vec<RecordedMessage>,
+    /// Whether later messages may exist.
+    #[prost(bool, tag = "3")]
+    pub more: bool,
+    /// Whether this node's records are incomplete, so that messages may be missing.
+    #[prost(bool, tag = "4")]
+    pub incomplete: bool,
+    /// Required.
+    #[prost(message, optional, tag = "5")]
+    pub status: ::core::option::Option<ThreadStatus>,
+}
+/// What a customer may know about a thread.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ThreadStatus {
+    /// The thread.
+    #[prost(string, tag = "1")]
+    pub thread: ::prost::alloc::string::String,
+    /// The stage.
+    #[prost(enumeration = "thread_status::Stage", tag = "2")]
+    pub stage: i32,
+    /// The thread's contact. Empty if it has none.
+    #[prost(string, tag = "3")]
+    pub contact: ::prost::alloc::string::String,
+    /// The sequence number of the contact's last message.
+    #[prost(uint32, tag = "4")]
+    pub last_seq: u32,
+    /// The position in the queue, from 1, while the contact waits. Otherwise 0.
+    #[prost(uint32, tag = "5")]
+    pub position: u32,
+    /// The display name of the connected agent. Empty if the agent has none.
+    #[prost(string, tag = "6")]
+    pub agent_name: ::prost::alloc::string::String,
+    /// Whether the agent is typing.
+    #[prost(bool, tag = "7")]
+    pub agent_typing: bool,
+}
+/// Nested message and enum types in `ThreadStatus`.
+pub mod thread_status {
+    /// The stage of a thread.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Stage {
+        /// The thread has no contact, or its conversation has ended.
+        Unspecified = 0,
+        /// The contact is queued or offered.
+        Waiting = 1,
+        /// An agent has the contact.
+        Connected = 2,
+    }
+    impl Stage {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "STAGE_UNSPECIFIED",
+                Self::Waiting => "STAGE_WAITING",
+                Self::Connected => "STAGE_CONNECTED",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "STAGE_UNSPECIFIED" => Some(Self::Unspecified),
+                "STAGE_WAITING" => Some(Self::Waiting),
+                "STAGE_CONNECTED" => Some(Self::Connected),
+                _ => None,
+            }
+        }
+    }
+}
+/// A request to follow an inbox's threads.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FollowThreadsRequest {
+    /// The inbox, which need not exist yet.
+    #[prost(string, tag = "1")]
+    pub inbox: ::prost::alloc::string::String,
+}
+/// Changes to an inbox's threads. Sent when a change is applied, and at least every second. Queue positions are
+/// updated once a second.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ThreadUpdates {
+    /// The log index that the statuses reflect.
+    #[prost(uint64, tag = "1")]
+    pub index: u64,
+    /// Set in a stream's first message, which lists every thread that has a contact. Any thread may have new messages.
+    #[prost(bool, tag = "2")]
+    pub reset: bool,
+    /// The threads whose status has changed.
+    #[prost(message, repeated, tag = "3")]
+    pub threads: ::prost::alloc::vec::Vec<ThreadStatus>,
+}
+/// A request for an inbox's undelivered replies.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetOutboxRequest {
+    /// The inbox, which need not exist yet.
+    #[prost(string, tag = "1")]
+    pub inbox: ::prost::alloc::string::String,
+    /// How long to wait for a reply if there is none, up to 30,000.
+    #[prost(uint32, tag = "2")]
+    pub wait_ms: u32,
+    /// Threads whose replies are omitted, for example while their delivery is being retried: at most 1,000.
+    #[prost(string, repeated, tag = "3")]
+    pub skip_threads: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// An inbox's undelivered replies. Reflects everything committed before the call.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GetOutboxResponse {
+    /// Oldest first; at most 50.
+    #[prost(message, repeated, tag = "1")]
+    pub replies: ::prost::alloc::vec::Vec<RecordedMessage>,
+    /// The number of replies in the outbox.
+    #[prost(uint32, tag = "2")]
+    pub total: u32,
+}
+/// A search for messages.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SearchMessagesRequest {
+    /// Words that must all occur in the text or subject, ignoring case: 1-200 bytes.
+    #[prost(string, tag = "1")]
+    pub text: ::prost::alloc::string::String,
+    /// The start of the period: ms since 1970.
+    #[prost(uint64, tag = "2")]
+    pub from_ms: u64,
+    /// The end of the period, exclusive. Absent means now.
+    #[prost(uint64, optional, tag = "3")]
+    pub to_ms: ::core::option::Option<u64>,
+    /// Only messages written while their contact was in this queue.
+    #[prost(string, optional, tag = "4")]
+    pub queue: ::core::option::Option<::prost::alloc::string::String>,
+    /// The maximum number of matches, up to 200. 0 means 50.
+    #[prost(uint32, tag = "5")]
+    pub limit: u32,
+    /// The previous response's `next`.
+    #[prost(string, optional, tag = "6")]
+    pub after: ::core::option::Option<::prost::alloc::string::String>,
+    /// Only messages written while this agent handled their contact.
+    #[prost(string, optional, tag = "7")]
+    pub agent: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// A page of matches. A request examines a bounded number of messages, so a page can be empty and still have a `next`.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SearchMessagesResponse {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub freshness: ::core::option::Option<Freshness>,
+    /// Newest first.
+    #[prost(message, repeated, tag = "2")]
+    pub messages: ::prost::alloc::vec::Vec<RecordedMessage>,
+    /// The cursor from which the search continues. Absent at the end of the period.
+    #[prost(string, optional, tag = "3")]
+    pub next: ::core::option::Option<::prost::alloc::string::String>,
+    /// Whether this node's records are incomplete, so that messages may be missing.
+    #[prost(bool, tag = "4")]
+    pub incomplete: bool,
+}
+/// A file for a reply.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UploadAttachmentRequest {
+    /// An e-mail or messenger conversation that the caller is handling.
+    #[prost(string, tag = "1")]
+    pub contact: ::prost::alloc::string::String,
+    /// 1 byte to 10 MiB.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub content: ::prost::bytes::Bytes,
+}
+/// A request for a reply's file.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetAttachmentRequest {
+    /// The inbox whose outbox has the reply.
+    #[prost(string, tag = "1")]
+    pub inbox: ::prost::alloc::string::String,
+    /// Required.
+    #[prost(message, optional, tag = "2")]
+    pub asset: ::core::option::Option<super::super::stored::v1::Asset>,
+}
+/// A reply's file.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AttachmentContent {
+    /// The file as it was uploaded.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub content: ::prost::bytes::Bytes,
+}
+/// Generated client implementations.
+pub mod messages_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Sends and reads messages. Agents learn of new ones in `Desktop.Session`, as `AgentConversations`.
+    #[derive(Debug, Clone)]
+    pub struct MessagesClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl<T> MessagesClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> MessagesClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            MessagesClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Executes a command as the caller. Unavailable in island mode, and rejected with `needs-upgrade` below feature level 5.
+        pub async fn submit(
+            &mut self,
+            request: impl tonic::IntoRequest<
+                super::super::super::stored::v1::ConversationCommand,
+            >,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Messages/Submit",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Messages", "Submit"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns a contact's messages. Agents can read their own contacts, and their current customers' earlier contacts as far
+        /// as `past_for` allows. Other users can read the contacts in their scope, and those reads are audited.
+        pub async fn list(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListMessagesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListMessagesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Messages/List",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Messages", "List"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns a thread's messages over all its contacts, and its status.
+        pub async fn get_thread(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetThreadRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetThreadResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Messages/GetThread",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Messages", "GetThread"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Streams the status of an inbox's threads. Ends when the node falls behind or loses its quorum.
+        pub async fn follow_threads(
+            &mut self,
+            request: impl tonic::IntoRequest<super::FollowThreadsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<tonic::codec::Streaming<super::ThreadUpdates>>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Messages/FollowThreads",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Messages", "FollowThreads"));
+            self.inner.server_streaming(req, path, codec).await
+        }
+        /// Returns an inbox's undelivered replies, and can wait for one.
+        pub async fn get_outbox(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetOutboxRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetOutboxResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Messages/GetOutbox",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Messages", "GetOutbox"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Finds messages by text within the caller's scope, newest first. The search is audited.
+        pub async fn search(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SearchMessagesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SearchMessagesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Messages/Search",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Messages", "Search"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Stores a file at a majority of sites, so that the caller's next reply can attach it.
+        pub async fn upload_attachment(
+            &mut self,
+            request: impl tonic::IntoRequest<super::UploadAttachmentRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::stored::v1::Asset>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Messages/UploadAttachment",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("quorumcall.api.v1.Messages", "UploadAttachment"),
+                );
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns a file that is attached to a reply in the outbox.
+        pub async fn get_attachment(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetAttachmentRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::AttachmentContent>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Messages/GetAttachment",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Messages", "GetAttachment"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod messages_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with MessagesServer.
+    #[async_trait]
+    pub trait Messages: std::marker::Send + std::marker::Sync + 'static {
+        /// Executes a command as the caller. Unavailable in island mode, and rejected with `needs-upgrade` below feature level 5.
+        async fn submit(
+            &self,
+            request: tonic::Request<super::super::super::stored::v1::ConversationCommand>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
+        /// Returns a contact's messages. Agents can read their own contacts, and their current customers' earlier contacts as far
+        /// as `past_for` allows. Other users can read the contacts in their scope, and those reads are audited.
+        async fn list(
+            &self,
+            request: tonic::Request<super::ListMessagesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListMessagesResponse>,
+            tonic::Status,
+        >;
+        /// Returns a thread's messages over all its contacts, and its status.
+        async fn get_thread(
+            &self,
+            request: tonic::Request<super::GetThreadRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetThreadResponse>,
+            tonic::Status,
+        >;
+        /// Server streaming response type for the FollowThreads method.
+        type FollowThreadsStream: tonic::codegen::tokio_stream::Stream<
+                Item = std::result::Result<super::ThreadUpdates, tonic::Status>,
+            >
+            + std::marker::Send
+            + 'static;
+        /// Streams the status of an inbox's threads. Ends when the node falls behind or loses its quorum.
+        async fn follow_threads(
+            &self,
+            request: tonic::Request<super::FollowThreadsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<Self::FollowThreadsStream>,
+            tonic::Status,
+        >;
+        /// Returns an inbox's undelivered replies, and can wait for one.
+        async fn get_outbox(
+            &self,
+            request: tonic::Request<super::GetOutboxRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetOutboxResponse>,
+            tonic::Status,
+        >;
+        /// Finds messages by text within the caller's scope, newest first. The search is audited.
+        async fn search(
+            &self,
+            request: tonic::Request<super::SearchMessagesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SearchMessagesResponse>,
+            tonic::Status,
+        >;
+        /// Stores a file at a majority of sites, so that the caller's next reply can attach it.
+        async fn upload_attachment(
+            &self,
+            request: tonic::Request<super::UploadAttachmentRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::stored::v1::Asset>,
+            tonic::Status,
+        >;
+        /// Returns a file that is attached to a reply in the outbox.
+        async fn get_attachment(
+            &self,
+            request: tonic::Request<super::GetAttachmentRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::AttachmentContent>,
+            tonic::Status,
+        >;
+    }
+    /// Sends and reads messages. Agents learn of new ones in `Desktop.Session`, as `AgentConversations`.
+    #[derive(Debug)]
+    pub struct MessagesServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> MessagesServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for MessagesServer<T>
+    where
+        T: Messages,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/quorumcall.api.v1.Messages/Submit" => {
+                    #[allow(non_camel_case_types)]
+                    struct SubmitSvc<T: Messages>(pub Arc<T>);
+                    impl<
+                        T: Messages,
+                    > tonic::server::UnaryService<
+                        super::super::super::stored::v1::ConversationCommand,
+                    > for SubmitSvc<T> {
+                        type Response = super::Answer;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<
+                                super::super::super::stored::v1::ConversationCommand,
+                            >,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Messages>::submit(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SubmitSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Messages/List" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListSvc<T: Messages>(pub Arc<T>);
+                    impl<
+                        T: Messages,
+                    > tonic::server::UnaryService<super::ListMessagesRequest>
+                    for ListSvc<T> {
+                        type Response = super::ListMessagesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListMessagesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Messages>::list(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Messages/GetThread" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetThreadSvc<T: Messages>(pub Arc<T>);
+                    impl<
+                        T: Messages,
+                    > tonic::server::UnaryService<super::GetThreadRequest>
+                    for GetThreadSvc<T> {
+                        type Response = super::GetThreadResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetThreadRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Messages>::get_thread(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetThreadSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Messages/FollowThreads" => {
+                    #[allow(non_camel_case_types)]
+                    struct FollowThreadsSvc<T: Messages>(pub Arc<T>);
+                    impl<
+                        T: Messages,
+                    > tonic::server::ServerStreamingService<super::FollowThreadsRequest>
+                    for FollowThreadsSvc<T> {
+                        type Response = super::ThreadUpdates;
+                        type ResponseStream = T::FollowThreadsStream;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::ResponseStream>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::FollowThreadsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Messages>::follow_threads(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = FollowThreadsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.server_streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Messages/GetOutbox" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetOutboxSvc<T: Messages>(pub Arc<T>);
+                    impl<
+                        T: Messages,
+                    > tonic::server::UnaryService<super::GetOutboxRequest>
+                    for GetOutboxSvc<T> {
+                        type Response = super::GetOutboxResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetOutboxRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Messages>::get_outbox(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetOutboxSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Messages/Search" => {
+                    #[allow(non_camel_case_types)]
+                    struct SearchSvc<T: Messages>(pub Arc<T>);
+                    impl<
+                        T: Messages,
+                    > tonic::server::UnaryService<super::SearchMessagesRequest>
+                    for SearchSvc<T> {
+                        type Response = super::SearchMessagesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SearchMessagesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Messages>::search(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SearchSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Messages/UploadAttachment" => {
+                    #[allow(non_camel_case_types)]
+                    struct UploadAttachmentSvc<T: Messages>(pub Arc<T>);
+                    impl<
+                        T: Messages,
+                    > tonic::server::UnaryService<super::UploadAttachmentRequest>
+                    for UploadAttachmentSvc<T> {
+                        type Response = super::super::super::stored::v1::Asset;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::UploadAttachmentRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Messages>::upload_attachment(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = UploadAttachmentSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Messages/GetAttachment" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetAttachmentSvc<T: Messages>(pub Arc<T>);
+                    impl<
+                        T: Messages,
+                    > tonic::server::UnaryService<super::GetAttachmentRequest>
+                    for GetAttachmentSvc<T> {
+                        type Response = super::AttachmentContent;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetAttachmentRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Messages>::get_attachment(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetAttachmentSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for MessagesServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "quorumcall.api.v1.Messages";
+    impl<T> tonic::server::NamedService for MessagesServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
 /// A request to submit a prompt command.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SubmitPromptRequest {
@@ -16072,6 +17690,12 @@ pub mod card {
         /// How long the customer waited.
         #[prost(uint64, tag = "8")]
         pub waited_ms: u64,
+        /// The contact's id.
+        #[prost(string, tag = "9")]
+        pub contact: ::prost::alloc::string::String,
+        /// The number of messages, which `Messages.List` returns.
+        #[prost(uint32, tag = "10")]
+        pub messages: u32,
     }
     /// Why a contact was routed to an agent.
     #[derive(
@@ -16339,6 +17963,20 @@ pub mod found_contacts {
         pub duration_ms: u64,
     }
 }
+/// A request for a queue's canned replies.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListCannedRepliesRequest {
+    /// The queue.
+    #[prost(string, tag = "1")]
+    pub queue: ::prost::alloc::string::String,
+}
+/// A queue's canned replies.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CannedReplies {
+    /// Sorted by id.
+    #[prost(message, repeated, tag = "1")]
+    pub replies: ::prost::alloc::vec::Vec<super::super::stored::v1::CannedReply>,
+}
 /// Generated client implementations.
 pub mod seat_client {
     #![allow(
@@ -16576,6 +18214,28 @@ pub mod seat_client {
                 .insert(GrpcMethod::new("quorumcall.api.v1.Seat", "FindContacts"));
             self.inner.unary(req, path, codec).await
         }
+        /// Lists a queue's canned replies. Any agent may read them, because a transfer can reach any agent.
+        pub async fn list_canned_replies(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListCannedRepliesRequest>,
+        ) -> std::result::Result<tonic::Response<super::CannedReplies>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Seat/ListCannedReplies",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Seat", "ListCannedReplies"));
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -16628,6 +18288,11 @@ pub mod seat_server {
             &self,
             request: tonic::Request<super::FindContactsRequest>,
         ) -> std::result::Result<tonic::Response<super::FoundContacts>, tonic::Status>;
+        /// Lists a queue's canned replies. Any agent may read them, because a transfer can reach any agent.
+        async fn list_canned_replies(
+            &self,
+            request: tonic::Request<super::ListCannedRepliesRequest>,
+        ) -> std::result::Result<tonic::Response<super::CannedReplies>, tonic::Status>;
     }
     /// Reads for the agent workspace.
     #[derive(Debug)]
@@ -16994,6 +18659,51 @@ pub mod seat_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = FindContactsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Seat/ListCannedReplies" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListCannedRepliesSvc<T: Seat>(pub Arc<T>);
+                    impl<
+                        T: Seat,
+                    > tonic::server::UnaryService<super::ListCannedRepliesRequest>
+                    for ListCannedRepliesSvc<T> {
+                        type Response = super::CannedReplies;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListCannedRepliesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Seat>::list_canned_replies(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListCannedRepliesSvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

@@ -277,11 +277,31 @@ impl AccessKind {
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Reply {
     /// Required.
-    #[prost(oneof = "reply::Reply", tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 20, 21")]
+    #[prost(
+        oneof = "reply::Reply",
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 20, 21, 22, 23"
+    )]
     pub reply: ::core::option::Option<reply::Reply>,
 }
 /// Nested message and enum types in `Reply`.
 pub mod reply {
+    /// A quorum has stored the message.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Posted {
+        /// The message's contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The message's number within the contact.
+        #[prost(uint32, tag = "2")]
+        pub seq: u32,
+    }
+    /// The sender holds the lease on the inbox.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Leased {
+        /// The inbox's read position, if any.
+        #[prost(string, optional, tag = "1")]
+        pub cursor: ::core::option::Option<::prost::alloc::string::String>,
+    }
     /// Success, with no further data.
     #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Done {}
@@ -495,6 +515,10 @@ pub mod reply {
         DrillStarted(DrillStarted),
         #[prost(message, tag = "21")]
         Elevated(super::Elevation),
+        #[prost(message, tag = "22")]
+        Posted(Posted),
+        #[prost(message, tag = "23")]
+        Leased(Leased),
     }
 }
 /// The kind of a contact.
@@ -790,8 +814,8 @@ pub struct QueueOptions {
     #[prost(bool, tag = "5")]
     pub call_back_abandoned: bool,
 }
-/// A queue's treatment of waiting callers, since feature level 5.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+/// A queue's treatment of waiting callers, and its canned replies, since feature level 5.
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct CallTreatment {
     /// The prompts played to callers. Absent if there are none.
     #[prost(message, optional, tag = "1")]
@@ -799,6 +823,19 @@ pub struct CallTreatment {
     /// The handling of calls and chats while no agent is on duty. If absent, they wait.
     #[prost(message, optional, tag = "2")]
     pub empty: ::core::option::Option<Overflow>,
+    /// At most 100, with unique ids and up to 32 KiB of text in total.
+    #[prost(message, repeated, tag = "3")]
+    pub canned_replies: ::prost::alloc::vec::Vec<CannedReply>,
+}
+/// A prepared text that agents can insert into a reply.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CannedReply {
+    /// The shortcut: 1-32 characters, without spaces or ASCII punctuation other than `-` and `_`.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// 1-4,000 bytes, without control characters other than tabs and line breaks.
+    #[prost(string, tag = "2")]
+    pub text: ::prost::alloc::string::String,
 }
 /// The prompts that a queue's callers hear. Each must exist.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -6583,6 +6620,25 @@ pub struct TallyRow {
     /// Absent: none. Since feature level 5.
     #[prost(message, optional, tag = "8")]
     pub quality: ::core::option::Option<QualityCounters>,
+    /// Absent: none. Since feature level 5.
+    #[prost(message, optional, tag = "9")]
+    pub responses: ::core::option::Option<ResponseCounters>,
+}
+/// The response times of written conversations, counted when their contacts close.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ResponseCounters {
+    /// The number of conversations in which an agent replied.
+    #[prost(uint64, tag = "1")]
+    pub responded: u64,
+    /// Their summed times from arrival to the first reply.
+    #[prost(uint64, tag = "2")]
+    pub first_response_sum_ms: u64,
+    /// The number of those conversations that were handled to their end.
+    #[prost(uint64, tag = "3")]
+    pub resolved: u64,
+    /// Their summed times from arrival to the end, without wrap-up.
+    #[prost(uint64, tag = "4")]
+    pub resolution_sum_ms: u64,
 }
 /// The summed audio quality of softphone calls.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -7568,6 +7624,484 @@ impl RowResult {
             "ROW_RESULT_SKIPPED" => Some(Self::Skipped),
             "ROW_RESULT_DO_NOT_CALL" => Some(Self::DoNotCall),
             "ROW_RESULT_ERASED" => Some(Self::Erased),
+            _ => None,
+        }
+    }
+}
+/// A command about an inbox or one of its conversations.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ConversationCommand {
+    /// Required.
+    #[prost(
+        oneof = "conversation_command::Command",
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10"
+    )]
+    pub command: ::core::option::Option<conversation_command::Command>,
+}
+/// Nested message and enum types in `ConversationCommand`.
+pub mod conversation_command {
+    /// Takes or renews the lease on an inbox for 20 s.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Lease {
+        /// The inbox, which is created if necessary.
+        #[prost(string, tag = "1")]
+        pub inbox: ::prost::alloc::string::String,
+        /// Identifies one run of one gateway: 1-200 bytes.
+        #[prost(string, tag = "2")]
+        pub holder: ::prost::alloc::string::String,
+        /// A new read position, 1-200 bytes. Accepted only from the current holder.
+        #[prost(string, optional, tag = "3")]
+        pub cursor: ::core::option::Option<::prost::alloc::string::String>,
+    }
+    /// Appends a customer's message to its thread's open conversation, or enqueues a new contact.
+    #[derive(Clone, PartialEq, ::prost::Message)]
+    pub struct Receive {
+        /// The inbox, which is created if necessary.
+        #[prost(string, tag = "1")]
+        pub inbox: ::prost::alloc::string::String,
+        /// The thread.
+        #[prost(string, tag = "2")]
+        pub thread: ::prost::alloc::string::String,
+        /// The idempotency key within the thread: 1-200 bytes.
+        #[prost(string, tag = "3")]
+        pub id: ::prost::alloc::string::String,
+        /// Required.
+        #[prost(message, optional, tag = "4")]
+        pub content: ::core::option::Option<super::MessageContent>,
+        /// How to open a conversation. If absent, the message is a notice, such as a bounce, which is dropped unless the
+        /// thread has an open conversation.
+        #[prost(message, optional, tag = "5")]
+        pub route: ::core::option::Option<super::ConversationRoute>,
+        /// The read position after this message, if the inbox has a lease.
+        #[prost(message, optional, tag = "6")]
+        pub progress: ::core::option::Option<super::InboxProgress>,
+    }
+    /// Removes a reply from the outbox, and records the result of its delivery.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct ReportDelivery {
+        /// The inbox.
+        #[prost(string, tag = "1")]
+        pub inbox: ::prost::alloc::string::String,
+        /// The reply's contact.
+        #[prost(string, tag = "2")]
+        pub contact: ::prost::alloc::string::String,
+        /// The reply's sequence number.
+        #[prost(uint32, tag = "3")]
+        pub seq: u32,
+        /// Why the reply cannot be delivered, 1-200 bytes. Absent if it was sent.
+        #[prost(string, optional, tag = "4")]
+        pub failure: ::core::option::Option<::prost::alloc::string::String>,
+    }
+    /// Shows the agent that the customer is typing.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct CustomerTyping {
+        /// The inbox.
+        #[prost(string, tag = "1")]
+        pub inbox: ::prost::alloc::string::String,
+        /// The thread.
+        #[prost(string, tag = "2")]
+        pub thread: ::prost::alloc::string::String,
+    }
+    /// Confirms for 60 s that chat visitors are still connected.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct RenewPresence {
+        /// The inbox.
+        #[prost(string, tag = "1")]
+        pub inbox: ::prost::alloc::string::String,
+        /// At most 500 threads.
+        #[prost(string, repeated, tag = "2")]
+        pub threads: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    }
+    /// Ends a thread's open conversation at the customer's request.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Leave {
+        /// The inbox.
+        #[prost(string, tag = "1")]
+        pub inbox: ::prost::alloc::string::String,
+        /// The thread.
+        #[prost(string, tag = "2")]
+        pub thread: ::prost::alloc::string::String,
+    }
+    /// Appends an agent's reply.
+    #[derive(Clone, PartialEq, ::prost::Message)]
+    pub struct Send {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The token of the agent's offer.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+        /// The idempotency key within the offer: 1-200 bytes.
+        #[prost(string, tag = "3")]
+        pub id: ::prost::alloc::string::String,
+        /// Required.
+        #[prost(message, optional, tag = "4")]
+        pub content: ::core::option::Option<super::MessageContent>,
+        /// The last message that the agent has read. If absent, all messages count as read.
+        #[prost(uint32, optional, tag = "5")]
+        pub read: ::core::option::Option<u32>,
+    }
+    /// Shows the customer that the agent is typing.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct AgentTyping {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The token of the agent's offer.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+    }
+    /// Records how far the agent has read.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct MarkRead {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The token of the agent's offer.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+        /// The last message that the agent has read.
+        #[prost(uint32, tag = "3")]
+        pub seq: u32,
+    }
+    /// Deletes an inbox that has neither a lease nor live conversations. Its undelivered replies fail. Administrative.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct DeleteInbox {
+        /// The inbox.
+        #[prost(string, tag = "1")]
+        pub inbox: ::prost::alloc::string::String,
+    }
+    /// Required.
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Command {
+        #[prost(message, tag = "1")]
+        Lease(Lease),
+        #[prost(message, tag = "2")]
+        Receive(Receive),
+        #[prost(message, tag = "3")]
+        ReportDelivery(ReportDelivery),
+        #[prost(message, tag = "4")]
+        CustomerTyping(CustomerTyping),
+        #[prost(message, tag = "5")]
+        RenewPresence(RenewPresence),
+        #[prost(message, tag = "6")]
+        Leave(Leave),
+        #[prost(message, tag = "7")]
+        Send(Send),
+        #[prost(message, tag = "8")]
+        AgentTyping(AgentTyping),
+        #[prost(message, tag = "9")]
+        MarkRead(MarkRead),
+        #[prost(message, tag = "10")]
+        DeleteInbox(DeleteInbox),
+    }
+}
+/// The parameters of a new conversation's contact.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ConversationRoute {
+    /// The queue.
+    #[prost(string, tag = "1")]
+    pub queue: ::prost::alloc::string::String,
+    /// Chat, e-mail or message. Required.
+    #[prost(enumeration = "Channel", tag = "2")]
+    pub channel: i32,
+    /// An encoded Attributes message.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub attributes: ::prost::bytes::Bytes,
+    /// An automatic reply to the conversation's first message, if any.
+    #[prost(message, optional, tag = "4")]
+    pub acknowledgement: ::core::option::Option<MessageContent>,
+}
+/// An inbox's read position, fenced by its lease.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct InboxProgress {
+    /// The lease's holder.
+    #[prost(string, tag = "1")]
+    pub holder: ::prost::alloc::string::String,
+    /// The position: 1-200 bytes.
+    #[prost(string, tag = "2")]
+    pub cursor: ::prost::alloc::string::String,
+}
+/// The text and metadata of a message. Needs a text, a subject or an attachment. Without the text, the encoded size is at
+/// most 16 KiB.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct MessageContent {
+    /// Plain text, at most 16 KiB.
+    #[prost(string, tag = "1")]
+    pub text: ::prost::alloc::string::String,
+    /// Whether the original's text is longer.
+    #[prost(bool, tag = "2")]
+    pub truncated: bool,
+    /// The subject of an e-mail.
+    #[prost(string, tag = "3")]
+    pub subject: ::prost::alloc::string::String,
+    /// The address to which replies go, such as an e-mail address or a messenger's chat id.
+    #[prost(string, tag = "4")]
+    pub reply_to: ::prost::alloc::string::String,
+    /// The id at the source, such as the Message-ID.
+    #[prost(string, tag = "5")]
+    pub message_id: ::prost::alloc::string::String,
+    /// The Message-IDs in the References header, oldest first.
+    #[prost(string, repeated, tag = "6")]
+    pub references: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether the original has an HTML version.
+    #[prost(bool, tag = "7")]
+    pub has_html: bool,
+    /// At most 32.
+    #[prost(message, repeated, tag = "8")]
+    pub attachments: ::prost::alloc::vec::Vec<MessageAttachment>,
+    /// An opaque reference by which the inbox fetches the original.
+    #[prost(string, tag = "9")]
+    pub locator: ::prost::alloc::string::String,
+    /// The author's display name. For an agent's reply, the cluster sets it.
+    #[prost(string, tag = "10")]
+    pub sender_name: ::prost::alloc::string::String,
+}
+/// A file attached to a message.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MessageAttachment {
+    /// The file name.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The media type, as declared by the sender.
+    #[prost(string, tag = "2")]
+    pub media_type: ::prost::alloc::string::String,
+    /// The size.
+    #[prost(uint64, tag = "3")]
+    pub bytes: u64,
+    /// The content of an agent's file, which is kept while the reply is in the outbox. Customers' files stay at their source.
+    #[prost(message, optional, tag = "4")]
+    pub asset: ::core::option::Option<Asset>,
+}
+/// A message, or the result of its delivery.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct MessageRecord {
+    /// The contact.
+    #[prost(string, tag = "1")]
+    pub contact: ::prost::alloc::string::String,
+    /// The message's number within the contact, from 1 and without gaps.
+    #[prost(uint32, tag = "2")]
+    pub seq: u32,
+    /// The inbox.
+    #[prost(string, tag = "3")]
+    pub inbox: ::prost::alloc::string::String,
+    /// The thread.
+    #[prost(string, tag = "4")]
+    pub thread: ::prost::alloc::string::String,
+    /// The time of the record.
+    #[prost(uint64, tag = "5")]
+    pub at_ms: u64,
+    /// Required.
+    #[prost(oneof = "message_record::Body", tags = "6, 7")]
+    pub body: ::core::option::Option<message_record::Body>,
+}
+/// Nested message and enum types in `MessageRecord`.
+pub mod message_record {
+    /// Required.
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Body {
+        #[prost(message, tag = "6")]
+        Posted(super::PostedMessage),
+        #[prost(message, tag = "7")]
+        Delivery(super::MessageDelivery),
+    }
+}
+/// A message in a conversation.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PostedMessage {
+    /// Required.
+    #[prost(enumeration = "MessageAuthor", tag = "1")]
+    pub author: i32,
+    /// The agent who was handling the contact, if any.
+    #[prost(string, optional, tag = "2")]
+    pub agent: ::core::option::Option<::prost::alloc::string::String>,
+    /// The sender's idempotency key.
+    #[prost(string, tag = "3")]
+    pub id: ::prost::alloc::string::String,
+    /// Required.
+    #[prost(message, optional, tag = "4")]
+    pub content: ::core::option::Option<MessageContent>,
+    /// Whether the message entered the outbox, so that a delivery result will follow.
+    #[prost(bool, tag = "5")]
+    pub needs_delivery: bool,
+    /// The contact's queue at the time.
+    #[prost(string, tag = "6")]
+    pub queue: ::prost::alloc::string::String,
+    /// The contact's channel. Required.
+    #[prost(enumeration = "Channel", tag = "7")]
+    pub channel: i32,
+    /// The customer's identifiers, as an encoded Attributes message of `customer` attributes.
+    #[prost(bytes = "bytes", tag = "8")]
+    pub about: ::prost::bytes::Bytes,
+}
+/// The result of a reply's delivery.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MessageDelivery {
+    /// Why the reply was not delivered. Absent if it was sent.
+    #[prost(string, optional, tag = "1")]
+    pub failure: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// The figures of a closed conversation.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ConversationSummary {
+    /// The inbox.
+    #[prost(string, tag = "1")]
+    pub inbox: ::prost::alloc::string::String,
+    /// The number of messages.
+    #[prost(uint32, tag = "2")]
+    pub messages: u32,
+    /// When an agent first replied.
+    #[prost(uint64, optional, tag = "3")]
+    pub first_reply_at_ms: ::core::option::Option<u64>,
+    /// When the conversation ended, before any wrap-up.
+    #[prost(uint64, tag = "4")]
+    pub ended_ms: u64,
+}
+/// The state of an inbox.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Inbox {
+    /// The id.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The adapter that uses the inbox. Absent for gateways' inboxes.
+    #[prost(string, optional, tag = "2")]
+    pub owner: ::core::option::Option<::prost::alloc::string::String>,
+    /// The last holder of the lease.
+    #[prost(string, optional, tag = "3")]
+    pub holder: ::core::option::Option<::prost::alloc::string::String>,
+    /// When the lease expires.
+    #[prost(uint64, tag = "4")]
+    pub leased_until_ms: u64,
+    /// The read position.
+    #[prost(string, optional, tag = "5")]
+    pub cursor: ::core::option::Option<::prost::alloc::string::String>,
+    /// The time of the last lease renewal or message.
+    #[prost(uint64, tag = "6")]
+    pub used_ms: u64,
+}
+/// The conversation of a live contact.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Conversation {
+    /// The contact.
+    #[prost(string, tag = "1")]
+    pub contact: ::prost::alloc::string::String,
+    /// The inbox.
+    #[prost(string, tag = "2")]
+    pub inbox: ::prost::alloc::string::String,
+    /// The thread.
+    #[prost(string, tag = "3")]
+    pub thread: ::prost::alloc::string::String,
+    /// The number of messages.
+    #[prost(uint32, tag = "4")]
+    pub last_seq: u32,
+    /// The customer's last message.
+    #[prost(uint32, tag = "5")]
+    pub customer_seq: u32,
+    /// The last message that the current agent has read.
+    #[prost(uint32, tag = "6")]
+    pub read_seq: u32,
+    /// The last message that an agent had read when replying.
+    #[prost(uint32, tag = "7")]
+    pub replied_seq: u32,
+    /// The last message before the current agent accepted the contact.
+    #[prost(uint32, tag = "8")]
+    pub accepted_seq: u32,
+    /// The number of delivery results.
+    #[prost(uint32, tag = "9")]
+    pub deliveries: u32,
+    /// When an agent first replied.
+    #[prost(uint64, optional, tag = "10")]
+    pub first_reply_at_ms: ::core::option::Option<u64>,
+    /// The end of the customer's typing indicator.
+    #[prost(uint64, tag = "11")]
+    pub customer_typing_until_ms: u64,
+    /// The end of the agent's typing indicator.
+    #[prost(uint64, tag = "12")]
+    pub agent_typing_until_ms: u64,
+    /// When a chat visitor's presence expires, in attended time.
+    #[prost(uint64, optional, tag = "13")]
+    pub present_until_ms: ::core::option::Option<u64>,
+    /// Whether the customer has ended the conversation or lost the connection.
+    #[prost(bool, tag = "14")]
+    pub customer_left: bool,
+    /// The log index of the first message.
+    #[prost(uint64, tag = "15")]
+    pub first_index: u64,
+}
+/// A reference to a reply that awaits delivery.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct OutboxEntry {
+    /// The inbox.
+    #[prost(string, tag = "1")]
+    pub inbox: ::prost::alloc::string::String,
+    /// The thread.
+    #[prost(string, tag = "2")]
+    pub thread: ::prost::alloc::string::String,
+    /// The reply's contact, which may have closed.
+    #[prost(string, tag = "3")]
+    pub contact: ::prost::alloc::string::String,
+    /// The reply's sequence number.
+    #[prost(uint32, tag = "4")]
+    pub seq: u32,
+    /// The log index of the reply's record.
+    #[prost(uint64, tag = "5")]
+    pub index: u64,
+    /// The time of the reply.
+    #[prost(uint64, tag = "6")]
+    pub at_ms: u64,
+    /// The attached files.
+    #[prost(message, repeated, tag = "7")]
+    pub assets: ::prost::alloc::vec::Vec<Asset>,
+}
+/// A recent message, remembered so that a retry adds nothing.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MessageReceipt {
+    /// The inbox.
+    #[prost(string, tag = "1")]
+    pub inbox: ::prost::alloc::string::String,
+    /// The hash of the idempotency key and its scope: 16 bytes.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub key: ::prost::bytes::Bytes,
+    /// The message's contact.
+    #[prost(string, tag = "3")]
+    pub contact: ::prost::alloc::string::String,
+    /// The message's sequence number.
+    #[prost(uint32, tag = "4")]
+    pub seq: u32,
+}
+/// The author of a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum MessageAuthor {
+    /// Rejected.
+    Unspecified = 0,
+    /// The customer.
+    Customer = 1,
+    /// An agent.
+    Agent = 2,
+    /// An automatic acknowledgement, or a notice such as a bounce.
+    System = 3,
+}
+impl MessageAuthor {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "MESSAGE_AUTHOR_UNSPECIFIED",
+            Self::Customer => "MESSAGE_AUTHOR_CUSTOMER",
+            Self::Agent => "MESSAGE_AUTHOR_AGENT",
+            Self::System => "MESSAGE_AUTHOR_SYSTEM",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "MESSAGE_AUTHOR_UNSPECIFIED" => Some(Self::Unspecified),
+            "MESSAGE_AUTHOR_CUSTOMER" => Some(Self::Customer),
+            "MESSAGE_AUTHOR_AGENT" => Some(Self::Agent),
+            "MESSAGE_AUTHOR_SYSTEM" => Some(Self::System),
             _ => None,
         }
     }
@@ -9095,7 +9629,7 @@ pub struct Submission {
     /// The command. Required.
     #[prost(
         oneof = "submission::Command",
-        tags = "4, 5, 6, 7, 8, 9, 11, 12, 13, 17, 18, 19, 25, 26, 27, 28"
+        tags = "4, 5, 6, 7, 8, 9, 11, 12, 13, 17, 18, 19, 25, 26, 27, 28, 30"
     )]
     pub command: ::core::option::Option<submission::Command>,
 }
@@ -9136,6 +9670,8 @@ pub mod submission {
         Campaign(super::CampaignCommand),
         #[prost(message, tag = "28")]
         DoNotCall(super::DoNotCallCommand),
+        #[prost(message, tag = "30")]
+        Conversation(super::ConversationCommand),
     }
 }
 /// A command of any group.
@@ -9144,7 +9680,7 @@ pub struct AnyCommand {
     /// Required.
     #[prost(
         oneof = "any_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 18, 19, 20, 21"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 18, 19, 20, 21, 22"
     )]
     pub command: ::core::option::Option<any_command::Command>,
 }
@@ -9185,6 +9721,8 @@ pub mod any_command {
         Campaign(super::CampaignCommand),
         #[prost(message, tag = "21")]
         DoNotCall(super::DoNotCallCommand),
+        #[prost(message, tag = "22")]
+        Conversation(super::ConversationCommand),
     }
 }
 /// One item of a snapshot, at most 128 KiB.
@@ -9193,7 +9731,7 @@ pub struct SnapshotItem {
     /// Required.
     #[prost(
         oneof = "snapshot_item::Item",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 43, 44, 45, 49, 50, 51, 52, 53, 54, 55, 56, 57, 58, 14"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 43, 44, 45, 49, 50, 51, 52, 53, 54, 55, 56, 57, 58, 59, 60, 61, 62, 14"
     )]
     pub item: ::core::option::Option<snapshot_item::Item>,
 }
@@ -9349,6 +9887,18 @@ pub mod snapshot_item {
         /// By hash.
         #[prost(message, tag = "58")]
         DoNotCallEntry(super::DoNotCallEntry),
+        /// By id, at most 64.
+        #[prost(message, tag = "59")]
+        Inbox(super::Inbox),
+        /// By contact.
+        #[prost(message, tag = "60")]
+        Conversation(super::Conversation),
+        /// By inbox, oldest first.
+        #[prost(message, tag = "61")]
+        OutboxEntry(super::OutboxEntry),
+        /// By inbox, oldest first.
+        #[prost(message, tag = "62")]
+        MessageReceipt(super::MessageReceipt),
         /// Last, once.
         #[prost(message, tag = "14")]
         Trailer(super::SnapshotTrailer),
@@ -9396,7 +9946,7 @@ pub struct Record {
     #[prost(uint32, tag = "1")]
     pub format_version: u32,
     /// Required.
-    #[prost(oneof = "record::Record", tags = "2, 3, 4, 5, 6")]
+    #[prost(oneof = "record::Record", tags = "2, 3, 4, 5, 6, 7")]
     pub record: ::core::option::Option<record::Record>,
 }
 /// Nested message and enum types in `Record`.
@@ -9419,6 +9969,9 @@ pub mod record {
         /// Interval statistics.
         #[prost(message, tag = "6")]
         Tally(super::Tally),
+        /// A message of a conversation, or its delivery result. Since feature level 5.
+        #[prost(message, tag = "7")]
+        Message(super::MessageRecord),
     }
 }
 /// Contact data stored outside the contact's record: later updates, and the earlier chunks of a long history.
@@ -9602,6 +10155,9 @@ pub struct ContactRecord {
     /// A summary of the history before `way`, which is stored as amendments. Absent if there is none.
     #[prost(message, optional, tag = "31")]
     pub passages: ::core::option::Option<Passages>,
+    /// Present if the contact came from an inbox. Since feature level 5.
+    #[prost(message, optional, tag = "32")]
+    pub conversation: ::core::option::Option<ConversationSummary>,
 }
 /// An audit entry: one administrative command, whether applied or rejected.
 #[derive(Clone, PartialEq, ::prost::Message)]
