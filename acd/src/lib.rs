@@ -216,8 +216,10 @@ pub mod limits {
 }
 
 /// Records that outlive the state: closed contacts, agent states, audit entries, amendments to
-/// contact records and interval statistics.
+/// contact records, messages and interval statistics.
 pub mod record {
+    pub use crate::output::message_record::*;
     pub use crate::output::record::*;
     pub use crate::state::records::of_entry;
+    pub use crate::values::message_content::MessageContent;
 }

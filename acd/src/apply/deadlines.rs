@@ -201,7 +201,7 @@ impl Centre {
                 }
             }
             Stage::Connected { with, .. } | Stage::Held { with, .. }
-                if self.can_reassign(slot, with) =>
+                if self.can_reassign(slot, with) || self.awaits_reply(slot) =>
             {
                 self.reassign_from_lost_agent(slot, with);
             }

@@ -14,7 +14,7 @@ use crate::config::ServiceTarget;
 use crate::contact::Origin;
 use crate::event::{ContactEvent, Event, OfferReason};
 use crate::event_history::{HistoryEntry, HistoryEvent};
-use crate::record::ContactRecord;
+use crate::record::{ContactRecord, ConversationSummary};
 
 /// The initial buffer size in bytes for encoding a contact record. It fits most records without
 /// attributes.
@@ -147,6 +147,7 @@ fn contact_record(record: &ContactRecord, fields: &mut MessageWriter<'_>) {
         origin,
         targets,
         about,
+        conversation,
         // Rare; such records use the general encoder.
         passages: _,
     } = record;
@@ -193,6 +194,15 @@ fn contact_record(record: &ContactRecord, fields: &mut MessageWriter<'_>) {
         });
     }
     fields.maybe_bytes(30, about.as_bytes());
+    if let Some(summary) = conversation {
+        let ConversationSummary { inbox, messages, first_reply, ended } = &**summary;
+        fields.message(32, |fields| {
+            fields.text(1, inbox.as_str());
+            fields.number(2, u64::from(*messages));
+            fields.maybe_number(3, first_reply.map(|at| at.0));
+            fields.number(4, ended.0);
+        });
+    }
 }
 
 fn history_event(event: &HistoryEntry, fields: &mut MessageWriter<'_>) {

@@ -103,6 +103,7 @@ impl TestRng {
             targets: (0..self.below(3)).map(|_| target(self)).collect(),
             about: Attributes::new(&self.attributes()).unwrap(),
             passages: None,
+            conversation: None,
         }
     }
 

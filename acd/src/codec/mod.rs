@@ -18,6 +18,7 @@ pub(crate) mod fast_decode;
 mod fast_encode;
 mod history;
 mod message;
+mod message_record;
 mod record;
 mod reply;
 pub(crate) mod stored;

@@ -60,6 +60,7 @@ pub(super) fn encode_record_general(record: &Record) -> Vec<u8> {
         Record::Amendment(amendment) => wire::Record::Amendment(amendment.to_stored()),
         Record::Agent(agent) => wire::Record::Agent(agent.to_stored()),
         Record::Tally(stats) => wire::Record::Tally(stats.to_stored()),
+        Record::Message(message) => wire::Record::Message(message.to_stored()),
     };
     v1::Record { format_version: FORMAT_VERSION, record: Some(record) }.encode_to_vec()
 }
@@ -113,6 +114,9 @@ fn decode_record_1(bytes: Bytes) -> Result<Record, Rejection> {
         }
         wire::Record::Agent(agent) => Record::Agent(Stored::from_stored(agent, "Record.agent")?),
         wire::Record::Tally(stats) => Record::Tally(Stored::from_stored(stats, "Record.tally")?),
+        wire::Record::Message(message) => {
+            Record::Message(Stored::from_stored(message, "Record.message")?)
+        }
     })
 }
 
@@ -120,7 +124,7 @@ stored_messages! {
     ContactRecord {
         contact, seq, channel, priority, ingress, site, queue, agent, agent_site, token, outcome,
         transfers, failed_offers, disposition, resolved, recording, consult_of, attributes,
-        passages, way, notes, origin, targets, about;
+        passages, way, notes, origin, targets, about, conversation;
         arrived as arrived_ms => any_time,
         entered_queue as entered_queue_ms => any_time,
         answered as answered_ms => any_time_or_none,
@@ -193,6 +197,7 @@ impl Stored<v1::Tally> for IntervalStats {
                 .then(|| sums.outgoing.to_stored()),
             demand: sums.demand.to_optional_stored(),
             quality: sums.quality.to_optional_stored(),
+            responses: sums.responses.to_optional_stored(),
         };
         let rows = rows.sorted().into_iter().map(row).collect();
         let time = |((quarter, agent), time): (&(LogTime, AgentId), &AgentTime)| v1::AgentTime {
@@ -214,8 +219,17 @@ impl Stored<v1::Tally> for IntervalStats {
     fn from_stored(stored: v1::Tally, at: &'static str) -> Result<Self, Rejection> {
         let v1::Tally { since_ms, rows, states, times, ivr } = stored;
         let row = |row: v1::TallyRow| {
-            let v1::TallyRow { quarter, subject, id, channel, contacts, outgoing, demand, quality } =
-                row;
+            let v1::TallyRow {
+                quarter,
+                subject,
+                id,
+                channel,
+                contacts,
+                outgoing,
+                demand,
+                quality,
+                responses,
+            } = row;
             let quarter = LogTime(u64::from(quarter) * limits::INTERVAL.0);
             let subject = Stored::from_stored(subject, "TallyRow.subject")?;
             let channel = Stored::from_stored(channel, "TallyRow.channel")?;
@@ -225,8 +239,13 @@ impl Stored<v1::Tally> for IntervalStats {
                 .unwrap_or_default();
             let v1::DemandCounters { arrived, unanswered_wait_ms } = demand.unwrap_or_default();
             let demand = DemandCounters { arrived, unanswered_wait_ms };
-            let sums =
-                Sums { contacts, outgoing, demand, quality: quality.unwrap_or_default().into() };
+            let sums = Sums {
+                contacts,
+                outgoing,
+                demand,
+                quality: quality.unwrap_or_default().into(),
+                responses: responses.unwrap_or_default().into(),
+            };
             Ok((StatsKey { quarter, subject, id: id.into(), channel }, sums))
         };
         let rows = rows.into_iter().map(row).collect::<Result<_, _>>()?;

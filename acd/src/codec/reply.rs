@@ -40,6 +40,12 @@ pub fn reply_to_stored(reply: &Reply) -> v1::Reply {
         Reply::DrillStarted { drill, until } => {
             wire::Reply::DrillStarted(wire::DrillStarted { drill: drill.0, until_ms: until.0 })
         }
+        Reply::Posted { contact, seq } => {
+            wire::Reply::Posted(wire::Posted { contact: contact.to_stored(), seq: *seq })
+        }
+        Reply::Leased { cursor } => {
+            wire::Reply::Leased(wire::Leased { cursor: cursor.to_stored() })
+        }
         Reply::Elevated(elevation) => wire::Reply::Elevated(elevation.to_stored()),
         Reply::Verdicts(verdicts) => {
             let verdicts = verdicts.iter().copied().map(verdict_to_stored).collect();
@@ -87,6 +93,12 @@ pub fn reply_from_stored(stored: v1::Reply) -> Result<Reply, Rejection> {
         }
         wire::Reply::DrillStarted(wire::DrillStarted { drill, until_ms }) => {
             Reply::DrillStarted { drill: DrillId(drill), until: LogTime(until_ms) }
+        }
+        wire::Reply::Posted(wire::Posted { contact, seq }) => {
+            Reply::Posted { contact: ContactId::new(&contact)?, seq }
+        }
+        wire::Reply::Leased(wire::Leased { cursor }) => {
+            Reply::Leased { cursor: Stored::from_stored(cursor, "Leased.cursor")? }
         }
         wire::Reply::Elevated(elevation) => {
             Reply::Elevated(Stored::from_stored(elevation, "Reply.elevated")?)
@@ -191,6 +203,8 @@ mod tests {
                 principal: PrincipalId::new("olena").unwrap(),
                 until: LogTime(u64::MAX),
             }),
+            Reply::Posted { contact: ContactId::new("web.c7").unwrap(), seq: 2 },
+            Reply::Leased { cursor: crate::text::Label::new("17:4").ok() },
             Reply::Verdicts(vec![
                 Verdict::Waiting,
                 Verdict::WithAgent(token),

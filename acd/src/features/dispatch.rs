@@ -21,7 +21,7 @@ use crate::metrics::QueueCounters;
 use crate::scope::Scope;
 use crate::state::centre::Centre;
 use crate::table::HashMode;
-use crate::time::LogTime;
+use crate::time::{LogTime, Millis};
 
 /// Ends a `match` whose remaining commands or snapshot items have another owner.
 ///
@@ -134,7 +134,7 @@ pub(crate) fn on_wait_counted(centre: &mut Centre, count: impl Fn(&mut QueueCoun
 pub(crate) fn fire_due(centre: &mut Centre) {
     let now = centre.now();
     for_each_feature!(|F| {
-        if F::of(&centre.features).next_deadline().is_some_and(|due| due <= now) {
+        if deadline_of(F::of(&centre.features), centre.clocks.gaps).is_some_and(|due| due <= now) {
             F::on_deadline(centre);
         }
     });
@@ -166,11 +166,11 @@ impl Features {
         for_each_feature!(|F| F::of_mut(self).update_cached_hashes(digest));
     }
 
-    /// Returns the earliest deadline of any feature.
+    /// Returns the earliest deadline of any feature, given the total time without a quorum.
     #[inline]
-    pub(crate) fn next_deadline(&self) -> Option<LogTime> {
+    pub(crate) fn next_deadline(&self, gaps: Millis) -> Option<LogTime> {
         let mut next = None;
-        for_each_feature!(|F| next = earliest(next, F::of(self).next_deadline()));
+        for_each_feature!(|F| next = earliest(next, deadline_of(F::of(self), gaps)));
         next
     }
 
@@ -197,6 +197,13 @@ pub(crate) fn hash_items<F: Feature>(
         });
     }
     sum
+}
+
+/// Returns a feature's next deadline in log time, given the total time without a quorum.
+#[inline]
+fn deadline_of(feature: &impl Feature, gaps: Millis) -> Option<LogTime> {
+    let attended = feature.next_attended_deadline().map(|due| LogTime(due.0).plus(gaps));
+    earliest(feature.next_deadline(), attended)
 }
 
 /// Returns the earlier of two optional deadlines.
@@ -241,6 +248,6 @@ mod tests {
     fn unused_features_leave_the_hash_unchanged() {
         let features = Features::default();
         assert_eq!(features.hash(HashMode::Recompute, &mut Digest::default()), 0);
-        assert_eq!(features.next_deadline(), None);
+        assert_eq!(features.next_deadline(Millis::ZERO), None);
     }
 }

@@ -38,6 +38,7 @@
 pub mod alarms;
 pub mod announcements;
 pub mod campaigns;
+pub mod conversations;
 pub mod do_not_call;
 pub mod drills;
 pub mod elevations;
@@ -75,7 +76,7 @@ use crate::scope::Scope;
 use crate::state::centre::Centre;
 use crate::table::HashMode;
 use crate::text::Label;
-use crate::time::LogTime;
+use crate::time::{AttendedTime, LogTime};
 
 // Hooks run in the order of the rows, which the order of events depends on: append new rows.
 //
@@ -164,6 +165,14 @@ registry::features! {
             DoNotCall(DoNotCallCommand),
         items: [DoNotCallState = 57, DoNotCallEntry = 58],
         rejections: do_not_call_rejections,
+    }
+    conversations::Conversations {
+        commands:
+            /// A command about an inbox or a written conversation. Sent by gateways, adapters and
+            /// agents.
+            Conversation(ConversationCommand),
+        items: [Inbox = 59, Conversation = 60, OutboxEntry = 61, MessageReceipt = 62],
+        rejections: conversation_rejections,
     }
 }
 
@@ -286,8 +295,13 @@ pub(crate) trait Feature: Clone + Default {
         None
     }
 
+    /// Like [`Self::next_deadline`], for a timer that pauses while the cluster has no quorum.
+    fn next_attended_deadline(&self) -> Option<AttendedTime> {
+        None
+    }
+
     /// Handles everything that is due at the current log time. Called at most once per log entry,
-    /// before its commands, and only if [`Self::next_deadline`] has passed.
+    /// before its commands, and only if one of the feature's deadlines has passed.
     fn on_deadline(_centre: &mut Centre) {}
 
     /// Called when a log entry begins, after log time has advanced.

@@ -4,6 +4,7 @@
 pub mod audit_log;
 pub mod event;
 pub mod event_history;
+pub(crate) mod message_record;
 pub mod metrics;
 pub(crate) mod record;
 pub mod reply;

@@ -6,6 +6,7 @@ use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::message_record::{ConversationSummary, MessageRecord};
 use crate::audit_log::AuditLink;
 use crate::channel::Channel;
 use crate::collections::digest::Digest;
@@ -157,6 +158,8 @@ pub struct ContactRecord {
     /// identify the customer under discussion; otherwise they are the identifiers that did not fit
     /// in `attributes`. Empty if there are none or the record predates feature level 3.
     pub about: Attributes,
+    /// The figures of the written conversation, if the contact came from an inbox.
+    pub conversation: Option<Box<ConversationSummary>>,
 }
 
 impl ContactRecord {
@@ -533,14 +536,17 @@ pub enum Record {
     Agent(Box<AgentRecord>),
     /// Interval statistics.
     Tally(Box<IntervalStats>),
+    /// A message of a written conversation, or its delivery result.
+    Message(Box<MessageRecord>),
 }
 
 impl Record {
-    /// Returns the contact's id if this is a contact record or an amendment.
+    /// Returns the contact's id if this is a contact record, an amendment or a message.
     pub fn contact(&self) -> Option<&ContactId> {
         match self {
             Self::Contact(record) => Some(&record.contact),
             Self::Amendment(amendment) => Some(&amendment.contact),
+            Self::Message(message) => Some(&message.contact),
             Self::Audit(_) | Self::Agent(_) | Self::Tally(_) => None,
         }
     }

@@ -4,6 +4,7 @@ use alloc::vec::Vec;
 
 use crate::ids::{ContactId, DrillId, NodeId, OfferToken, Revision, Seq, SessionEpoch};
 use crate::record::RejectReason;
+use crate::text::Label;
 use crate::time::{AttendedTime, LogTime};
 use crate::values::elevation::Elevation;
 
@@ -125,5 +126,17 @@ pub enum Reply {
     Checkpoint {
         /// The state hash at the checkpoint, which must be identical on every replica.
         hash: u128,
+    },
+    /// The message is part of its conversation.
+    Posted {
+        /// The conversation's contact.
+        contact: ContactId,
+        /// The message's number within the contact.
+        seq: u32,
+    },
+    /// The sender holds the lease on the inbox.
+    Leased {
+        /// The inbox's read position, if any.
+        cursor: Option<Label>,
     },
 }

@@ -58,6 +58,8 @@ impl Stored<v1::FirstAnswer> for DedupEntry {
                 | Reply::Accepted { .. }
                 | Reply::LoggedIn { .. }
                 | Reply::Verdicts(_)
+                | Reply::Posted { .. }
+                | Reply::Leased { .. }
                 | Reply::Checkpoint { .. },
             ) => unreachable!("administrative commands produce no other replies"),
             Err(rejection) => wire::Answer::Refused(wire::Refused {

@@ -238,6 +238,8 @@ impl DedupEntry {
                 | Reply::Accepted { .. }
                 | Reply::LoggedIn { .. }
                 | Reply::Verdicts(_)
+                | Reply::Posted { .. }
+                | Reply::Leased { .. }
                 | Reply::Checkpoint { .. },
             ) => unreachable!("administrative commands produce no other replies"),
             Err(rejection) => out.u8(4).str(rejection.code()),

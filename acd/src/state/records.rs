@@ -12,7 +12,9 @@ use crate::state::centre::Centre;
 /// Returns the records produced by the events of a log entry, in order. `centre` is the state after
 /// the entry.
 pub fn of_entry(centre: &Centre, events: &[Event]) -> Vec<Record> {
-    let mut records = Vec::new();
+    // Messages come first, so that they precede the record of a contact that closes in this entry.
+    let messages = centre.message_records().iter().cloned();
+    let mut records: Vec<_> = messages.map(|message| Record::Message(Box::new(message))).collect();
     for (at, event) in events.iter().enumerate() {
         // Updates made before the contact closed are already in its record.
         let is_late = |contact: &ContactId| !was_live(contact, &events[at..], centre);

@@ -119,6 +119,10 @@ slug_type!(
     CampaignId, "campaign"
 );
 slug_type!(
+    /// Id of an inbox: a chat widget, a mailbox, a bot or a messenger adapter.
+    InboxId, "inbox"
+);
+slug_type!(
     /// Id of an imported do-not-call list.
     ImportId, "do-not-call list"
 );
@@ -153,6 +157,12 @@ text_type!(
     ContactId,
     "contact",
     |text| is_printable(text, limits::CONTACT_ID_BYTES_MAX)
+);
+text_type!(
+    /// The opaque key of a thread within its inbox: 1–128 printable ASCII bytes without spaces.
+    ThreadKey,
+    "thread",
+    |text| is_printable(text, limits::THREAD_KEY_BYTES_MAX)
 );
 text_type!(
     /// Id of an alarm: its kind and subject, such as `site-lost:lviv`. 1–128 printable ASCII bytes

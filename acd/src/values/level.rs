@@ -185,6 +185,8 @@ pub const IVR: u32 = 5;
 pub const VOICEMAIL: u32 = 5;
 /// The feature level that introduced campaigns, requested callbacks and the do-not-call list.
 pub const CAMPAIGNS: u32 = 5;
+/// The feature level that introduced inboxes and written conversations.
+pub const CONVERSATIONS: u32 = 5;
 /// The feature level from which a failed link between two sites raises an alarm.
 pub const LINK_ALARMS: u32 = 5;
 /// The feature level that introduced join tokens that replace a lost node.

@@ -13,6 +13,8 @@ use crate::time::Millis;
 pub const SLUG_BYTES_MAX: usize = 63;
 /// Maximum length in bytes of a contact id. Fits a SIP Call-ID or three UUIDs.
 pub const CONTACT_ID_BYTES_MAX: usize = 128;
+/// Maximum size of a thread's key, in bytes.
+pub const THREAD_KEY_BYTES_MAX: usize = 128;
 /// Maximum length in bytes of an alarm id: its kind, a colon, and a slug ([`SLUG_BYTES_MAX`]) or
 /// number.
 pub const ALARM_ID_BYTES_MAX: usize = 128;

@@ -10,6 +10,7 @@ pub mod ids;
 pub(crate) mod island;
 pub mod level;
 pub(crate) mod limits;
+pub(crate) mod message_content;
 pub(crate) mod node_role;
 pub(crate) mod object_kind;
 pub(crate) mod origin;

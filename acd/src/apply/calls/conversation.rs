@@ -75,6 +75,7 @@ impl Centre {
         command: WorkCommand,
     ) -> Outcome {
         if let WorkCommand::End { .. } | WorkCommand::Complete { .. } = command {
+            self.check_messages_read(slot)?;
             let colleague = self.takeover_consultation(slot);
             if colleague.is_some() || self.may_continue_on_island(slot) {
                 return self.leave_conference(slot, engagement, colleague, &command);

@@ -125,7 +125,7 @@ impl Centre {
                 what: "the softphone is not connected; open the web app and allow the microphone",
             });
         }
-        if !agent.has_capacity(Medium::Voice) {
+        if !agent.has_capacity(Medium::Voice) && !self.can_call_from_conversation(agent) {
             return Err(Rejection::AgentBusy { agent: agent.id().as_str().into() });
         }
         match agent.effective_phone() {

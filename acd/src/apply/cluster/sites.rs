@@ -404,7 +404,7 @@ impl Centre {
     ///
     /// Contacts that are on offer to the site's agents are requeued. If `drain.callback` is set,
     /// contacts waiting at the site become callbacks. If `drain.force` is set, conversations are
-    /// disconnected.
+    /// disconnected, except that those from an inbox are requeued.
     fn on_drain_deadline(&mut self, site: Slot<Site>, drain: Drain) {
         self.sites.get_mut(site).drain = Some(Drain { deadline_passed: true, ..drain });
         let mut withdrawn = self.withdraw_ring_all_offers(site);
@@ -440,9 +440,11 @@ impl Centre {
                     }
                     self.return_to_queue(slot);
                 }
-                Stage::Connected { .. } | Stage::Held { .. } => {
+                Stage::Connected { with, .. } | Stage::Held { with, .. } => {
                     live += 1;
-                    if drain.force {
+                    if drain.force && self.is_conversation(slot) {
+                        self.reassign_from_lost_agent(slot, with);
+                    } else if drain.force {
                         self.finish_talk(slot);
                         self.close(slot, Ending::Cut);
                     }

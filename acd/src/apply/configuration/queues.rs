@@ -306,12 +306,13 @@ impl Centre {
         self.events.push(Event::QueueClosed { queue: id.clone(), until });
         self.emit_revision(ObjectKind::Queue, id.as_str(), revision);
         if flush {
-            // Callbacks and voicemails have no caller on the line, so they keep waiting.
+            // Callbacks, voicemails and mail have no customer on the line, so they keep waiting.
             for contact in self.contacts_of(slot) {
                 // Closing a contact also closes its consultations.
                 let Some(found) = self.contacts.try_get(contact) else { continue };
                 let on_the_line = found.waits_as() != crate::channel::Channel::Callback
-                    && self.voicemail(&found.id).is_none();
+                    && self.voicemail(&found.id).is_none()
+                    && !self.is_asynchronous_conversation(contact);
                 // An island may be serving the contact and would not see the flush.
                 let is_kept = found.is_kept();
                 match found.stage {

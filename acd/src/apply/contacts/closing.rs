@@ -41,6 +41,7 @@ impl Centre {
         let contact = self.contacts.remove(slot);
         self.calls.remove(slot, &contact);
         dispatch::on_contact_closed(self, &contact.id);
+        let conversation = self.close_conversation(&contact);
         let others = match self.supports_level(level::CUSTOMER_BUSY) {
             true => self.other_calls(slot, &contact),
             false => Vec::new(),
@@ -112,6 +113,7 @@ impl Centre {
             origin: None,
             targets: Vec::new(),
             about: Attributes::default(),
+            conversation,
         });
         let input = contact.details.map(|details| self.add_details(&mut record, *details));
         if self.supports_level(level::INTERVAL_STATISTICS) {

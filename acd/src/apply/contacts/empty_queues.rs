@@ -97,11 +97,11 @@ impl Centre {
             Admission::Overflow(other, _) => {
                 self.move_unanswered(slot, other, cause, Admission::Admitted);
             }
-            Admission::AsCallback(_) => {
+            Admission::AsCallback(_) if !self.is_conversation(slot) => {
                 self.convert_to_callback(slot, Some(cause));
                 self.return_to_queue(slot);
             }
-            Admission::NotAdmitted(_) => {
+            Admission::AsCallback(_) | Admission::NotAdmitted(_) => {
                 self.stop_waiting(slot);
                 self.close_unanswered(slot, Outcome::Flushed);
             }

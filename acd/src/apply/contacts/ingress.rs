@@ -343,7 +343,7 @@ impl Centre {
     /// If a live ingress carries the call, the deadline is not shortened: the ingress reports the
     /// end, and a lost desktop must not drop the call.
     pub(crate) fn orphan(&mut self, slot: Slot<Contact>) {
-        let sooner = self.attended_time_after(self.settings.orphan_after);
+        let sooner = self.attended_time_after(self.orphan_timeout(slot));
         let (is_carried, is_renewed) =
             (self.has_live_ingress(slot), self.supports_level(level::AGENT_PHONES));
         let contact = self.contacts.get_mut(slot);

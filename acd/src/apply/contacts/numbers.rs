@@ -12,6 +12,7 @@ use crate::command::{
 };
 use crate::config::{NumberPlan, NumberSource, PhoneNumber};
 use crate::contact::Contact;
+use crate::features::conversations::ConversationCommand;
 use crate::features::voicemail::VoicemailCommand;
 use crate::ids::SiteId;
 use crate::level;
@@ -63,6 +64,10 @@ impl Centre {
             }
             Command::Voicemail(VoicemailCommand::Deliver { attributes, .. }) => {
                 (own_site().and_then(slot), None, Some((Channel::Voice, attributes)))
+            }
+            Command::Conversation(ConversationCommand::Receive { route: Some(route), .. }) => {
+                let site = self.conversation_site(&submission.principal);
+                (site, None, Some((route.channel, &route.attributes)))
             }
             Command::Contact(ContactCommand::OnTheLine { number, .. }) => {
                 (own_site().and_then(slot), Some(number), None)

@@ -318,6 +318,10 @@ impl Centre {
         if called_back {
             self.turn_into_callback(slot, Some(OverflowCause::WaitedTooLong));
             self.return_to_queue(slot);
+        } else if self.is_asynchronous_conversation(slot) {
+            let deadline = self.attended_time_after(limits::DURATION_MAX);
+            self.contacts.get_mut(slot).wait_deadline = deadline;
+            self.return_to_queue(slot);
         } else {
             self.close_unanswered(slot, Outcome::WaitedTooLong);
         }
@@ -371,17 +375,20 @@ impl Centre {
         contact.wait_deadline = deadline;
     }
 
-    /// Returns whether the contact can become a callback in its queue. Consultations never can.
+    /// Returns whether the contact can become a callback in its queue. Consultations and written
+    /// conversations never can.
     pub(crate) fn is_callback_eligible(&self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
         let config = &self.queues.get(contact.queue).config;
-        can_become_callback(config, contact.waits_as()) && self.is_customer(slot)
+        can_become_callback(config, contact.waits_as())
+            && self.is_customer(slot)
+            && !self.is_conversation(slot)
     }
 
-    /// Converts a dequeued contact to a callback with the same queue position. Consultations are
-    /// left unchanged.
+    /// Converts a dequeued contact to a callback with the same queue position. Consultations and
+    /// written conversations are left unchanged.
     pub(crate) fn turn_into_callback(&mut self, slot: Slot<Contact>, cause: Option<OverflowCause>) {
-        if !self.is_customer(slot) {
+        if !self.is_customer(slot) || self.is_conversation(slot) {
             return;
         }
         let queue = self.contacts.get(slot).queue;

@@ -110,6 +110,7 @@ impl Centre {
                 Record::Agent(state) => self.merge_agent_record(*state),
                 Record::Audit(entry) => self.merge_audit_entry(&progress.island, entry),
                 Record::Tally(stats) => Arc::make_mut(&mut self.stats).add_from_island(&stats),
+                Record::Message(_) => return Err(malformed("an island has no messages".into())),
             },
             Item::ClosedContact(closed) => {
                 self.remember_closed(Stored::from_stored(closed, "IslandItem.closed_contact")?);

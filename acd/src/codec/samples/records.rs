@@ -56,6 +56,7 @@ pub(crate) fn contact_records() -> Vec<ContactRecord> {
         origin: None,
         targets: vec![],
         about: Attributes::default(),
+        conversation: None,
     };
     let target =
         |ms| ServiceTarget { percent: 80, within: Millis(ms), short_abandon: Millis::ZERO };

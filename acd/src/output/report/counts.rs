@@ -3,6 +3,7 @@
 use super::demand::DemandCounters;
 use super::quality::QualityCounters;
 use super::replay::HistoryReplay;
+use super::responses::ResponseCounters;
 use crate::config::ServiceTarget;
 use crate::event_history::{CarryOver, HistoryChunk};
 use crate::ids::{AgentId, QueueId, SiteId};
@@ -57,6 +58,9 @@ pub(crate) trait StatsAccumulator: Sized {
     /// Counts the audio quality of a softphone connection.
     fn count_quality(&mut self, _attribution: Attribution<'_>, _quality: QualityCounters) {}
 
+    /// Counts the response times of a written conversation.
+    fn count_responses(&mut self, _attribution: Attribution<'_>, _responses: ResponseCounters) {}
+
     fn count_with(
         &mut self,
         at: LogTime,
@@ -83,6 +87,11 @@ pub(crate) trait StatsAccumulator: Sized {
     fn count_contact(&mut self, record: &ContactRecord) {
         if record.consult_of.is_some() {
             return;
+        }
+        if let Some(responses) = ResponseCounters::of(record) {
+            let (at, queue, agent) = (record.closed, &record.queue, record.agent.as_ref());
+            let site = record.agent_site.as_ref().or(Some(&record.site));
+            self.count_responses(Attribution { at, queue, site, agent }, responses);
         }
         let last = record.agent.as_ref().zip(record.agent_site.as_ref());
         let last = last.map(|(agent, site)| AgentAtSite { agent, site });

@@ -14,7 +14,7 @@ use xxhash_rust::xxh3::xxh3_64_with_seed;
 use super::counts::{Attribution, StatsAccumulator};
 use super::keyed_counters::{Counted, Hashed};
 use super::late::is_late;
-use super::{AgentTime, DemandCounters, QualityCounters, Subject, Sums};
+use super::{AgentTime, DemandCounters, QualityCounters, ResponseCounters, Subject, Sums};
 use crate::channel::Channel;
 use crate::collections::chunks::Chunks;
 use crate::collections::digest::Digest;
@@ -316,7 +316,7 @@ impl IntervalStats {
         for (StatsKey { quarter, subject, id, channel }, sums) in self.rows.iter() {
             digest.start(STATS_HASH_TAG);
             digest.u64(quarter.0).u8(*subject as u8).str(id).u8(*channel as u8);
-            let Sums { contacts, outgoing, demand, quality } = sums;
+            let Sums { contacts, outgoing, demand, quality, responses } = sums;
             contacts.digest(digest);
             outgoing.digest(digest);
             // Omitted when zero, so that the hashes of earlier feature levels are unchanged.
@@ -325,6 +325,10 @@ impl IntervalStats {
             }
             if *quality != QualityCounters::default() {
                 digest.u64s([quality.packets, quality.lost, quality.jitter_sum_ms]);
+            }
+            if *responses != ResponseCounters::default() {
+                digest.u64s([responses.responded, responses.first_response_sum_ms]);
+                digest.u64s([responses.resolved, responses.resolution_sum_ms]);
             }
             sum = sum.wrapping_add(digest.finish());
         }
@@ -422,6 +426,10 @@ impl<T: Fn(&QueueId) -> ServiceTarget> StatsAccumulator for StatsAdder<'_, T> {
 
     fn count_quality(&mut self, attribution: Attribution<'_>, quality: QualityCounters) {
         self.add(attribution, |sums| sums.quality.merge(quality));
+    }
+
+    fn count_responses(&mut self, attribution: Attribution<'_>, responses: ResponseCounters) {
+        self.add(attribution, |sums| sums.responses.merge(responses));
     }
 
     fn count_demand(&mut self, queue: &QueueId, at: LogTime, demand: DemandCounters) {

@@ -17,6 +17,7 @@ mod number;
 mod quality;
 mod repeats;
 mod replay;
+mod responses;
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeMap;
@@ -31,6 +32,7 @@ pub use self::keyed_counters::{Counted, Hashed};
 pub use self::late::LATE_AFTER;
 pub use self::number::{Counter, ReportFigure};
 pub use self::quality::QualityCounters;
+pub use self::responses::ResponseCounters;
 
 pub use self::repeats::{QueueVisit, RepeatCounters, Repeats};
 
@@ -122,6 +124,8 @@ pub struct Sums {
     pub demand: DemandCounters,
     /// The audio quality of softphone calls.
     pub quality: QualityCounters,
+    /// The first-response and resolution times of written conversations.
+    pub responses: ResponseCounters,
 }
 
 impl Sums {
@@ -158,6 +162,10 @@ impl StatsAccumulator for Sums {
 
     fn count_quality(&mut self, _: Attribution<'_>, quality: QualityCounters) {
         self.quality.merge(quality);
+    }
+
+    fn count_responses(&mut self, _: Attribution<'_>, responses: ResponseCounters) {
+        self.responses.merge(responses);
     }
 }
 
@@ -199,6 +207,8 @@ pub struct Row {
     pub demand: DemandCounters,
     /// The audio quality of softphone calls.
     pub quality: QualityCounters,
+    /// The first-response and resolution times of written conversations.
+    pub responses: ResponseCounters,
     /// In a report by agent, the time that the agent was available or handling contacts.
     pub ready: Millis,
     /// In a report by agent, the time that the agent was not ready, keyed by reason code.
@@ -226,6 +236,7 @@ impl Row {
             outgoing,
             demand,
             quality,
+            responses,
             ready,
             not_ready,
             unreachable,
@@ -237,6 +248,7 @@ impl Row {
         self.outgoing.merge(&outgoing);
         self.demand.merge(demand);
         self.quality.merge(quality);
+        self.responses.merge(responses);
         add(&mut self.ready, ready);
         add(&mut self.unreachable, unreachable);
         self.time.merge(time);
@@ -306,7 +318,7 @@ impl Report {
             }
             Record::Agent(state) => self.add_state(state),
             Record::Tally(stats) => self.add_tally(stats),
-            Record::Contact(_) | Record::Audit(_) => {}
+            Record::Contact(_) | Record::Audit(_) | Record::Message(_) => {}
         }
     }
 
@@ -323,6 +335,7 @@ impl Report {
                 row.outgoing.merge(&counted.outgoing);
                 row.demand.merge(counted.demand);
                 row.quality.merge(counted.quality);
+                row.responses.merge(counted.responses);
             }
         }
         stats.states.iter().for_each(|state| self.add_state(state));
@@ -402,6 +415,12 @@ impl StatsAccumulator for Report {
     fn count_quality(&mut self, attribution: Attribution<'_>, quality: QualityCounters) {
         if let Some(row) = self.row_of(attribution) {
             row.quality.merge(quality);
+        }
+    }
+
+    fn count_responses(&mut self, attribution: Attribution<'_>, responses: ResponseCounters) {
+        if let Some(row) = self.row_of(attribution) {
+            row.responses.merge(responses);
         }
     }
 

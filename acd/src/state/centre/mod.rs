@@ -241,7 +241,8 @@ impl Centre {
     /// Returns the log time at which the next timer is due, if any. An otherwise idle leader
     /// proposes a `Tick` command then, so that the timer fires.
     pub fn next_deadline(&self) -> Option<LogTime> {
-        let next = dispatch::earliest(self.timers.next(self.clocks), self.features.next_deadline());
+        let of_features = self.features.next_deadline(self.clocks.gaps);
+        let next = dispatch::earliest(self.timers.next(self.clocks), of_features);
         next.filter(|_| !self.is_ended_island())
     }
 

@@ -20,6 +20,7 @@ use acd::text::{Address, Attributes};
 use acd::time::{LogTime, Millis};
 
 use crate::features::campaigns;
+use crate::features::conversations;
 use crate::features::prompts::{asset, put, record, welcome};
 use crate::scene::*;
 
@@ -51,6 +52,7 @@ use acd::features::announcements::{
     AnnouncementCommand as N, AnnouncementId, AnnouncementText, Audience,
 };
 use acd::features::campaigns::CampaignCommand as Cp;
+use acd::features::conversations::ConversationCommand as Cv;
 use acd::features::do_not_call::DoNotCallCommand as Dn;
 use acd::features::incidents::IncidentCommand as X;
 use acd::features::prompts::{PromptCallStatus, PromptCommand as P};
@@ -125,6 +127,15 @@ table! {
         P::ReportCall { call: 1, status: PromptCallStatus::Started } => [Gateway];
     C::Prompt(P::SaveRecording { .. }) => P::SaveRecording { call: 1, asset: asset(1) } => [Gateway];
     C::Voicemail(_) => crate::features::voicemail::deliver("v1", 5) => [Ingress];
+    // Conversations.
+    C::Conversation(
+        Cv::Lease { .. } | Cv::Receive { .. } | Cv::ReportDelivery { .. }
+        | Cv::CustomerTyping { .. } | Cv::RenewPresence { .. } | Cv::Leave { .. }
+    ) => conversations::receive(acd::channel::Channel::Chat, "t", "hello") => [Ingress, Gateway];
+    C::Conversation(Cv::Send { .. } | Cv::AgentTyping { .. } | Cv::MarkRead { .. }) =>
+        Cv::AgentTyping { contact: contact("c1"), token: TOKEN } => [Agent, Gateway];
+    C::Conversation(Cv::DeleteInbox { .. }) =>
+        Cv::DeleteInbox { inbox: conversations::inbox() } => [Admin];
     // Campaigns.
     C::Campaign(
         Cp::Create { .. } | Cp::Configure { .. } | Cp::SetStatus { .. } | Cp::Delete { .. } | Cp::Export { .. }

@@ -216,6 +216,7 @@ fn contact_transferred_for_hours_is_fully_counted() {
                     outgoing: row.outgoing,
                     demand: row.demand,
                     quality: row.quality,
+                    responses: row.responses,
                 };
                 let is_behind = in_chunk || number.counts(record);
                 assert_eq!(is_behind, counter(&sums) > 0, "{from:?} {id}, counter {at}");

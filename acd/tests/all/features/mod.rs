@@ -3,6 +3,7 @@
 mod announcements;
 mod assertions;
 pub mod campaigns;
+pub mod conversations;
 mod drill_schedules;
 mod drills;
 mod elevations_and_alarms;

@@ -93,6 +93,7 @@ impl Model {
             origin: contact.origin,
             targets: Vec::new(),
             about: contact.about,
+            conversation: None,
         };
         if let Some(who) = contact.erased {
             self.anonymise(&mut record, who);

@@ -139,3 +139,5 @@ rejection-dial-rejected = the row cannot be dialled now
 rejection-do-not-call = the number is on the do-not-call list
 rejection-do-not-call-stale = the do-not-call list is being loaded; try again in a few seconds
 rejection-incomplete-number = not a complete telephone number: write it with + and its country code
+rejection-lease-lost = the lease on the inbox was lost
+rejection-unread-messages = the customer has sent a new message

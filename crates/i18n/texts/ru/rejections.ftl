@@ -83,6 +83,8 @@ rejection-unknown = { $kind ->
     [team] команда { $id } не найдена
     [announcement] объявление { $id } не найдено
     [prompt] аудиосообщение { $id } не найдено
+    [inbox] ящик { $id } не найден
+    [conversation] переписка { $id } не найдена
     [campaign] кампания { $id } не найдена
     [do-not-call-list] стоп-лист { $id } не найден
     [time-zone] часовой пояс { $id } не найден
@@ -131,3 +133,5 @@ rejection-dial-rejected = номер из этой строки сейчас н�
 rejection-do-not-call = номер находится в стоп-листе
 rejection-do-not-call-stale = стоп-лист загружается; повторите через несколько секунд
 rejection-incomplete-number = неполный номер телефона: укажите его с + и кодом страны
+rejection-lease-lost = аренда ящика потеряна
+rejection-unread-messages = клиент отправил новое сообщение

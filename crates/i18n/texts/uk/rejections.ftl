@@ -83,6 +83,8 @@ rejection-unknown = { $kind ->
     [team] команду { $id } не знайдено
     [announcement] оголошення { $id } не знайдено
     [prompt] аудіоповідомлення { $id } не знайдено
+    [inbox] скриньку { $id } не знайдено
+    [conversation] листування { $id } не знайдено
     [campaign] кампанію { $id } не знайдено
     [do-not-call-list] стоп-лист { $id } не знайдено
     [time-zone] часовий пояс { $id } не знайдено
@@ -131,3 +133,5 @@ rejection-dial-rejected = номер із цього рядка зараз не 
 rejection-do-not-call = номер є у стоп-листі
 rejection-do-not-call-stale = стоп-лист завантажується; повторіть за кілька секунд
 rejection-incomplete-number = неповний номер телефону: вкажіть його з + і кодом країни
+rejection-lease-lost = оренду скриньки втрачено
+rejection-unread-messages = клієнт надіслав нове повідомлення

@@ -42,7 +42,7 @@ fn encode_snapshot(snapshot: &Snapshot) -> Vec<u8> {
     bytes
 }
 
-fn bytes_of(centre: &Centre) -> Vec<u8> {
+pub fn bytes_of(centre: &Centre) -> Vec<u8> {
     encode_snapshot(&centre.snapshot())
 }
 

@@ -174,6 +174,7 @@ fn drill_down_lists_contacts_behind_each_counter() {
                     outgoing: row.outgoing,
                     demand: row.demand,
                     quality: row.quality,
+                    responses: row.responses,
                 };
                 let count = counter(&sums) as usize;
                 // An agent may handle the same contact twice.

@@ -1,0 +1,70 @@
+//! Dispatch of conversation commands.
+
+use super::receive::InboundMessage;
+use super::{ConversationCommand, limits};
+use crate::apply::Outcome;
+use crate::config::limit;
+use crate::ids::PrincipalId;
+use crate::reply::Reply;
+use crate::state::centre::Centre;
+
+impl Centre {
+    pub(super) fn conversation_command(
+        &mut self,
+        principal: &PrincipalId,
+        command: ConversationCommand,
+    ) -> Outcome {
+        use ConversationCommand as C;
+        if let Some(inbox) = command.inbox() {
+            self.check_inbox_access(principal, inbox)?;
+        }
+        let typing_until = self.clocks.now.plus(limits::TYPING_DURATION);
+        match command {
+            C::Lease { inbox, holder, cursor } => {
+                self.lease_inbox(principal, &inbox, holder, cursor)
+            }
+            C::Receive { inbox, thread, id, content, route, progress } => {
+                let inbound = InboundMessage { inbox, thread, id, content, route, progress };
+                self.receive_message(principal, inbound)
+            }
+            C::ReportDelivery { inbox, contact, seq, failure } => {
+                self.record_delivery(inbox, contact, seq, failure);
+                Ok(Reply::Done)
+            }
+            C::CustomerTyping { inbox, thread } => {
+                if let Some(slots) = self.find_thread(&inbox, &thread) {
+                    let conversation = self.features.conversations.change(slots.conversation);
+                    conversation.customer_typing_until = typing_until;
+                }
+                Ok(Reply::Done)
+            }
+            C::RenewPresence { inbox, threads } => {
+                limit("threads in a presence renewal", threads.len(), limits::PRESENCE_BATCH_MAX)?;
+                for thread in &threads {
+                    if let Some(slots) = self.find_thread(&inbox, thread) {
+                        self.renew_presence(slots);
+                    }
+                }
+                Ok(Reply::Done)
+            }
+            C::Leave { inbox, thread } => match self.find_thread(&inbox, &thread) {
+                Some(slots) => self.leave_conversation(slots),
+                None => Ok(Reply::Done),
+            },
+            C::DeleteInbox { inbox } => self.delete_inbox(&inbox),
+            C::Send { contact, token, id, content, read } => {
+                self.send_reply(principal, &contact, token, id, content, read)
+            }
+            C::AgentTyping { contact, token } => {
+                let slot = self.find_own_conversation(principal, &contact, token)?.conversation;
+                self.features.conversations.change(slot).agent_typing_until = typing_until;
+                Ok(Reply::Done)
+            }
+            C::MarkRead { contact, token, seq } => {
+                let slot = self.find_own_conversation(principal, &contact, token)?.conversation;
+                self.features.conversations.change(slot).mark_read(seq);
+                Ok(Reply::Done)
+            }
+        }
+    }
+}

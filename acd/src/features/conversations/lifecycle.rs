@@ -1,0 +1,139 @@
+//! The routing core's rules for conversations, and their reactions to their contacts' events.
+
+use alloc::{boxed::Box, collections::BTreeSet, sync::Arc};
+
+use super::{ConversationSummary, limits};
+use crate::agent::Agent;
+use crate::channel::{Channel, Medium};
+use crate::contact::{Contact, Stage};
+use crate::event::{ContactEvent, Event, OfferEnd};
+use crate::ids::ContactId;
+use crate::record::Outcome as Ending;
+use crate::rejection::Rejection;
+use crate::state::centre::Centre;
+use crate::table::Slot;
+use crate::time::{LogTime, Millis};
+
+impl Centre {
+    /// Returns whether the contact came from an inbox.
+    pub(crate) fn is_conversation(&self, slot: Slot<Contact>) -> bool {
+        let contact = self.contacts.get(slot);
+        !contact.channel.needs_bridging() && self.conversation(&contact.id).is_some()
+    }
+
+    /// Returns whether the contact is an e-mail or messenger conversation. Its customer would not
+    /// learn of a rejection, so the contact outlasts closures and the maximum wait.
+    pub(crate) fn is_asynchronous_conversation(&self, slot: Slot<Contact>) -> bool {
+        self.contacts.get(slot).channel != Channel::Chat && self.is_conversation(slot)
+    }
+
+    /// Returns whether the contact is a conversation whose customer is waiting for a reply.
+    pub(crate) fn awaits_reply(&self, slot: Slot<Contact>) -> bool {
+        self.conversation(&self.contacts.get(slot).id)
+            .is_some_and(|it| !it.customer_left && it.customer_seq > it.replied_seq)
+    }
+
+    /// Returns how long an answered contact waits for its unreachable agent or ingress.
+    pub(crate) fn orphan_timeout(&self, slot: Slot<Contact>) -> Millis {
+        match self.contacts.get(slot).channel == Channel::Chat && self.is_conversation(slot) {
+            true => self.settings.orphan_after.min(limits::CHAT_ORPHAN_AFTER),
+            false => self.settings.orphan_after,
+        }
+    }
+
+    /// Returns whether `agent` has a conversation and a free phone. Such an agent may place a call
+    /// even if inbound calls may not interrupt the conversation.
+    pub(crate) fn can_call_from_conversation(&self, agent: &Agent) -> bool {
+        let voice = Medium::Voice.index();
+        agent.load[voice] < agent.capacity().max[voice]
+            && agent.is_phone_available()
+            && !agent.is_reserved
+            && agent.work.iter().any(|slot| self.is_conversation(*slot))
+    }
+
+    /// Rejects an agent's attempt to end a conversation in which a message has arrived unseen.
+    pub(crate) fn check_messages_read(&self, slot: Slot<Contact>) -> Result<(), Rejection> {
+        let contact = self.contacts.get(slot);
+        let has_unread = matches!(contact.stage, Stage::Connected { .. } | Stage::Held { .. })
+            && !contact.channel.needs_bridging()
+            && self
+                .conversation(&contact.id)
+                .is_some_and(|it| it.customer_seq > it.read_seq.max(it.accepted_seq));
+        if has_unread { Err(Rejection::UnreadMessages) } else { Ok(()) }
+    }
+
+    /// Removes the conversation of a closing contact, and returns its figures for the record.
+    pub(crate) fn close_conversation(
+        &mut self,
+        contact: &Contact,
+    ) -> Option<Box<ConversationSummary>> {
+        if contact.channel.needs_bridging() {
+            return None;
+        }
+        let state = &mut self.features.conversations;
+        let slot = state.live.find(contact.id.as_str())?;
+        state.set_presence(slot, None);
+        let conversation = state.live.remove(slot);
+        state.changes.push(conversation.to_change());
+        // During wrap-up, the thread may have opened its next conversation.
+        let thread = (conversation.inbox.clone(), conversation.thread);
+        if state.threads.get(&thread) == Some(&contact.id) {
+            state.threads.remove(&thread);
+        }
+        Some(Box::new(ConversationSummary {
+            inbox: conversation.inbox,
+            messages: conversation.last_seq,
+            first_reply: conversation.first_reply,
+            ended: match contact.stage {
+                Stage::WrapUp { since, .. } => since,
+                _ => self.clocks.now,
+            },
+        }))
+    }
+
+    /// Updates the conversations whose contacts have events from position `first` on.
+    pub(super) fn on_conversation_events(&mut self, first: usize) {
+        let state = &mut self.features.conversations;
+        for event in &self.events[first..] {
+            let Event::Contact { contact, what } = event else { continue };
+            let Some(slot) = state.live.find(contact.as_str()) else { continue };
+            let conversation = state.change(slot);
+            match what {
+                ContactEvent::Connected { .. } => conversation.accepted_seq = conversation.last_seq,
+                ContactEvent::Transferred { .. } => {
+                    conversation.read_seq = 0;
+                    conversation.agent_typing_until = LogTime(0);
+                    // A visitor who has left must not stay in the queue.
+                    if conversation.customer_left {
+                        state.set_presence(slot, Some(self.clocks.attended().plus(Millis(1))));
+                    }
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Closes an erased customer's conversations and drops their undelivered replies, so that no
+    /// message is recorded or sent after the erasure.
+    pub(super) fn erase_conversations(&mut self, contacts: &[ContactId]) {
+        for id in contacts {
+            let Some(slot) = self.conversation_slots(id).map(|slots| slots.contact) else {
+                continue;
+            };
+            match self.contacts.get(slot).stage {
+                Stage::Connected { .. } | Stage::Held { .. } => {
+                    self.finish_talk(slot);
+                    self.close(slot, Ending::Removed);
+                }
+                Stage::WrapUp { .. } => self.close(slot, Ending::Handled),
+                _ => self.close_before_answer(slot, Ending::Withdrawn, OfferEnd::Abandoned),
+            }
+        }
+        let erased: BTreeSet<_> = contacts.iter().collect();
+        let state = &mut self.features.conversations;
+        state.records.retain(|record| !erased.contains(&record.contact));
+        for inbox in state.inboxes.values_mut() {
+            Arc::make_mut(&mut inbox.outbox).retain(|entry| !erased.contains(&entry.contact));
+        }
+    }
+}

@@ -1,0 +1,26 @@
+//! Limits of inboxes and conversations.
+
+use crate::time::Millis;
+pub use crate::values::message_content::{ATTACHMENTS_MAX, METADATA_BYTES_MAX, TEXT_BYTES_MAX};
+
+/// Maximum number of inboxes.
+pub const INBOXES_MAX: usize = 64;
+/// The number of recent messages per inbox whose retries are recognised. They take about 1 MB.
+pub const RECEIPTS_MAX: usize = 10_000;
+/// Maximum number of undelivered replies per inbox.
+pub const OUTBOX_MAX: usize = 2_000;
+/// Maximum size of the files attached to an inbox's undelivered replies, in MiB.
+pub const OUTBOX_MIB_MAX: usize = 512;
+/// The number of messages at which a chat accepts no more from its visitor. Other channels have no
+/// such limit, because a rejected message would block its inbox.
+pub const CHAT_MESSAGES_MAX: usize = 2_000;
+/// Maximum number of threads in one presence renewal.
+pub const PRESENCE_BATCH_MAX: usize = 500;
+/// The duration of the lease on an inbox.
+pub const LEASE_DURATION: Millis = Millis::seconds(20);
+/// The attended time after a renewal or message for which a chat visitor counts as present.
+pub const PRESENCE_DURATION: Millis = Millis::seconds(60);
+/// The duration of a typing indicator. Senders renew it every 5 s.
+pub const TYPING_DURATION: Millis = Millis::seconds(7);
+/// The longest attended time for which a chat waits for its unreachable agent to reconnect.
+pub const CHAT_ORPHAN_AFTER: Millis = Millis::seconds(60);

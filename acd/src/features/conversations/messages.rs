@@ -1,0 +1,151 @@
+//! Numbering and recording of messages, and agents' replies.
+
+use alloc::sync::Arc;
+
+use super::{
+    Conversation, ConversationSlots, MessageAuthor, MessageBody, MessageContent, MessageRecord,
+    OutboxEntry, PostedMessage,
+};
+use crate::apply::{Outcome, unknown_object};
+use crate::channel::Channel;
+use crate::codec::stored::malformed;
+use crate::contact::Stage;
+use crate::ids::{ContactId, OfferToken, PrincipalId};
+use crate::rejection::Rejection;
+use crate::reply::Reply;
+use crate::state::centre::Centre;
+use crate::text::Label;
+use crate::time::LogTime;
+
+/// A validated message that is about to be appended to a conversation.
+pub(super) struct NewMessage {
+    pub(super) author: MessageAuthor,
+    pub(super) id: Label,
+    pub(super) content: MessageContent,
+    /// Whether the message is addressed to the customer.
+    pub(super) is_outbound: bool,
+    /// The key by which a retry is recognised, if the message can be retried.
+    pub(super) receipt: Option<u128>,
+}
+
+impl Centre {
+    /// Numbers and records a message, and adds it to the outbox if its inbox must deliver it.
+    pub(super) fn post_message(&mut self, slots: ConversationSlots, message: NewMessage) -> Reply {
+        let NewMessage { author, id, content, is_outbound, receipt } = message;
+        let (at, live) = (self.clocks.now, self.contacts.get(slots.contact));
+        let state = &mut self.features.conversations;
+        let conversation = state.change(slots.conversation);
+        let seq = conversation.last_seq.saturating_add(1);
+        conversation.last_seq = seq;
+        match author {
+            MessageAuthor::Customer => {
+                conversation.customer_seq = seq;
+                conversation.customer_typing_until = LogTime(0);
+            }
+            MessageAuthor::Agent => {
+                conversation.replied_seq = conversation.replied_seq.max(conversation.read_seq);
+                conversation.first_reply.get_or_insert(at);
+                conversation.agent_typing_until = LogTime(0);
+            }
+            MessageAuthor::System => {}
+        }
+        let Conversation { contact, inbox, thread, .. } = conversation.clone();
+
+        // A chat visitor reads replies from the records.
+        let needs_delivery = is_outbound && live.channel != Channel::Chat;
+        let Some(owner) = state.inboxes.get_mut(&inbox) else {
+            unreachable!("an inbox with conversations cannot be deleted");
+        };
+        if needs_delivery {
+            Arc::make_mut(&mut owner.outbox).push(OutboxEntry {
+                inbox: inbox.clone(),
+                thread: thread.clone(),
+                contact: contact.clone(),
+                seq,
+                index: self.entry.index,
+                at,
+                assets: content.assets().collect(),
+            });
+        }
+        if let Some(key) = receipt {
+            Arc::make_mut(&mut owner.receipts).insert(key, contact.clone(), seq, &mut self.digest);
+        }
+
+        let engagement = live.stage.engagement().filter(|_| live.stage.is_live());
+        let body = MessageBody::Posted(PostedMessage {
+            author,
+            agent: engagement.map(|with| self.agents.get(with.agent).id().clone()),
+            id,
+            content,
+            needs_delivery,
+            queue: self.queues.get(live.queue).id().clone(),
+            channel: live.channel,
+            about: live.consultation_subject(),
+        });
+        state.records.push(MessageRecord {
+            contact: contact.clone(),
+            seq,
+            inbox,
+            thread,
+            at,
+            body,
+        });
+        Reply::Posted { contact, seq }
+    }
+
+    /// Looks up a conversation that `principal` has accepted under offer `token`.
+    pub(super) fn find_own_conversation(
+        &mut self,
+        principal: &PrincipalId,
+        id: &ContactId,
+        token: OfferToken,
+    ) -> Result<ConversationSlots, Rejection> {
+        let contact = self.find_contact(id).ok_or_else(|| self.closed_or_unknown(id))?;
+        let live = self.contacts.get(contact);
+        let with = live.engagement_by_token(token).ok_or_else(|| self.stale_token(contact))?;
+        self.check_agent_session(principal, None, with.agent)?;
+        if !live.stage.is_live() {
+            return Err(self.wrong_state(contact));
+        }
+        self.conversation_slots(id).ok_or_else(|| unknown_object("conversation", id.as_str()))
+    }
+
+    pub(super) fn send_reply(
+        &mut self,
+        principal: &PrincipalId,
+        contact: &ContactId,
+        token: OfferToken,
+        id: Label,
+        content: MessageContent,
+        read: Option<u32>,
+    ) -> Outcome {
+        self.digest.clear();
+        let key =
+            self.digest.str("reply").str(contact.as_str()).u64(token.0).str(id.as_str()).finish();
+        // The contact of a retry may have closed, so its inbox is unknown.
+        let mut inboxes = self.features.conversations.inboxes.values();
+        if let Some(reply) = inboxes.find_map(|state| state.receipts.reply(key)) {
+            return Ok(reply);
+        }
+        let slots = self.find_own_conversation(principal, contact, token)?;
+        let live = self.contacts.get(slots.contact);
+        let (Stage::Connected { with, .. } | Stage::Held { with, .. }) = live.stage else {
+            return Err(self.wrong_state(slots.contact));
+        };
+        if content.assets().count() != content.attachments.len() {
+            return Err(malformed("an attachment of a reply has no content".into()));
+        }
+        if live.channel != Channel::Chat {
+            let inbox = &self.features.conversations.live.get(slots.conversation).inbox;
+            self.check_outbox_limits(inbox, &content)?;
+        } else if !content.attachments.is_empty() {
+            return Err(malformed("a chat message cannot have attachments".into()));
+        }
+        let content = content.with_sender_name(self.agents.get(with.agent).config.name.as_str())?;
+
+        let conversation = self.features.conversations.live.get_mut(slots.conversation);
+        conversation.mark_read(read.unwrap_or(u32::MAX));
+        let (author, receipt) = (MessageAuthor::Agent, Some(key));
+        Ok(self.post_message(slots, NewMessage { author, id, content, is_outbound: true, receipt }))
+    }
+}

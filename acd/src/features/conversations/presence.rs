@@ -1,0 +1,75 @@
+//! The presence of chat visitors, and customers who leave.
+
+use super::{Conversation, ConversationSlots, Conversations, limits};
+use crate::apply::Outcome;
+use crate::channel::Channel;
+use crate::event::OfferEnd;
+use crate::event_history::{HistoryEvent, SimpleEvent};
+use crate::limits::DEADLINES_PER_ENTRY_MAX;
+use crate::record::Outcome as Ending;
+use crate::reply::Reply;
+use crate::state::centre::Centre;
+use crate::table::Slot;
+use crate::time::{AttendedTime, LogTime};
+
+impl Conversations {
+    /// Sets or cancels the timer of a visitor's presence.
+    pub(super) fn set_presence(&mut self, slot: Slot<Conversation>, until: Option<AttendedTime>) {
+        let conversation = self.live.get_mut(slot);
+        if let Some(previous) = core::mem::replace(&mut conversation.present_until, until) {
+            self.presence.remove(&(previous, conversation.contact.clone()));
+        }
+        self.presence.extend(until.map(|until| (until, conversation.contact.clone())));
+    }
+}
+
+impl Centre {
+    /// Extends the presence of a chat's visitor. Other channels have no presence.
+    pub(super) fn renew_presence(&mut self, slots: ConversationSlots) {
+        if self.contacts.get(slots.contact).channel != Channel::Chat {
+            return;
+        }
+        let until = self.attended_time_after(limits::PRESENCE_DURATION);
+        let state = &mut self.features.conversations;
+        state.set_presence(slots.conversation, Some(until));
+        if state.live.get(slots.conversation).customer_left {
+            state.change(slots.conversation).customer_left = false;
+        }
+    }
+
+    /// Marks the visitors whose presence has expired as gone.
+    pub(super) fn expire_presence(&mut self) {
+        for _ in 0..DEADLINES_PER_ENTRY_MAX {
+            let first = self.features.conversations.presence.first();
+            let due = first.filter(|(until, _)| *until <= self.clocks.attended());
+            let Some(slots) = due.and_then(|(_, id)| self.conversation_slots(id)) else { break };
+            self.on_customer_left(slots);
+        }
+        self.settle();
+        self.schedule_changed();
+    }
+
+    /// Ends an open conversation at the customer's request.
+    pub(super) fn leave_conversation(&mut self, slots: ConversationSlots) -> Outcome {
+        let is_answered = self.contacts.get(slots.contact).stage.is_live();
+        self.on_customer_left(slots);
+        if !is_answered {
+            return Ok(Reply::Done);
+        }
+        self.append_history(slots.contact, None, HistoryEvent::Plain(SimpleEvent::HungUp));
+        self.end_conversation(slots.contact)
+    }
+
+    /// Closes a waiting conversation as abandoned. An answered one stays with its agent, because
+    /// the visitor may reconnect.
+    fn on_customer_left(&mut self, slots: ConversationSlots) {
+        let state = &mut self.features.conversations;
+        state.set_presence(slots.conversation, None);
+        let conversation = state.change(slots.conversation);
+        conversation.customer_left = true;
+        conversation.customer_typing_until = LogTime(0);
+        if !self.contacts.get(slots.contact).stage.is_live() {
+            self.close_before_answer(slots.contact, Ending::Abandoned, OfferEnd::Abandoned);
+        }
+    }
+}

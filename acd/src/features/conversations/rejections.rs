@@ -1,0 +1,17 @@
+//! Rejections that concern inboxes and conversations.
+
+/// Appends this feature's variants to [`Rejection`](crate::rejection::Rejection).
+macro_rules! conversation_rejections {
+    ($($collected:tt)*) => {
+        $crate::rejection::macros::collect_rejections! {
+            $($collected)*
+            /// Only the holder of an inbox's lease can move its read position.
+            #[error("the lease on the inbox was lost")]
+            LeaseLost = "lease-lost",
+            /// An agent cannot end a conversation before reading the customer's latest message.
+            #[error("the customer has sent a new message")]
+            UnreadMessages = "unread-messages",
+        }
+    };
+}
+pub(crate) use conversation_rejections;

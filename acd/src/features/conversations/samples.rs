@@ -1,0 +1,59 @@
+//! Sample commands for the codec tests.
+
+use alloc::{boxed::Box, vec, vec::Vec};
+
+use super::{ConversationCommand as C, ConversationRoute, InboxProgress, MessageContent};
+use crate::channel::Channel;
+use crate::command::Command;
+use crate::ids::{ContactId, InboxId, OfferToken, QueueId, ThreadKey};
+use crate::text::{Attributes, Label};
+
+pub(super) fn commands() -> Vec<Command> {
+    let inbox = || InboxId::new("support").unwrap();
+    let thread = || ThreadKey::new("5f2c").unwrap();
+    let contact = || ContactId::new("support.c17").unwrap();
+    let label = || Label::new("42").unwrap();
+    let content = || MessageContent::plain("Добрий день").unwrap();
+    let token = OfferToken(18);
+    let route = ConversationRoute {
+        queue: QueueId::new("mail").unwrap(),
+        channel: Channel::Email,
+        attributes: Attributes::default().with_appended("from", "a@example.com").unwrap(),
+        acknowledgement: Some(content()),
+    };
+    let mut commands = vec![
+        C::CustomerTyping { inbox: inbox(), thread: thread() },
+        C::RenewPresence { inbox: inbox(), threads: vec![thread()] },
+        C::Leave { inbox: inbox(), thread: thread() },
+        C::AgentTyping { contact: contact(), token },
+        C::MarkRead { contact: contact(), token, seq: 3 },
+        C::DeleteInbox { inbox: inbox() },
+    ];
+    for full in [false, true] {
+        commands.extend([
+            C::Lease { inbox: inbox(), holder: label(), cursor: full.then(label) },
+            C::Receive {
+                inbox: inbox(),
+                thread: thread(),
+                id: label(),
+                content: content(),
+                route: full.then(|| Box::new(route.clone())),
+                progress: full.then(|| InboxProgress { holder: label(), cursor: label() }),
+            },
+            C::ReportDelivery {
+                inbox: inbox(),
+                contact: contact(),
+                seq: 2,
+                failure: full.then(label),
+            },
+            C::Send {
+                contact: contact(),
+                token,
+                id: label(),
+                content: content(),
+                read: full.then_some(1),
+            },
+        ]);
+    }
+    commands.into_iter().map(Command::from).collect()
+}

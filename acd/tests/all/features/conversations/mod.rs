@@ -1,0 +1,92 @@
+//! Written conversations: shared commands and fixtures.
+
+mod inboxes;
+mod messages;
+mod routing;
+
+use acd::channel::Channel;
+use acd::config::QueueConfig;
+use acd::features::conversations::{
+    Conversation, ConversationCommand as C, ConversationRoute, InboxId, MessageContent, ThreadKey,
+};
+use acd::record::Record;
+use acd::reply::Reply;
+use acd::text::Attributes;
+
+use crate::scene::*;
+
+const CUSTOMER: &str = "customer@example.com";
+
+pub fn inbox() -> InboxId {
+    InboxId::new("help").unwrap()
+}
+
+fn thread(key: &str) -> ThreadKey {
+    ThreadKey::new(key).unwrap()
+}
+
+fn support() -> QueueConfig {
+    QueueConfig { channels: all_channels(), ..queue_config("support") }
+}
+
+fn scene() -> Scene {
+    let mut s = Scene::new();
+    s.put_queue(support());
+    s
+}
+
+/// Returns a scene in which Anna, in Lviv, has accepted "hello" in thread `t`, and the contact's id.
+fn answered(channel: Channel) -> (Scene, String) {
+    let mut s = scene();
+    s.add_ready_agent("anna", "lviv", &[("support", 1)]);
+    let (id, _) = post(&mut s, receive(channel, "t", "hello"));
+    s.accept(&id);
+    (s, id)
+}
+
+/// Returns a customer's message whose text is also its id.
+pub fn receive(channel: Channel, key: &str, text: &str) -> C {
+    let attributes = Attributes::default().with_appended("from", CUSTOMER).unwrap();
+    let route =
+        ConversationRoute { queue: queue("support"), channel, attributes, acknowledgement: None };
+    C::Receive {
+        inbox: inbox(),
+        thread: thread(key),
+        id: label(text),
+        content: MessageContent::plain(text).unwrap(),
+        route: Some(route.into()),
+        progress: None,
+    }
+}
+
+/// Returns a reply by the contact's current agent, whose text is also its id.
+fn reply(s: &Scene, id: &str, text: &str, read: Option<u32>) -> C {
+    let content = MessageContent::plain(text).unwrap();
+    C::Send { contact: contact(id), token: s.token(id), id: label(text), content, read }
+}
+
+/// Submits a message through a gateway, and returns its contact and sequence number.
+fn post(s: &mut Scene, command: C) -> (String, u32) {
+    match s.apply_ok("desk", command) {
+        Reply::Posted { contact, seq } => (contact.to_string(), seq),
+        other => panic!("{other:?}"),
+    }
+}
+
+fn renew(s: &mut Scene, key: &str) {
+    s.apply_ok("desk", C::RenewPresence { inbox: inbox(), threads: vec![thread(key)] });
+}
+
+fn conversation<'a>(s: &'a Scene, id: &str) -> &'a Conversation {
+    s.centre.conversation(&contact(id)).unwrap()
+}
+
+/// Returns a contact's recorded messages as `SEQ AUTHOR: TEXT`.
+fn transcript(s: &Scene, id: &str) -> Vec<String> {
+    let line = |record: &Record| {
+        let Record::Message(record) = record else { return None };
+        let message = record.posted().filter(|_| record.contact.as_str() == id)?;
+        Some(format!("{} {:?}: {}", record.seq, message.author, message.content.text))
+    };
+    s.records.iter().filter_map(line).collect()
+}

@@ -1,0 +1,14 @@
+conversation-rejected-limit-text = байты сообщения
+conversation-rejected-limit-attachments = вложения сообщения
+conversation-rejected-limit-metadata = байты метаданных сообщения
+conversation-rejected-limit-inboxes = ящики
+conversation-rejected-limit-outbox = недоставленные ответы
+conversation-rejected-limit-outbox-size = МиБ недоставленных вложений
+conversation-rejected-limit-chat = сообщения в чате
+conversation-rejected-limit-presence = ветки в подтверждении присутствия
+conversation-rejected-empty = сообщение должно содержать текст, тему или вложение
+conversation-rejected-attachment-missing = у вложения ответа нет содержимого
+conversation-rejected-attachment-in-chat = сообщение в чате не может содержать вложений
+conversation-rejected-inbound-assets = ссылаться на ресурсы может только ответ оператора
+conversation-rejected-channel = каналом переписки должен быть chat, email или message
+conversation-rejected-attachment-method = ответ с вложениями нужно отправлять сервису Messages

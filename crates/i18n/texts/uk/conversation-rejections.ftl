@@ -1,0 +1,14 @@
+conversation-rejected-limit-text = байти повідомлення
+conversation-rejected-limit-attachments = вкладення повідомлення
+conversation-rejected-limit-metadata = байти метаданих повідомлення
+conversation-rejected-limit-inboxes = скриньки
+conversation-rejected-limit-outbox = недоставлені відповіді
+conversation-rejected-limit-outbox-size = МіБ недоставлених вкладень
+conversation-rejected-limit-chat = повідомлення в чаті
+conversation-rejected-limit-presence = гілки в підтвердженні присутності
+conversation-rejected-empty = повідомлення має містити текст, тему або вкладення
+conversation-rejected-attachment-missing = вкладення відповіді не має вмісту
+conversation-rejected-attachment-in-chat = повідомлення в чаті не може мати вкладень
+conversation-rejected-inbound-assets = посилатися на ресурси може лише відповідь оператора
+conversation-rejected-channel = каналом листування має бути chat, email або message
+conversation-rejected-attachment-method = відповідь із вкладеннями треба надсилати сервісу Messages
