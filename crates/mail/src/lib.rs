@@ -1,0 +1,25 @@
+//! Mailboxes over IMAP and SMTP.
+//!
+//! A [`Mailbox`] is an inbox source. The `messaging` crate runs it under a lease, and commits each
+//! mail together with the read position. The folder is never modified, and remains the only store
+//! of originals and attachments.
+
+mod account;
+mod acknowledgement;
+mod compose;
+mod config;
+mod cursor;
+mod error;
+mod imap;
+mod mailbox;
+mod message;
+mod oauth;
+mod original;
+mod reader;
+mod smtp;
+mod text;
+mod thread;
+mod triage;
+
+pub use config::{MailboxConfig, MailboxToml};
+pub use mailbox::Mailbox;

@@ -1,0 +1,143 @@
+//! The bounded and validated headers of a received mail.
+
+use mail_parser::{Address, HeaderValue, Message, MimeHeaders};
+
+use super::mime::split_headers;
+use crate::text::{digest, single_line};
+
+const SUBJECT_BYTES_MAX: usize = 600;
+const NAME_BYTES_MAX: usize = 200;
+/// The maximum size of an address or a Message-ID.
+const ADDRESS_BYTES_MAX: usize = 254;
+const REFERENCES_MAX: usize = 12;
+
+/// What produced a mail, according to RFC 3834 and common non-standard headers.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum MailOrigin {
+    #[default]
+    Person,
+    /// A web form, a list or another program. Its mail may need an agent, but no acknowledgement.
+    Program,
+    /// An out-of-office reply or a read receipt.
+    AutoResponder,
+    /// A mail server that reports on a delivery.
+    MailServer,
+}
+
+/// A mail's headers. Missing and invalid values are empty.
+#[derive(Debug, Default)]
+pub(crate) struct MailHeaders {
+    pub from: String,
+    /// The `Reply-To` address, or else the `From` address.
+    pub reply_to: String,
+    pub to: String,
+    pub sender_name: String,
+    pub subject: String,
+    /// Without angle brackets, like the references.
+    pub message_id: String,
+    /// The root and the latest ancestors, oldest first.
+    pub references: Vec<String>,
+    /// The `Date`, in Unix seconds.
+    pub sent_at: Option<i64>,
+    pub origin: MailOrigin,
+}
+
+impl MailHeaders {
+    pub fn parse(raw: &[u8]) -> Self {
+        let Some(headers) = split_headers(raw).0 else { return Self::default() };
+        let from = first_address(headers.from()).unwrap_or_default();
+        let mut references: Vec<String> = message_ids(headers.references()).collect();
+        let parent = message_ids(headers.in_reply_to()).next();
+        references.extend(parent.filter(|parent| !references.contains(parent)));
+        if references.len() > REFERENCES_MAX {
+            references.drain(1..=references.len() - REFERENCES_MAX);
+        }
+        let name =
+            [headers.reply_to(), headers.from()].into_iter().find_map(|list| list?.first()?.name());
+        let reply_to = first_address(headers.reply_to()).unwrap_or_else(|| from.clone());
+        Self {
+            to: first_address(headers.to()).unwrap_or_default(),
+            sender_name: single_line(name.unwrap_or_default(), NAME_BYTES_MAX),
+            subject: single_line(headers.subject().unwrap_or_default(), SUBJECT_BYTES_MAX),
+            message_id: headers
+                .message_id()
+                .filter(|id| is_valid_id(id))
+                .unwrap_or_default()
+                .into(),
+            references,
+            sent_at: headers.date().filter(|date| date.is_valid()).map(|date| date.to_timestamp()),
+            origin: classify(&headers, &reply_to),
+            from,
+            reply_to,
+        }
+    }
+
+    /// Returns a hash that recognises the mail after its UID has changed.
+    pub fn fingerprint(&self) -> String {
+        let sent_at = self.sent_at.unwrap_or(0).to_string();
+        digest(16, &[&self.message_id, &self.reply_to, &self.subject, &sent_at])
+    }
+}
+
+fn first_address(list: Option<&Address<'_>>) -> Option<String> {
+    let is_valid = |text: &&str| {
+        text.len() <= ADDRESS_BYTES_MAX
+            && !text.contains(char::is_control)
+            && text.parse::<lettre::Address>().is_ok()
+    };
+    list?.first()?.address().filter(is_valid).map(str::to_owned)
+}
+
+fn message_ids<'a>(value: &'a HeaderValue<'a>) -> impl Iterator<Item = String> {
+    let ids = value.as_text_list().unwrap_or_default();
+    ids.iter().filter(|id| is_valid_id(id)).map(ToString::to_string)
+}
+
+fn is_valid_id(id: &str) -> bool {
+    id.len() <= ADDRESS_BYTES_MAX && id.bytes().all(|byte| byte.is_ascii_graphic())
+}
+
+fn classify(headers: &Message<'_>, reply_to: &str) -> MailOrigin {
+    let value = |name: &str| {
+        let header = headers.headers_raw().find(|(key, _)| key.eq_ignore_ascii_case(name));
+        header.map(|(_, value)| value.trim().to_ascii_lowercase()).unwrap_or_default()
+    };
+    let has_any = |names: &[&str]| names.iter().any(|name| !value(name).is_empty());
+    let report = headers.content_type().and_then(|value| value.attribute("report-type"));
+    let report = report.unwrap_or_default().to_ascii_lowercase();
+    let (automatic, precedence) = (value("Auto-Submitted"), value("Precedence"));
+    let suppressed = value("X-Auto-Response-Suppress");
+    let user = reply_to.split('@').next().unwrap_or_default().to_ascii_lowercase();
+
+    if report.ends_with("delivery-status")
+        || user == "mailer-daemon"
+        || has_any(&["X-Failed-Recipients"])
+    {
+        MailOrigin::MailServer
+    } else if automatic.starts_with("auto-replied")
+        || report == "disposition-notification"
+        || precedence == "auto_reply"
+        || has_any(&["X-Autoreply", "X-Autorespond"])
+        // Exchange marks its out-of-office replies as generated.
+        || (automatic.starts_with("auto-") && value("Return-Path") == "<>" && has_any(&["In-Reply-To"]))
+    {
+        MailOrigin::AutoResponder
+    } else if !(automatic.is_empty() || automatic.starts_with("no"))
+        || matches!(precedence.as_str(), "bulk" | "junk" | "list")
+        || has_any(&["List-Id", "List-Unsubscribe"])
+        || value("Return-Path") == "<>"
+        || value("X-Spam-Flag") == "yes"
+        || suppressed.contains("all")
+        || suppressed.contains("autoreply")
+        || user.starts_with("owner-")
+        || user.ends_with("-request")
+        || matches!(
+            user.replace(['-', '_', '.'], "").as_str(),
+            "" | "noreply" | "donotreply" | "postmaster"
+        )
+    {
+        MailOrigin::Program
+    } else {
+        MailOrigin::Person
+    }
+}

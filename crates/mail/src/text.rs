@@ -1,0 +1,28 @@
+//! Bounding and hashing of untrusted text.
+
+use data_encoding::HEXLOWER;
+use ring::digest::{Context, SHA256};
+
+/// Returns the longest prefix of `text` that has at most `bytes_max` bytes.
+pub(crate) fn prefix(text: &str, bytes_max: usize) -> &str {
+    (0..=bytes_max.min(text.len())).rev().find_map(|end| text.get(..end)).unwrap_or_default()
+}
+
+/// Shortens `text`, and replaces its control characters by spaces. So too the bidirectional
+/// controls, which can disguise a file's extension.
+pub(crate) fn single_line(text: &str, bytes_max: usize) -> String {
+    let is_control =
+        |c: char| c.is_control() || matches!(c, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+    prefix(text, bytes_max).replace(is_control, " ").trim().to_owned()
+}
+
+/// Returns the first `bytes` bytes of the SHA-256 of `fields`, in hexadecimal. The results are
+/// stored and sent in Message-IDs, so the encoding must not change.
+pub(crate) fn digest(bytes: usize, fields: &[&str]) -> String {
+    let mut context = Context::new(&SHA256);
+    for field in fields {
+        context.update(&(field.len() as u64).to_be_bytes());
+        context.update(field.as_bytes());
+    }
+    HEXLOWER.encode(&context.finish().as_ref()[..bytes])
+}
