@@ -39,6 +39,8 @@ pub(crate) fn prepare_answer(sdp: &str, client: IpAddr) -> Result<String, &'stat
             candidates.extend(prepare_candidate(line, client));
         } else if line.starts_with("c=") && !line.split(' ').nth(2).is_some_and(is_address) {
             lines.push(format!("c=IN IP{} {client}", if client.is_ipv4() { 4 } else { 6 }));
+        } else if line.starts_with("m=") {
+            lines.push(with_first_codec(line, sdp));
         } else {
             lines.push(line.to_owned());
         }
@@ -48,6 +50,22 @@ pub(crate) fn prepare_answer(sdp: &str, client: IpAddr) -> Result<String, &'stat
         .sort_by_key(|line| Reverse((line.contains("typ relay"), line.contains("typ srflx"))));
     lines.extend(candidates.into_iter().take(CANDIDATES_MAX));
     Ok(lines.join("\r\n") + "\r\n")
+}
+
+/// Reduces the formats of the `media` line to DTMF and the first codec, which the browser sends.
+///
+/// Given a choice, Asterisk uses the endpoint's preferred codec from the 200 response until the
+/// next RTP packet. A call that is bridged meanwhile is transcoded for good.
+fn with_first_codec(media: &str, sdp: &str) -> String {
+    let dtmf_formats: Vec<_> = sdp
+        .lines()
+        .filter_map(|line| Some(line.strip_prefix("a=rtpmap:")?.split_once(" telephone-event/")?.0))
+        .collect();
+    let mut fields = media.split(' ');
+    // The media type, port, protocol and first format.
+    let mut kept: Vec<_> = fields.by_ref().take(4).collect();
+    kept.extend(fields.filter(|format| dtmf_formats.contains(format)));
+    kept.join(" ")
 }
 
 fn is_address(text: &str) -> bool {
@@ -97,6 +115,15 @@ pub(crate) mod tests {
         for host in ["a1.local", "0.0.0.0"] {
             assert_eq!(prepare_answer(&with_host(host), CLIENT), Ok(with_host("192.0.2.7")));
         }
+    }
+
+    #[test]
+    fn answer_keeps_one_codec_and_dtmf() {
+        let with_formats = |formats| {
+            SDP.replace("SAVPF 8", &format!("SAVPF {formats}"))
+                + "a=rtpmap:101 telephone-event/8000\r\n"
+        };
+        assert_eq!(prepare_answer(&with_formats("0 8 101"), CLIENT), Ok(with_formats("0 101")));
     }
 
     #[test]
