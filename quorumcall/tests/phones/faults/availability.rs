@@ -8,7 +8,7 @@ use std::net::Ipv4Addr;
 use std::time::{Duration, Instant};
 
 use client::Client;
-use phone_lab::{Asterisk, Phone, network, with_asterisk};
+use phone_lab::{Asterisk, AutoResponse, Phone, network, with_asterisk};
 use proto::api::v1 as api;
 use proto::stored::v1::site_state::State;
 use serde_json::Value;
@@ -71,8 +71,11 @@ async fn wait_for_kyiv_state(centre: &PhoneFixture, predicate: fn(&State) -> boo
 /// Makes one call that the agent Anna answers, and returns the time at which the caller first heard
 /// her.
 async fn make_answered_call(caller: &Phone, anna: &Phone) -> Instant {
-    let (call, answered) = connect_call(caller, anna, "anna").await;
-    let connected = Instant::now();
+    // A session or stream that is replaced after a fault withdraws its offer, and Anna is rung again.
+    anna.set_auto_response(AutoResponse::Answer);
+    let call = caller.call("600");
+    call.until_hears("anna").await;
+    let (connected, answered) = (Instant::now(), anna.last_call());
     call.hang_up();
     answered.until_ended().await;
     connected
