@@ -136,6 +136,7 @@ fn record(n: u64) -> LoggedRecord {
         origin: None,
         targets: vec![target; 2],
         about: Attributes::default(),
+        conversation: None,
         passages: None,
     };
     LoggedRecord {

@@ -138,6 +138,15 @@ pub(super) fn check<RT: AsyncRuntime>(
     Ok(found)
 }
 
+/// Reads the checkpoint with which the oldest chunk file begins.
+pub(super) fn first_record<RT: AsyncRuntime>(
+    dir: &Path,
+) -> Result<Option<Record<RT>>, StorageError> {
+    let Some(chunk) = list_chunks(dir)?.into_iter().next() else { return Ok(None) };
+    let record = Record::<RT>::decode(chunk.open_at(0)?);
+    record.map(Some).map_err(StorageError::io("read", &name(&chunk.path)))
+}
+
 /// Durably removes torn writes.
 pub(super) fn remove_torn(dir: &Path, torn: &[TornWrite]) -> Result<(), StorageError> {
     for torn in torn {

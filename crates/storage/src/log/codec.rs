@@ -14,6 +14,7 @@
 //! the wrong layout. Kinds are never 0 or 1, which distinguishes them from the flags and version
 //! numbers that `raft-log` writes in the same position. [`super::check`] relies on all of this.
 
+use std::cmp::Ordering;
 use std::io::{self, Read, Write};
 
 use bytes::Bytes;
@@ -167,18 +168,41 @@ impl Decode for StoredLogId {
     }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd)]
-pub struct StoredVote(pub Vote);
+/// A vote, and the number of padding bytes with which it is written (see `rotation`). The padding is
+/// an unknown protobuf field, which every release skips. Comparisons ignore it.
+#[derive(Clone, Copy, Debug, Eq)]
+pub struct StoredVote(pub Vote, pub usize);
+
+/// The field number of a vote's padding: the highest that protobuf allows.
+const PADDING_FIELD: u32 = (1 << 29) - 1;
+
+impl PartialEq for StoredVote {
+    fn eq(&self, other: &Self) -> bool {
+        self.0 == other.0
+    }
+}
+
+impl PartialOrd for StoredVote {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        self.0.partial_cmp(&other.0)
+    }
+}
 
 impl Encode for StoredVote {
     fn encode<W: Write>(&self, to: W) -> io::Result<usize> {
-        VOTES.write(&vote_to_stored(&self.0).encode_to_vec(), to)
+        let Self(vote, padding) = self;
+        let mut message = vote_to_stored(vote).encode_to_vec();
+        if *padding > 0 {
+            // Not zeros, which `check` takes for unwritten blocks.
+            prost::encoding::bytes::encode(PADDING_FIELD, &vec![0xFF_u8; *padding], &mut message);
+        }
+        VOTES.write(&message, to)
     }
 }
 
 impl Decode for StoredVote {
     fn decode<R: Read>(from: R) -> io::Result<Self> {
-        VOTES.read(from).map(Self)
+        VOTES.read(from).map(|vote| Self(vote, 0))
     }
 }
 
@@ -263,7 +287,7 @@ mod tests {
     fn values_round_trip_without_overreading() {
         let id = StoredLogId(LogId::new(LeaderId { term: 9, node_id: 3 }, 1 << 40));
         let vote =
-            StoredVote(Vote { leader_id: LeaderId { term: 9, node_id: 3 }, committed: true });
+            StoredVote(Vote { leader_id: LeaderId { term: 9, node_id: 3 }, committed: true }, 0);
         let mut bytes = Vec::new();
         let mut length = id.encode(&mut bytes).unwrap();
         length += vote.encode(&mut bytes).unwrap();

@@ -103,13 +103,18 @@ impl<RT: AsyncRuntime> Shared<RT> {
         FlushCallback::new(callback, self.failure.clone(), self.flush_times.clone())
     }
 
-    /// Applies a change and waits until it is durable.
-    async fn change_durably<F>(self: &Arc<Self>, action: &'static str, change: F) -> io::Result<()>
+    /// Applies a change of at most `bytes` and waits until it is durable.
+    pub(super) async fn change_durably<F>(
+        self: &Arc<Self>,
+        action: &'static str,
+        bytes: u64,
+        change: F,
+    ) -> io::Result<()>
     where
         F: FnOnce(&mut RaftLog<Types<RT>>) -> io::Result<()> + Send + 'static,
     {
         let (callback, receiver) = Types::<RT>::oneshot();
-        self.change_and_sync(action, IOFlushed::signal(callback), change)?;
+        self.change_and_sync(action, bytes, IOFlushed::signal(callback), change)?;
         let flushed = receiver.await.map_err(|_| io::Error::from(io::ErrorKind::BrokenPipe));
         flushed.and_then(|result| result).map_err(|error| self.record_failure(action, error))
     }
@@ -118,6 +123,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
     fn change_and_sync<F>(
         self: &Arc<Self>,
         action: &'static str,
+        bytes: u64,
         callback: IOFlushed<Types<RT>>,
         change: F,
     ) -> io::Result<()>
@@ -125,7 +131,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
         F: FnOnce(&mut RaftLog<Types<RT>>) -> io::Result<()> + Send + 'static,
     {
         let flushed = self.flush_callback(callback);
-        self.submit_change(RECORD_BYTES, move |shared, log| {
+        self.submit_change(bytes, move |shared, log| {
             let failed = |error| shared.record_failure(action, error);
             change(log).map_err(failed)?;
             shared.sync_now(log, flushed).map_err(failed)
@@ -203,8 +209,10 @@ impl<RT: AsyncRuntime> RaftLogStorage<Types<RT>> for FileLog<RT> {
 
     /// Saves the vote, which is durable on return.
     async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
-        let vote = StoredVote(*vote);
-        self.shared.change_durably("save a vote", move |log| log.save_vote(vote).map(drop)).await
+        let vote = StoredVote(*vote, 0);
+        self.shared
+            .change_durably("save a vote", RECORD_BYTES, move |log| log.save_vote(vote).map(drop))
+            .await
     }
 
     /// Saves the last committed log id, which is persisted with the next change. A crash may leave
@@ -269,7 +277,7 @@ impl<RT: AsyncRuntime> RaftLogStorage<Types<RT>> for FileLog<RT> {
             }
             Ok(())
         };
-        self.shared.change_durably("truncate", truncate).await
+        self.shared.change_durably("truncate", RECORD_BYTES, truncate).await
     }
 
     /// Purges the log and starts a sync. The purge becomes durable before any later change, after
@@ -289,6 +297,6 @@ impl<RT: AsyncRuntime> RaftLogStorage<Types<RT>> for FileLog<RT> {
             }
             log.purge(upto).map(drop)
         };
-        self.shared.change_and_sync("purge", IOFlushed::noop(), purge)
+        self.shared.change_and_sync("purge", RECORD_BYTES, IOFlushed::noop(), purge)
     }
 }

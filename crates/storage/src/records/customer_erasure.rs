@@ -9,7 +9,7 @@ use std::sync::{Arc, MutexGuard, PoisonError};
 use acd::Centre;
 use acd::erasure::Erasures;
 use acd::ids::ContactId;
-use acd::record::{ContactRecord, Record};
+use acd::record::{ContactRecord, MessageRecord, Record};
 use acd::time::LogTime;
 use proto::erased::hashed;
 
@@ -44,17 +44,22 @@ impl ErasedCustomers {
         self.0.iter().map(|erasure| erasure.index).max().unwrap_or(0)
     }
 
-    /// Returns the log index before which the records of the contact's customer must be erased, or
-    /// `None` if the customer was not erased.
-    fn customer_cutoff(&self, contact: &ContactRecord) -> Option<u64> {
+    /// Returns the log index before which a customer's records must be erased, or `None` if the
+    /// customer was not erased. `customers` returns the customer's ids.
+    fn customer_cutoff(&self, customers: impl FnOnce() -> Vec<String>) -> Option<u64> {
         let key = self.0.key().filter(|_| !self.0.is_empty())?;
-        let customers = contact.customers_as_written();
-        customers.iter().filter_map(|customer| self.0.of(hashed(key, customer))).max()
+        customers().iter().filter_map(|customer| self.0.of(hashed(key, customer))).max()
     }
 
     /// Returns whether a contact record written at `index` must be erased.
     pub fn must_erase(&self, index: u64, contact: &ContactRecord) -> bool {
-        self.customer_cutoff(contact).is_some_and(|up_to| index < up_to)
+        self.customer_cutoff(|| contact.customers_as_written()).is_some_and(|up_to| index < up_to)
+    }
+
+    /// Returns whether a message or delivery result written at `index` must be erased.
+    pub fn must_erase_message(&self, index: u64, message: &MessageRecord) -> bool {
+        let by_customer = self.customer_cutoff(|| message.customers_as_written());
+        by_customer.max(self.contact_cutoff(&message.contact)).is_some_and(|up_to| index < up_to)
     }
 }
 
@@ -67,6 +72,9 @@ pub(super) type RecordErasure = ErasureProgress<RecordErasureScan>;
 /// deletes their amendments, and deletes the contact records last, so that after a crash the next
 /// scan finds the contacts again. [`OrphanScan`] finds amendments whose contact record a peer had
 /// deleted before sending its records.
+///
+/// Messages are deleted like amendments. They also name their customer, because the record of a
+/// contact that was live during the erasure is anonymous.
 pub(super) struct RecordErasureScan {
     erased: ErasedCustomers,
     phase: RecordErasurePhase,
@@ -75,7 +83,7 @@ pub(super) struct RecordErasureScan {
     /// The contacts of erased customers, each with the period of its amendments, since contact ids
     /// can be reused.
     contacts: BTreeMap<ContactId, Period>,
-    /// The segments that hold the contact records of erased customers.
+    /// The segments that hold the contact records or messages of erased customers.
     contact_segments: Vec<u64>,
     /// The scan for amendments without a contact record. `None` if records are missing, in which
     /// case such orphans cannot be identified.
@@ -105,6 +113,9 @@ impl RecordErasureScan {
                 let period = Period { from: contact.arrived, to: LogTime(u64::MAX) };
                 self.add(contact.contact.clone(), period);
             }
+            if let Record::Message(message) = &logged.record {
+                is_named = is_named || self.erased.must_erase_message(logged.index, message);
+            }
         }
         if is_named {
             self.contact_segments.push(segment);
@@ -119,13 +130,16 @@ impl RecordErasureScan {
     /// Returns whether the erasure scan's current phase deletes this record.
     fn is_erased(&self, logged: &LoggedRecord) -> bool {
         match &logged.record {
-            Record::Amendment(amendment) if self.phase == RecordErasurePhase::Amendments => {
-                let period = self.contacts.get(&amendment.contact);
+            Record::Amendment(_) | Record::Message(_)
+                if self.phase == RecordErasurePhase::Amendments =>
+            {
+                let period = logged.record.contact().and_then(|contact| self.contacts.get(contact));
                 period.is_some_and(|Period { from, to }| (*from..=*to).contains(&logged.timestamp))
             }
             Record::Contact(contact) if self.phase == RecordErasurePhase::Records => {
                 self.erased.must_erase(logged.index, contact)
             }
+            Record::Message(message) => self.erased.must_erase_message(logged.index, message),
             _ => false,
         }
     }
@@ -193,11 +207,13 @@ impl RecordStore {
                 (walk.phase, walk.remaining) =
                     (RecordErasurePhase::Amendments, self.segments.segments_since(first));
             }
-            (RecordErasurePhase::Amendments, _) => {
+            (RecordErasurePhase::Find | RecordErasurePhase::Amendments, _)
+                if !walk.contact_segments.is_empty() =>
+            {
                 (walk.phase, walk.remaining) =
                     (RecordErasurePhase::Records, std::mem::take(&mut walk.contact_segments));
             }
-            (RecordErasurePhase::Find, None) | (RecordErasurePhase::Records, _) => {
+            _ => {
                 // The index holds hashes of customer names, which are easy to brute-force. Always
                 // shed, because a scan interrupted here finds no contacts when it restarts.
                 if self.index.purge_step()? {

@@ -1,7 +1,7 @@
 //! Record expiry.
 //!
-//! A record expires a fixed time after it was written. The exception is a contact's history chunks,
-//! which are written while it is open and kept as long as the contact's own record.
+//! A record expires a fixed time after it was written. The exceptions are a contact's history chunks
+//! and messages, which are written while it is open and kept as long as its own record.
 
 use std::cell::LazyCell;
 use std::collections::BTreeMap;
@@ -38,16 +38,16 @@ impl Expiry {
         Self { contacts: before(contacts), audit: before(audit), counters: before(counters) }
     }
 
-    /// Returns whether a record has expired. Always `false` for history chunks, which expire with
-    /// their contact.
+    /// Returns whether a record has expired. Always `false` for history chunks and messages, which
+    /// expire with their contact.
     pub fn is_expired(&self, logged: &LoggedRecord) -> bool {
-        logged.record.history_chunk().is_none() && self.is_before_cutoff(logged)
+        retaining_contact(&logged.record).is_none() && self.is_before_cutoff(logged)
     }
 
     /// Returns whether a record predates the cutoff for its kind.
     fn is_before_cutoff(&self, logged: &LoggedRecord) -> bool {
         let before = match &logged.record {
-            Record::Contact(_) | Record::Amendment(_) => self.contacts,
+            Record::Contact(_) | Record::Amendment(_) | Record::Message(_) => self.contacts,
             Record::Audit(_) => self.audit,
             Record::Agent(_) | Record::Tally(_) => self.counters,
         };
@@ -71,6 +71,9 @@ impl Expiry {
             }
             SearchKey::Contact(_)
             | SearchKey::HistoryChunks(_)
+            | SearchKey::Messages
+            | SearchKey::Transcript(_)
+            | SearchKey::Thread(..)
             | SearchKey::Queue(_)
             | SearchKey::Agent(_)
             | SearchKey::Customer(_)
@@ -120,11 +123,20 @@ impl Expiry {
     }
 }
 
+/// Returns the contact with which a history chunk or message expires. Ingresses reuse contact ids,
+/// so a chunk also gives the contact's arrival time. Conversations have unique ids.
+fn retaining_contact(record: &Record) -> Option<(&ContactId, Option<LogTime>)> {
+    match record {
+        Record::Message(message) => Some((&message.contact, None)),
+        _ => record.history_chunk().map(|(contact, chunk)| (contact, Some(chunk.arrived))),
+    }
+}
+
 impl RecordStore {
     /// Deletes the expired records of one segment, and returns whether more may remain.
     ///
     /// All expired records are hidden from searches from this call on. `unrecorded` is called only
-    /// if there are old history chunks.
+    /// if there are old history chunks or messages.
     ///
     /// # Errors
     ///
@@ -193,9 +205,8 @@ impl RecordStore {
         let mut retained_contacts = BTreeMap::new();
         for logged in records {
             if expiry.is_before_cutoff(&logged) {
-                let Some((contact, chunk)) = logged.record.history_chunk() else { continue };
-                // Contact ids are reused, so include the arrival time.
-                let of = (contact.clone(), chunk.arrived);
+                let Some((contact, arrived)) = retaining_contact(&logged.record) else { continue };
+                let of = (contact.clone(), arrived);
                 let is_kept = match retained_contacts.get(&of) {
                     Some(is_kept) => *is_kept,
                     None => is_open(&of.0) || self.is_retained(&of, expiry.contacts)?,
@@ -214,7 +225,7 @@ impl RecordStore {
     /// Returns whether a closed contact's record is retained or may still be backfilled.
     fn is_retained(
         &self,
-        (contact, arrived): &(ContactId, LogTime),
+        (contact, arrived): &(ContactId, Option<LogTime>),
         before: LogTime,
     ) -> Result<bool, StorageError> {
         let later = before..LogTime(u64::MAX);
@@ -222,7 +233,7 @@ impl RecordStore {
             return Ok(true);
         }
         let is_its = |logged: &LoggedRecord| match &logged.record {
-            Record::Contact(record) => record.arrived == *arrived,
+            Record::Contact(record) => arrived.is_none_or(|at| record.arrived == at),
             _ => false,
         };
         let (by, limit) = (SearchKey::Contact(contact.clone()), PAGE_MAX);

@@ -18,7 +18,7 @@ use acd::command::{ClusterCommand, Command, ConfigCommand, DrillCommand, Operati
 use acd::config::Object;
 use acd::event_history::HistoryChunk;
 use acd::features::incidents::IncidentCommand;
-use acd::ids::{AgentId, ContactId, PrincipalId, QueueId, SiteId};
+use acd::ids::{AgentId, ContactId, InboxId, PrincipalId, QueueId, SiteId, ThreadKey};
 use acd::record::{Amended, AuditRecord, ContactRecord, Outcome, Record};
 use acd::report::QueueVisit;
 use acd::time::LogTime;
@@ -33,8 +33,15 @@ use crate::error::StorageError;
 /// The key by which to search for records.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SearchKey {
+    /// All records except messages, which would crowd out the contacts in a bounded scan.
     Time,
-    /// A contact's record and its associated records, except history chunks.
+    /// All messages.
+    Messages,
+    /// A contact's messages and their delivery results.
+    Transcript(ContactId),
+    /// A thread's messages. The key is hashed, so readers must verify the thread in the record.
+    Thread(InboxId, ThreadKey),
+    /// A contact's record and its associated records, except history chunks and messages.
     Contact(ContactId),
     /// A contact's history chunks. Searches by time, queue, agent, site and contact flag also find
     /// these, because they contribute to the contact's statistics.
@@ -210,6 +217,15 @@ impl SearchKey {
         let mut text = String::new();
         let (kind, name) = match self {
             Self::Time => (kind::TIME, ""),
+            Self::Messages => (kind::TIME, MESSAGES),
+            Self::Transcript(id) => {
+                text = transcript_key_name(id);
+                (kind::CONTACT, text.as_str())
+            }
+            Self::Thread(inbox, thread) => {
+                text = thread_key_name(inbox, thread);
+                (kind::CONTACT, text.as_str())
+            }
             Self::Contact(id) => (kind::CONTACT, id.as_str()),
             Self::HistoryChunks(id) => {
                 text = history_key_name(id);
@@ -336,6 +352,18 @@ fn history_key_name(contact: &ContactId) -> String {
     format!("{contact} passages")
 }
 
+/// The search term of [`SearchKey::Messages`]. Messages use existing kinds of key, since no segment
+/// that was indexed without their terms has any.
+const MESSAGES: &str = "messages";
+
+fn transcript_key_name(contact: &ContactId) -> String {
+    format!("{contact} {MESSAGES}")
+}
+
+fn thread_key_name(inbox: &InboxId, thread: &ThreadKey) -> String {
+    format!("{inbox} thread {}", hash_customer(thread.as_str()))
+}
+
 /// The search term under which contact records that were written late are indexed. They share a key
 /// kind with late interval statistics.
 const LATE_CONTACTS: &str = "contacts";
@@ -385,8 +413,18 @@ impl SegmentKeys {
             [timestamp.0, *index, (*ordinal).into(), offset],
             visit.map_or(0, QueueVisit::bits),
         );
-        self.push(kind::TIME, "");
+        if !matches!(record, Record::Message(_)) {
+            self.push(kind::TIME, "");
+        }
         match record {
+            Record::Message(message) => {
+                self.push_uninterned(kind::CONTACT, &transcript_key_name(&message.contact));
+                if message.posted().is_some() {
+                    self.push(kind::TIME, MESSAGES);
+                    let thread = thread_key_name(&message.inbox, &message.thread);
+                    self.push_uninterned(kind::CONTACT, &thread);
+                }
+            }
             Record::Contact(contact) => {
                 self.add_contact(contact, visit.is_some(), contact.is_late(*timestamp));
             }

@@ -1,4 +1,4 @@
-//! Long-term storage for closed contacts and audit entries, which outlive the state.
+//! Long-term storage for closed contacts, messages and audit entries, which outlive the state.
 //!
 //! ```text
 //! apply → records of a log range → synced segment → only then may the log be purged
@@ -51,7 +51,7 @@ pub use self::index::{
 pub use self::keys::SegmentKeys;
 pub use self::marks::{ContactFlag, FlagScope};
 pub use self::orphans::UnrecordedContacts;
-pub use self::search::{RecordPage, RecordQuery, cursor_at, cursor_of};
+pub use self::search::{RecordPage, RecordQuery, cursor_at, cursor_of, cursor_time};
 pub use self::segments::{
     LoggedRecord, Period, RECORD_DIR, SegmentIdentity, SegmentInfo, segment_file,
 };

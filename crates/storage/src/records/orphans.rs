@@ -1,4 +1,4 @@
-//! Finds amendments whose contact has no record.
+//! Finds amendments and messages whose contact has no record.
 //!
 //! A node may backfill a contact's amendments from a peer that has not yet erased the customer, and
 //! the segment with the contact's record from a peer that has. Nothing on this node then names the
@@ -45,13 +45,14 @@ impl OrphanScan {
             }
         }
         for LoggedRecord { index, timestamp, record, .. } in records.iter().rev() {
-            if let Record::Amendment(amendment) = record
+            if let (Record::Amendment(_) | Record::Message(_), Some(contact)) =
+                (record, record.contact())
                 && *index <= self.unrecorded.index
-                && !self.unrecorded.contacts.contains(&amendment.contact)
-                && !self.recorded.contains_key(&amendment.contact)
+                && !self.unrecorded.contacts.contains(contact)
+                && !self.recorded.contains_key(contact)
             {
                 let only = Period { from: *timestamp, to: *timestamp };
-                self.found.entry(amendment.contact.clone()).or_insert(only).from = *timestamp;
+                self.found.entry(contact.clone()).or_insert(only).from = *timestamp;
             }
         }
         if let Some(first) = records.first() {

@@ -142,9 +142,11 @@ impl RecordStore {
         let oldest = || self.segments.oldest_record_time(&query.by).max(query.from);
         match query.by {
             // These lookups are frequent and match few keys.
-            SearchKey::Contact(_) | SearchKey::HistoryChunks(_) | SearchKey::Customer(_) => {
-                query.from
-            }
+            SearchKey::Contact(_)
+            | SearchKey::HistoryChunks(_)
+            | SearchKey::Customer(_)
+            | SearchKey::Transcript(_)
+            | SearchKey::Thread(..) => query.from,
             // The cursor is already past the expired keys.
             _ if query.after.is_some() && order == SearchOrder::OldestFirst => query.from,
             // These never match history chunks, which can outlive the cutoff, so expired records
@@ -282,6 +284,16 @@ pub fn cursor_of(record: &LoggedRecord) -> String {
 /// Returns the cursor of a page that ends just before `time`.
 pub fn cursor_at(time: LogTime) -> String {
     cursor(&first_position_at(time))
+}
+
+/// Returns the time of the record at which `cursor` points.
+///
+/// # Errors
+///
+/// Returns [`StorageError::BadCursor`].
+pub fn cursor_time(cursor: &str) -> Result<LogTime, StorageError> {
+    let place = parse_cursor(cursor)?;
+    Ok(LogTime(place.first_chunk().copied().map_or(0, u64::from_be_bytes)))
 }
 
 fn cursor(place: &[u8]) -> String {

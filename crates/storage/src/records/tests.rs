@@ -3,6 +3,7 @@ mod damage;
 mod expiring;
 mod history_chunks;
 mod indexing;
+mod messages;
 
 use std::fs;
 use std::path::PathBuf;
@@ -106,7 +107,11 @@ fn matches_scan(store: &RecordStore, records: &[LoggedRecord]) -> bool {
         && is(|_| false, queue("sale"))
         && records.iter().all(|logged| match &logged.record {
             Record::Contact(c) => store.contact(&c.contact).unwrap() == [logged.clone()],
-            Record::Audit(_) | Record::Amendment(_) | Record::Agent(_) | Record::Tally(_) => true,
+            Record::Audit(_)
+            | Record::Amendment(_)
+            | Record::Agent(_)
+            | Record::Tally(_)
+            | Record::Message(_) => true,
         })
 }
 

@@ -46,6 +46,7 @@ pub fn contact(n: u64) -> ContactRecord {
         origin: None,
         targets: Vec::new(),
         about: Attributes::default(),
+        conversation: None,
     }
 }
 
