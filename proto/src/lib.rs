@@ -92,6 +92,9 @@ pub const EXPORT: &str = "quorumcall-export";
 #[doc(alias = "INTEGRATION_ADDRESS")]
 pub const PROGRAM_ADDRESS: &str = "quorumcall-program-address";
 
+/// Maximum size of a file that an agent attaches to a reply.
+pub const ATTACHMENT_BYTES_MAX: usize = 10 << 20;
+
 /// The ALPN protocol id with which a user who logged in over SSH connects to a remote node.
 ///
 /// Instead of presenting a certificate, the client sends the line `session SECRET`. gRPC starts

@@ -5,7 +5,7 @@ mod backup;
 pub mod commands;
 pub(crate) mod dashboard;
 pub(crate) mod export;
-mod features;
+pub(crate) mod features;
 mod history;
 pub(crate) mod query;
 pub(crate) mod replicas;

@@ -198,6 +198,7 @@ impl StateMachine {
         if self.pending.is_due(inner.centre.now()) {
             self.parts.segments.write(self.pending.take(log_id.index));
         }
+        self.state.publish_conversation_changes(inner.centre.conversation_changes());
         if ends_admission {
             self.state.notify_admissions_changed();
         }

@@ -32,5 +32,5 @@ pub(crate) use retention::expire_records;
 pub use rolling::{CounterSamples, ROLLING_WINDOW, RollingWindow, SAMPLE_INTERVAL};
 pub(crate) use snapshots::would_lose_events;
 pub use snapshots::{ReplicaSnapshotBuilder, SnapshotDue};
-pub use state::{HaltReason, ReplicaState, StateView};
+pub use state::{ConversationChanges, HaltReason, ReplicaState, StateView};
 pub use watch::{Watch, WatchEnd, WatchToken};

@@ -1,13 +1,15 @@
 //! In-memory cache of the most recent records, some of which are not yet in a segment.
 //!
-//! An index of 32 bytes per record, scanned linearly, supports lookup by contact or customer. It is
-//! updated lazily by each search, which keeps this work off the apply path.
+//! An index of 32 bytes per record, scanned linearly, supports lookup by contact, customer or
+//! thread. It is updated lazily by each search, which keeps this work off the apply path.
 
 use std::collections::VecDeque;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use acd::ids::ContactId;
+use acd::ids::{ContactId, ThreadKey};
 use acd::record::Record;
+use prost::Message;
 use storage::records::{Expiry, LoggedRecord};
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -16,11 +18,15 @@ use super::pending::RECORDS_PER_SEGMENT;
 /// Number of recent records kept for readers: one segment being filled and one being written. The
 /// cache grows beyond this while the disk lags.
 const RECENT_RECORDS: usize = 2 * RECORDS_PER_SEGMENT;
+/// Size of the cached messages above which records that are in a segment are evicted early.
+const MESSAGE_BYTES_MAX: usize = 32 << 20;
 
 #[derive(Default)]
 pub(super) struct RecentRecords {
     /// The cached records, in log order. Holding this lock blocks the application of entries.
     records: Mutex<VecDeque<Arc<LoggedRecord>>>,
+    /// The size of the cached messages. Changes only while `records` is locked.
+    message_bytes: AtomicUsize,
     /// The search index of the cached records, in log order. Must be locked before `records`.
     index: Mutex<VecDeque<RecentIndexEntry>>,
 }
@@ -32,14 +38,17 @@ struct RecentIndexEntry {
     position: (u64, u32),
     /// Hash of the contact id, or 0 if there is none.
     contact_hash: u64,
-    /// Hash of the customer, or 0 if there is none.
+    /// Hash of a contact's customer or a message's thread, or 0 if there is none.
     customer_hash: u64,
 }
 
 impl RecentIndexEntry {
     fn of(logged: &LoggedRecord) -> Self {
         let contact_hash = logged.record.contact().map(|id| hash_key(id.as_str()));
-        let customer_hash = customer(&logged.record).map(|customer_hash| hash_key(&customer_hash));
+        let customer_hash = match &logged.record {
+            Record::Message(message) => Some(hash_key(message.thread.as_str())),
+            record => customer(record).map(|customer| hash_key(&customer)),
+        };
         let [contact_hash, customer_hash] =
             [contact_hash, customer_hash].map(Option::unwrap_or_default);
         Self { position: position(logged), contact_hash, customer_hash }
@@ -53,6 +62,11 @@ fn hash_key(name: &str) -> u64 {
 fn customer(record: &Record) -> Option<String> {
     let Record::Contact(record) = record else { return None };
     record.customer()
+}
+
+fn message_bytes(logged: &LoggedRecord) -> usize {
+    let Record::Message(message) = &logged.record else { return 0 };
+    message.posted().map_or(0, |posted| posted.content.encoded_len())
 }
 
 fn position(logged: &LoggedRecord) -> (u64, u32) {
@@ -70,11 +84,14 @@ impl RecentRecords {
         if !new.is_empty() {
             let mut records = lock(&self.records);
             records.extend(new.iter().cloned());
-            while records.len() > RECENT_RECORDS
+            let added: usize = new.iter().map(|logged| message_bytes(logged)).sum();
+            let mut bytes = self.message_bytes.load(Ordering::Relaxed) + added;
+            while (records.len() > RECENT_RECORDS || bytes > MESSAGE_BYTES_MAX)
                 && records.front().is_some_and(|first| first.index <= written)
             {
-                records.pop_front();
+                bytes -= records.pop_front().map_or(0, |logged| message_bytes(&logged));
             }
+            self.message_bytes.store(bytes, Ordering::Relaxed);
         }
     }
 
@@ -97,6 +114,13 @@ impl RecentRecords {
     pub fn for_customer(&self, customer_id: &str) -> Vec<Arc<LoggedRecord>> {
         let is_wanted = |record: &Record| customer(record).as_deref() == Some(customer_id);
         self.find(customer_id, |indexed| indexed.customer_hash, &is_wanted)
+    }
+
+    /// Returns the message records of the threads with this key, in any inbox.
+    pub fn for_thread(&self, thread: &ThreadKey) -> Vec<Arc<LoggedRecord>> {
+        let is_wanted =
+            |record: &Record| matches!(record, Record::Message(it) if it.thread == *thread);
+        self.find(thread.as_str(), |indexed| indexed.customer_hash, &is_wanted)
     }
 
     fn find(

@@ -55,7 +55,8 @@ pub(crate) async fn expire_records<RT: AsyncRuntime>(
                 CHECK_INTERVAL
             }
         };
-        RT::select2(replaced, RT::sleep(pause)).await;
+        let due = pin!(state.retention_due().notified());
+        RT::select3(replaced, due, RT::sleep(pause)).await;
     }
 }
 

@@ -4,12 +4,13 @@ use std::collections::{BTreeSet, VecDeque};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
 use acd::Centre;
-use acd::ids::ContactId;
+use acd::features::conversations::ConversationChange;
+use acd::ids::{ContactId, ThreadKey};
 use acd::record::Record;
 use dialler::do_not_call::DoNotCallIndex;
 use futures::future::BoxFuture;
 use openraft_rt::AsyncRuntime;
-use tokio::sync::Notify;
+use tokio::sync::{Notify, broadcast};
 
 use super::recent::RecentRecords;
 use super::rolling::CounterSamples;
@@ -21,6 +22,13 @@ use storage::records::{Expiry, LoggedRecord, UnrecordedContacts};
 
 /// Number of recent leaders that a replica remembers as having entries in its log.
 const RECENT_LEADERS_MAX: usize = 32;
+
+/// Number of log entries whose conversation changes are buffered for a slow subscriber.
+const CONVERSATION_BACKLOG: usize = 1_024;
+
+/// A subscription to the conversations that each log entry changes. `None` means that a snapshot has
+/// replaced the state, so that any conversation may have changed.
+pub type ConversationChanges = broadcast::Receiver<Option<Arc<[ConversationChange]>>>;
 
 /// The reason why this replica must stop.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -79,6 +87,8 @@ struct Shared {
     halting: Notify,
     access_changed: Arc<Notify>,
     replaced: Notify,
+    retention_due: Notify,
+    conversations: broadcast::Sender<Option<Arc<[ConversationChange]>>>,
     records: RecentRecords,
     samples: CounterSamples,
     do_not_call: Mutex<Arc<DoNotCallIndex>>,
@@ -130,6 +140,8 @@ impl ReplicaState {
             halting: Notify::new(),
             access_changed: Arc::default(),
             replaced: Notify::new(),
+            retention_due: Notify::new(),
+            conversations: broadcast::Sender::new(CONVERSATION_BACKLOG),
             records: RecentRecords::default(),
             samples: CounterSamples::default(),
             do_not_call: Mutex::default(),
@@ -198,6 +210,11 @@ impl ReplicaState {
         self.shared.records.for_customer(customer_id)
     }
 
+    /// Returns the [recent](Self::recent_records) messages of the threads with this key.
+    pub fn recent_of_thread(&self, thread: &ThreadKey) -> Vec<Arc<LoggedRecord>> {
+        self.shared.records.for_thread(thread)
+    }
+
     /// Returns the contacts whose records may not be in a segment yet: live contacts and those in
     /// the recent records.
     pub fn unrecorded_contacts(&self) -> UnrecordedContacts {
@@ -235,6 +252,25 @@ impl ReplicaState {
 
     pub(super) fn notify_replaced(&self) {
         self.shared.replaced.notify_waiters();
+        // Sending fails only if there is no subscriber.
+        let _ = self.shared.conversations.send(None);
+    }
+
+    /// Returns the signal that starts the next check for expired and erased records early.
+    pub(crate) fn retention_due(&self) -> &Notify {
+        &self.shared.retention_due
+    }
+
+    /// Subscribes to changes of conversations. Messages and typing produce no events.
+    pub fn conversation_changes(&self) -> ConversationChanges {
+        self.shared.conversations.subscribe()
+    }
+
+    pub(super) fn publish_conversation_changes(&self, changes: &[ConversationChange]) {
+        if !changes.is_empty() {
+            // Sending fails only if there is no subscriber.
+            let _ = self.shared.conversations.send(Some(changes.into()));
+        }
     }
 
     pub(super) fn ring(&self) -> &EventRing {

@@ -31,13 +31,14 @@ use proto::api::v1::desktop_event::Why;
 use proto::api::v1::{DesktopEvent, IngressEvent, desktop_event, ingress_event};
 use proto::stored::v1 as stored;
 use storage::events::EntryEvents;
+use tokio::sync::broadcast::error::TryRecvError;
 use tonic::Status;
 
 use super::desktop_view::{self, DesktopView};
 use super::outbox::{Outbox, OutboxFull};
 use super::reaper::PendingReports;
-use super::sections::{SentSections, SessionSection};
-use crate::replica::{ReplicaState, StateView, Watch, WatchEnd};
+use super::sections::{SentSections, SessionSection, StaleSections};
+use crate::replica::{ConversationChanges, ReplicaState, StateView, Watch, WatchEnd};
 use crate::shutdown::Shutdown;
 
 mod guards;
@@ -153,6 +154,7 @@ impl Connections {
         shutdown: Shutdown,
     ) {
         let mut section_revisions = Vec::new();
+        let mut conversations = self.state.conversation_changes();
         loop {
             let next = {
                 let shutdown = pin!(shutdown.wait());
@@ -175,7 +177,36 @@ impl Connections {
                     return shutdown.wait().await;
                 }
             }
+            if !self.deliver_conversations(&mut conversations) {
+                section_revisions.clear();
+            }
             self.deliver_revised_sections(&mut section_revisions);
+        }
+    }
+
+    /// Updates the sessions of the agents who handle, or are consulted about, a changed conversation.
+    /// Returns `false` if changes were missed.
+    fn deliver_conversations(&self, subscription: &mut ConversationChanges) -> bool {
+        let mut is_complete = true;
+        loop {
+            let changes = match subscription.try_recv() {
+                Ok(Some(changes)) => changes,
+                Ok(None) | Err(TryRecvError::Lagged(_)) => {
+                    is_complete = false;
+                    continue;
+                }
+                Err(TryRecvError::Empty | TryRecvError::Closed) => return is_complete,
+            };
+            let mut routes = self.table();
+            let view = self.state.view();
+            let centre = view.centre();
+            for contact in changes.iter().filter_map(|change| centre.contact(&change.contact)) {
+                let consults = contact.consults().iter().filter_map(|id| centre.contact(id));
+                for with in consults.chain([contact]).flat_map(Contact::engagements) {
+                    let agent = centre.tables().agent(with.agent).id();
+                    routes.sync_sections(self, &view, agent, StaleSections::Work);
+                }
+            }
         }
     }
 
@@ -195,7 +226,7 @@ impl Connections {
         for agents in agents.chunks(RESYNC_BATCH) {
             let view = self.state.view();
             for agent in agents {
-                routes.sync_sections(self, &view, agent);
+                routes.sync_sections(self, &view, agent, StaleSections::All);
             }
         }
     }
@@ -255,10 +286,11 @@ impl Connections {
         for (agent, why_offline) in touched {
             let by = forced_out.get(&agent).copied();
             routes.sync_session(self, &view, &agent, why_offline, by);
+            routes.sync_sections(self, &view, &agent, StaleSections::Work);
             routes.check_in_doubt_login(self, centre, &agent);
         }
         for agent in &stale_sections {
-            routes.sync_sections(self, &view, agent);
+            routes.sync_sections(self, &view, agent, StaleSections::All);
         }
     }
 
@@ -447,12 +479,18 @@ impl ConnectionTable {
     }
 
     /// Sends a session the sections that have changed.
-    fn sync_sections(&mut self, connections: &Connections, view: &StateView<'_>, agent: &AgentId) {
+    fn sync_sections(
+        &mut self,
+        connections: &Connections,
+        view: &StateView<'_>,
+        agent: &AgentId,
+        stale: StaleSections,
+    ) {
         let Some(open) = self.sessions.get_mut(agent) else { return };
         let (centre, index) = (view.centre(), index_of(view));
         // A session that has ended is closed when its event is delivered.
         let Ok(found) = desktop_view::connected_agent(centre, agent, open.epoch) else { return };
-        let changes = open.sections.take_changes(&connections.sections, centre, found);
+        let changes = open.sections.take_changes(&connections.sections, stale, centre, found);
         let sent = changes.into_iter().try_for_each(|section| {
             open.outbox.push(desktop_view::message(index, desktop_event::Event::Section(section)))
         });

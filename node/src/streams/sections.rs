@@ -25,6 +25,17 @@ pub struct SessionSection {
     /// Returns the agent whose section an event may have changed. Called for each event: keep it
     /// O(1).
     pub affected_agent: fn(&Event) -> Option<AgentId>,
+    /// Whether the section is also recomputed when the agent's offers, contacts or conversations
+    /// change. Routing pays for such a section, so `encode` must be fast.
+    pub follows_work: bool,
+}
+
+/// The sections to recompute.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum StaleSections {
+    All,
+    /// Those with [`SessionSection::follows_work`].
+    Work,
 }
 
 /// The sections last sent to one desktop. Only their hashes are kept, so that a session's memory
@@ -39,7 +50,7 @@ impl SentSections {
         agent: &Agent,
     ) -> (Self, Vec<Section>) {
         let mut sent = Self(vec![hash(&[]); sections.len()]);
-        let initial = sent.take_changes(sections, centre, agent);
+        let initial = sent.take_changes(sections, StaleSections::All, centre, agent);
         (sent, initial)
     }
 
@@ -47,11 +58,15 @@ impl SentSections {
     pub(super) fn take_changes(
         &mut self,
         sections: &[SessionSection],
+        stale: StaleSections,
         centre: &Centre,
         agent: &Agent,
     ) -> Vec<Section> {
         let mut changes = Vec::new();
         for (section, sent) in sections.iter().zip(&mut self.0) {
+            if stale == StaleSections::Work && !section.follows_work {
+                continue;
+            }
             let value = (section.encode)(centre, agent);
             let current = hash(&value);
             if std::mem::replace(sent, current) != current {

@@ -10,9 +10,11 @@ mod campaigns;
 mod contact_updates;
 mod do_not_call;
 mod drills;
+mod inboxes;
 mod incidents;
 mod ivr;
 mod level_5;
+pub(crate) mod messages;
 mod prompts;
 mod voicemail;
 mod workforce;
@@ -50,6 +52,7 @@ features!(
     announcements(Announcement),
     campaigns(Campaign),
     drills(Drill),
+    inboxes(Conversation),
     incidents(Incident),
     prompts(Prompt),
     workforce(Workforce)

@@ -13,8 +13,10 @@ mod announcements;
 mod campaigns;
 mod contact_updates;
 mod do_not_call;
+mod inboxes;
 mod incidents;
 mod ivr;
+mod messages;
 mod outbound;
 mod prompts;
 mod sign_in;
@@ -65,8 +67,10 @@ features!(
     campaigns,
     contact_updates,
     do_not_call,
+    inboxes,
     incidents,
     ivr,
+    messages,
     prompts,
     sign_in,
     voicemail,

@@ -246,6 +246,8 @@ pub(super) fn past_contact(
         agent: stored.agent,
         disposition: stored.disposition,
         notes: String::new(),
+        contact: stored.contact,
+        messages: stored.conversation.map_or(0, |summary| summary.messages),
         waited_ms: record.answered.unwrap_or(record.closed).since(since).0,
     };
     let mut notes = record.notes.clone().unwrap_or_default();

@@ -37,6 +37,7 @@ pub(super) const SECTIONS: &[SessionSection] = &[SessionSection {
     encode: encode_section,
     revision: Centre::announcements_revision,
     affected_agent: reassigned_agent,
+    follows_work: false,
 }];
 pub(super) const GAUGES: &[StateGauge] = &[StateGauge {
     name: "quorumcall_announcements",

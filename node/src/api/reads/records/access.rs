@@ -231,6 +231,32 @@ pub(crate) async fn audit_agent_search<RT: AsyncRuntime>(
     }
 }
 
+/// Records one page of a message search, with `count` matches, in the audit log.
+pub(crate) async fn audit_message_search<RT: AsyncRuntime>(
+    node: &Node<RT>,
+    caller: &Caller,
+    request: api::SearchMessagesRequest,
+    count: usize,
+) -> Result<(), Status> {
+    let api::SearchMessagesRequest { text, from_ms, to_ms, queue, agent, after, .. } = request;
+    if count == 0 && after.is_some() {
+        return Ok(());
+    }
+    let access = CustomerDataRead {
+        criteria: present_criteria([
+            ("messages", Some("true".to_owned())),
+            ("from_ms", (from_ms > 0).then(|| from_ms.to_string())),
+            ("to_ms", to_ms.map(|to_ms| to_ms.to_string())),
+            ("queue", queue),
+            ("agent", agent),
+            ("continued", after.map(|_| "true".to_owned())),
+        ]),
+        terms: vec![("text", i18n::fold(&text))],
+        ..CustomerDataRead::new(AccessKind::Search, count)
+    };
+    access.record(node, caller).await.map(drop)
+}
+
 /// Normalises a customer id before it is hashed, so that all searches for that customer produce the
 /// same hash.
 fn primary_name<RT: AsyncRuntime>(node: &Node<RT>, customer: &str) -> String {

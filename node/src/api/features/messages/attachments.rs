@@ -1,0 +1,56 @@
+//! The files that agents attach to replies, which are assets until they have been delivered.
+
+use acd::channel::Channel;
+use acd::ids::{ContactId, InboxId, PrincipalId};
+use openraft_rt::AsyncRuntime;
+use proto::ATTACHMENT_BYTES_MAX;
+use proto::api::v1 as api;
+use proto::stored::v1 as stored;
+use tonic::Status;
+
+use super::transcript::is_assigned;
+use super::{MessagesService, check_current, check_inbox_access};
+use crate::api::reads::service::{Viewer, malformed, not_found_status};
+
+impl<RT: AsyncRuntime> MessagesService<RT> {
+    pub(super) async fn store_attachment(
+        &self,
+        caller: &PrincipalId,
+        request: api::UploadAttachmentRequest,
+    ) -> Result<stored::Asset, Status> {
+        let id = ContactId::new(&request.contact).map_err(malformed)?;
+        if !(1..=ATTACHMENT_BYTES_MAX).contains(&request.content.len()) {
+            let why = format!("an attachment must be 1 byte to {} MiB", ATTACHMENT_BYTES_MAX >> 20);
+            return Err(Status::invalid_argument(why));
+        }
+        check_current(&self.node)?;
+        let check = self.reads.read_state(Viewer::Unscoped, true, |centre, _| {
+            let is_own = centre.conversation(&id).is_some() && is_assigned(centre, caller, &id);
+            match centre.contact(&id).filter(|_| is_own).map(|contact| contact.channel) {
+                None => Err(not_found_status("contact", id.as_str())),
+                Some(Channel::Chat) => {
+                    Err(Status::invalid_argument("a web chat takes no attachments"))
+                }
+                Some(_) => Ok(()),
+            }
+        });
+        check.await?;
+        Ok(self.node.assets().publish(request.content).await?.into())
+    }
+
+    pub(super) async fn attachment(
+        &self,
+        caller: &PrincipalId,
+        request: api::GetAttachmentRequest,
+    ) -> Result<api::AttachmentContent, Status> {
+        let inbox = InboxId::new(&request.inbox).map_err(malformed)?;
+        let find = self.reads.read_state(Viewer::Unscoped, true, |centre, _| {
+            check_inbox_access(centre, caller, &inbox)?;
+            let mut assets = centre.outbox(&inbox).flat_map(|entry| entry.assets.iter().copied());
+            let asset = assets.find(|asset| request.asset == Some((*asset).into()));
+            asset.ok_or_else(|| Status::not_found("no reply in the outbox has this attachment"))
+        });
+        let (_, asset) = find.await?;
+        Ok(api::AttachmentContent { content: self.node.assets().read(asset).await? })
+    }
+}

@@ -1,0 +1,301 @@
+//! The `Messages` service, and the conversations in agents' sessions.
+//!
+//! Texts are only in the records. Sessions and thread feeds push a conversation's last sequence
+//! number, and clients then read the messages that they lack. A reconnection uses the same read, so
+//! it can neither lose nor repeat a message.
+
+mod attachments;
+mod feed;
+mod outbox;
+mod records;
+mod search;
+mod threads;
+mod transcript;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use acd::Centre;
+use acd::codec::submission_from_stored;
+use acd::command::Command;
+use acd::features::conversations::ConversationCommand;
+use acd::ids::{InboxId, PrincipalId};
+use acd::rejection::Rejection;
+use acd::roles::Role::{Admin, Agent, Gateway, Ingress, Operator, Supervisor, Viewer};
+use futures::stream::BoxStream;
+use openraft_rt::AsyncRuntime;
+use prost::Message;
+use proto::ATTACHMENT_BYTES_MAX;
+use proto::api::v1 as api;
+use proto::api::v1::messages_server::{Messages, MessagesServer};
+use proto::stored::v1 as stored;
+use storage::StorageError;
+use tokio::sync::Semaphore;
+use tonic::{Code, Request, Response, Status};
+
+use self::records::MessageReader;
+use super::StateGauge;
+use crate::api::auth::permissions::AccessRule::AnyOf;
+use crate::api::auth::permissions::ScopePolicy::{Commands, Filtered, Irrelevant};
+use crate::api::auth::permissions::{ApiKeyUse, INGRESSES, Method, READERS};
+use crate::api::common::catch_up::ensure_erasures_applied;
+use crate::api::common::intake::{
+    MESSAGE_BYTES_MAX, authenticated_caller, caller, refused, rejection_response,
+};
+use crate::api::common::missing_records::{retry_later_error, retry_later_response};
+use crate::api::context::ServiceContext;
+use crate::api::reads::ReadsService;
+use crate::api::reads::service::pagination;
+use crate::node::{NORMAL_LAG_MAX, Node};
+use crate::rpc::Routes;
+use crate::streams::SessionSection;
+use crate::submit::answer_to_wire;
+
+/// Maximum number of messages in a response: at most 7 MB.
+const PAGE_MESSAGES_MAX: u32 = 200;
+/// Maximum number of concurrent reads of transcripts, threads and outboxes. They have their own
+/// permits, so that searches and reports cannot delay a chat.
+const CONCURRENT_READS_MAX: usize = 8;
+const CONCURRENT_SEARCHES_MAX: usize = 2;
+/// Interval at which feeds and long polls check that this node is still current.
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
+const UNAVAILABLE_ON_ISLAND: &str = "messages are unavailable in island mode";
+const FOLLOW_THREADS: &str = "/quorumcall.api.v1.Messages/FollowThreads";
+
+pub(super) const METHODS: &[Method] = &[
+    Method::new("/quorumcall.api.v1.Messages/Submit", AnyOf(&[Ingress, Agent, Gateway]), Commands)
+        .api_keys(ApiKeyUse::WithQuorum),
+    Method::new(
+        "/quorumcall.api.v1.Messages/List",
+        AnyOf(&[Viewer, Supervisor, Operator, Admin, Agent, Gateway]),
+        Filtered,
+    )
+    .read_only()
+    .api_keys(ApiKeyUse::WithQuorum),
+    Method::new("/quorumcall.api.v1.Messages/Search", READERS, Filtered)
+        .read_only()
+        .api_keys(ApiKeyUse::WithQuorum),
+    Method::new("/quorumcall.api.v1.Messages/GetThread", AnyOf(&[Gateway]), Irrelevant).read_only(),
+    Method::new(FOLLOW_THREADS, AnyOf(&[Gateway]), Irrelevant).read_only(),
+    Method::new("/quorumcall.api.v1.Messages/GetOutbox", INGRESSES, Irrelevant)
+        .api_keys(ApiKeyUse::WithQuorum),
+    Method::new("/quorumcall.api.v1.Messages/UploadAttachment", AnyOf(&[Agent]), Irrelevant),
+    Method::new("/quorumcall.api.v1.Messages/GetAttachment", INGRESSES, Irrelevant)
+        .read_only()
+        .api_keys(ApiKeyUse::WithQuorum),
+];
+pub(super) const SECTIONS: &[SessionSection] = &[SessionSection {
+    name: "conversations",
+    encode: encode_section,
+    revision: |_| 0,
+    affected_agent: |_| None,
+    follows_work: true,
+}];
+pub(super) const GAUGES: &[StateGauge] = &[
+    StateGauge {
+        name: "quorumcall_conversations",
+        help: "Number of chat, e-mail and messenger conversations that are waiting or being handled.",
+        read: Centre::conversation_count,
+    },
+    StateGauge {
+        name: "quorumcall_outbox_replies",
+        help: "Number of replies that await delivery to a mail server or messenger.",
+        read: Centre::outbox_len,
+    },
+    StateGauge {
+        name: "quorumcall_outbox_oldest_seconds",
+        help: "Age of the oldest reply that awaits delivery, or 0.",
+        read: outbox::oldest_reply_seconds,
+    },
+];
+
+pub(super) fn add_to<RT: AsyncRuntime>(routes: Routes, context: &ServiceContext<RT>) -> Routes {
+    let server = MessagesServer::new(MessagesService {
+        node: context.node.clone(),
+        reads: context.reads.clone(),
+        read_permits: Arc::new(Semaphore::new(CONCURRENT_READS_MAX)),
+        search_permits: Arc::new(Semaphore::new(CONCURRENT_SEARCHES_MAX)),
+    });
+    routes.add_service(server.max_decoding_message_size(ATTACHMENT_BYTES_MAX + MESSAGE_BYTES_MAX))
+}
+
+fn encode_section(centre: &Centre, agent: &acd::agent::Agent) -> Vec<u8> {
+    let contacts = centre.tables().work_of(agent).map(|it| it.consult_of().unwrap_or(&it.id));
+    let conversations = contacts.filter_map(|id| centre.conversation(id)).map(|conversation| {
+        // These fields change often, and the desktop does not show them.
+        stored::Conversation {
+            present_until_ms: None,
+            agent_typing_until_ms: 0,
+            ..conversation.into()
+        }
+    });
+    api::AgentConversations { conversations: conversations.collect() }.encode_to_vec()
+}
+
+/// Validates a requested page size. 0 selects `default`.
+fn page_size(requested: u32, default: u32) -> Result<usize, Status> {
+    match requested {
+        0 => Ok(default as usize),
+        1..=PAGE_MESSAGES_MAX => Ok(requested as usize),
+        _ => Err(Status::invalid_argument(format!(
+            "the limit must be at most {PAGE_MESSAGES_MAX} messages"
+        ))),
+    }
+}
+
+fn check_inbox_access(
+    centre: &Centre,
+    caller: &PrincipalId,
+    inbox: &InboxId,
+) -> Result<(), Status> {
+    let access = centre.check_inbox_access(caller, inbox);
+    access.map_err(|why| Status::permission_denied(why.to_string()))
+}
+
+fn is_island<RT: AsyncRuntime>(node: &Node<RT>) -> bool {
+    node.state().view().centre().island().is_some()
+}
+
+/// Fails if new messages may not reach this node promptly, so that a waiting client fails over.
+fn check_current<RT: AsyncRuntime>(node: &Node<RT>) -> Result<(), Status> {
+    if is_island(node) {
+        return Err(retry_later_error(UNAVAILABLE_ON_ISLAND));
+    }
+    let freshness = node.freshness();
+    let is_current = node.is_quorum_recent(freshness.age)
+        && freshness.lag <= NORMAL_LAG_MAX
+        && node.streams().is_admitting()
+        && !node.state().is_closed();
+    is_current.then_some(()).ok_or_else(lagging_error)
+}
+
+fn lagging_error() -> Status {
+    Status::unavailable("this node is lagging or has no quorum; try another node")
+}
+
+struct MessagesService<RT: AsyncRuntime> {
+    node: Node<RT>,
+    reads: ReadsService<RT>,
+    read_permits: Arc<Semaphore>,
+    search_permits: Arc<Semaphore>,
+}
+
+impl<RT: AsyncRuntime> MessagesService<RT> {
+    /// Runs `read` on a blocking thread, with one of `permits`.
+    async fn read_records<T: Send + 'static>(
+        &self,
+        permits: &Arc<Semaphore>,
+        read: impl FnOnce(&MessageReader) -> Result<T, StorageError> + Send + 'static,
+    ) -> Result<T, Status> {
+        if is_island(&self.node) {
+            return Err(retry_later_error(UNAVAILABLE_ON_ISLAND));
+        }
+        ensure_erasures_applied(&self.node).await?;
+        let permit = ReadsService::<RT>::acquire_permit(permits).await?;
+        let reader = MessageReader::new(self.node.records(), self.node.state());
+        let result = RT::spawn_blocking(move || {
+            let _permit = permit;
+            read(&reader)
+        });
+        let result = result.await.map_err(|error| Status::unavailable(error.to_string()))?;
+        result.map_err(pagination::refused)
+    }
+}
+
+#[tonic::async_trait]
+impl<RT: AsyncRuntime> Messages for MessagesService<RT> {
+    type FollowThreadsStream = BoxStream<'static, Result<api::ThreadUpdates, Status>>;
+
+    async fn submit(
+        &self,
+        request: Request<stored::ConversationCommand>,
+    ) -> Result<Response<api::Answer>, Status> {
+        let principal = caller(&request)?.to_string();
+        let command = Some(stored::submission::Command::Conversation(request.into_inner()));
+        let submission = stored::Submission { principal, command, ..Default::default() };
+        let submission = match submission_from_stored(submission) {
+            Ok(submission) => submission,
+            Err(rejection) => return Ok(rejection_response(&rejection)),
+        };
+        if submission.command.metadata().is_administration() {
+            let why = "an inbox must be deleted through the Inboxes service";
+            return Ok(rejection_response(&Rejection::WrongMethod { why }));
+        }
+        if is_island(&self.node) {
+            return Ok(retry_later_response(UNAVAILABLE_ON_ISLAND));
+        }
+        if let Command::Conversation(ConversationCommand::Send { content, .. }) =
+            &submission.command
+        {
+            for asset in Vec::from_iter(content.assets()) {
+                match self.node.assets().replicate(asset).await {
+                    Ok(()) => {}
+                    Err(status) if status.code() == Code::NotFound => {
+                        return Ok(refused(
+                            "malformed",
+                            "an attachment is missing; upload it again",
+                        ));
+                    }
+                    Err(status) => return Ok(retry_later_response(status.message())),
+                }
+            }
+        }
+        Ok(Response::new(answer_to_wire(self.node.router().call(&submission).await)))
+    }
+
+    async fn list(
+        &self,
+        request: Request<api::ListMessagesRequest>,
+    ) -> Result<Response<api::ListMessagesResponse>, Status> {
+        let caller = authenticated_caller(&request)?;
+        self.transcript(&caller, request.into_inner()).await.map(Response::new)
+    }
+
+    async fn get_thread(
+        &self,
+        request: Request<api::GetThreadRequest>,
+    ) -> Result<Response<api::GetThreadResponse>, Status> {
+        let caller = caller(&request)?;
+        self.thread(&caller, request.into_inner()).await.map(Response::new)
+    }
+
+    async fn follow_threads(
+        &self,
+        request: Request<api::FollowThreadsRequest>,
+    ) -> Result<Response<Self::FollowThreadsStream>, Status> {
+        let caller = caller(&request)?;
+        self.open_feed(&caller, request.into_inner()).await.map(Response::new)
+    }
+
+    async fn get_outbox(
+        &self,
+        request: Request<api::GetOutboxRequest>,
+    ) -> Result<Response<api::GetOutboxResponse>, Status> {
+        let caller = authenticated_caller(&request)?;
+        self.outbox(&caller, request.into_inner()).await.map(Response::new)
+    }
+
+    async fn search(
+        &self,
+        request: Request<api::SearchMessagesRequest>,
+    ) -> Result<Response<api::SearchMessagesResponse>, Status> {
+        let caller = authenticated_caller(&request)?;
+        self.find_messages(&caller, request.into_inner()).await.map(Response::new)
+    }
+
+    async fn upload_attachment(
+        &self,
+        request: Request<api::UploadAttachmentRequest>,
+    ) -> Result<Response<stored::Asset>, Status> {
+        let caller = caller(&request)?;
+        self.store_attachment(&caller, request.into_inner()).await.map(Response::new)
+    }
+
+    async fn get_attachment(
+        &self,
+        request: Request<api::GetAttachmentRequest>,
+    ) -> Result<Response<api::AttachmentContent>, Status> {
+        let caller = caller(&request)?;
+        self.attachment(&caller, request.into_inner()).await.map(Response::new)
+    }
+}

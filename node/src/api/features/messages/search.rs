@@ -1,0 +1,143 @@
+//! Searches messages by text, newest first.
+//!
+//! There is no full-text index, which would be a second copy of the texts to expire and erase. Each
+//! request scans a bounded part of the period and returns a cursor.
+
+use std::collections::BTreeMap;
+
+use acd::features::conversations::PostedMessage;
+use acd::ids::{AgentId, ContactId, QueueId};
+use acd::time::LogTime;
+use i18n::{SearchTerm, fold};
+use openraft_rt::AsyncRuntime;
+use proto::api::v1 as api;
+use storage::records::{SearchKey, cursor_of};
+use storage::{StorageError, yield_cpu};
+use tonic::Status;
+
+use super::records::{MessageReader, message_to_wire};
+use super::{MessagesService, page_size};
+use crate::api::auth::visibility::VisibleScope;
+use crate::api::reads::records::access::audit_message_search;
+use crate::api::reads::service::pagination::{PageRequest, read_page};
+use crate::api::reads::service::{Viewer, parse_optional_id, parse_search_text};
+use crate::rpc::Caller;
+
+const DEFAULT_MATCHES: u32 = 50;
+/// Number of messages that are read at a time.
+const BATCH_MESSAGES: usize = 500;
+/// Maximum number of batches per request.
+const BATCHES_MAX: usize = 40;
+/// Bytes of text after which a request reads no further batch.
+const SCANNED_BYTES_MAX: usize = 16 << 20;
+
+impl<RT: AsyncRuntime> MessagesService<RT> {
+    pub(super) async fn find_messages(
+        &self,
+        caller: &Caller,
+        request: api::SearchMessagesRequest,
+    ) -> Result<api::SearchMessagesResponse, Status> {
+        let query = MessageQuery::parse(request.clone())?;
+        let viewer = Viewer::Caller(&caller.principal);
+        let (freshness, scope) =
+            self.reads.read_current_state(viewer, |_, scope| Ok(scope.clone()))?;
+        let search = self.read_records(&self.search_permits, move |reader| {
+            let (messages, next) = query.scan(reader, &VisibleScope::new(&scope, &reader.state))?;
+            let (freshness, incomplete) = (Some(freshness), reader.is_incomplete_since(query.from));
+            Ok(api::SearchMessagesResponse { freshness, messages, next, incomplete })
+        });
+        let found = search.await?;
+        audit_message_search(&self.node, caller, request, found.messages.len()).await?;
+        Ok(found)
+    }
+}
+
+struct MessageQuery {
+    terms: Vec<SearchTerm>,
+    queue: Option<QueueId>,
+    agent: Option<AgentId>,
+    from: LogTime,
+    to: LogTime,
+    limit: usize,
+    after: Option<String>,
+}
+
+impl MessageQuery {
+    fn parse(request: api::SearchMessagesRequest) -> Result<Self, Status> {
+        let text = parse_search_text(&request.text)?;
+        let terms: Vec<_> = text.split_whitespace().map(SearchTerm::new).collect();
+        if terms.is_empty() {
+            return Err(Status::invalid_argument("enter a text to search for"));
+        }
+        Ok(Self {
+            terms,
+            queue: parse_optional_id(request.queue, QueueId::new)?,
+            agent: parse_optional_id(request.agent, AgentId::new)?,
+            from: LogTime(request.from_ms),
+            to: LogTime(request.to_ms.unwrap_or(u64::MAX)),
+            limit: page_size(request.limit, DEFAULT_MATCHES)?,
+            after: request.after,
+        })
+    }
+
+    fn matches(&self, message: &PostedMessage) -> bool {
+        let has_terms = || {
+            let texts = [&message.content.subject, &message.content.text].map(|text| fold(text));
+            self.terms.iter().all(|term| texts.iter().any(|text| term.occurs_in(text)))
+        };
+        self.queue.as_ref().is_none_or(|queue| *queue == message.queue)
+            && (self.agent.is_none() || self.agent == message.agent)
+            && has_terms()
+    }
+
+    /// Returns a page of matches and the cursor from which the search continues.
+    fn scan(
+        &self,
+        reader: &MessageReader,
+        scope: &VisibleScope,
+    ) -> Result<(Vec<api::RecordedMessage>, Option<String>), StorageError> {
+        let recent = reader.state.recent_records();
+        let (mut matches, mut after, mut bytes) = (Vec::new(), self.after.clone(), 0);
+        let mut visibility = BTreeMap::new();
+        for _ in 0..BATCHES_MAX {
+            let (by, from, to, limit) = (SearchKey::Messages, self.from, self.to, BATCH_MESSAGES);
+            let page = PageRequest { by, from, to, limit, after, newest_first: true };
+            let (batch, next) = read_page(&reader.store, &recent, page, |logged| {
+                let message = reader.message(logged)?;
+                let posted = message.posted()?;
+                bytes += posted.content.text.len();
+                Some(self.matches(posted).then(|| (message.contact.clone(), logged.clone())))
+            })?;
+            for (contact, logged) in batch.into_iter().flatten() {
+                let is_visible = match visibility.get(&contact) {
+                    Some(is_visible) => *is_visible,
+                    None => is_in_scope(reader, scope, &contact)?,
+                };
+                visibility.insert(contact, is_visible);
+                if is_visible {
+                    matches.extend(message_to_wire(&logged));
+                }
+                if matches.len() == self.limit {
+                    return Ok((matches, Some(cursor_of(&logged))));
+                }
+            }
+            after = next;
+            if after.is_none() || bytes >= SCANNED_BYTES_MAX {
+                break;
+            }
+            yield_cpu();
+        }
+        Ok((matches, after))
+    }
+}
+
+fn is_in_scope(
+    reader: &MessageReader,
+    scope: &VisibleScope,
+    contact: &ContactId,
+) -> Result<bool, StorageError> {
+    Ok(match scope.is_live_contact_visible(contact) {
+        Some(is_visible) => is_visible,
+        None => reader.closed_contact(contact)?.is_some_and(|it| scope.is_record_visible(&it)),
+    })
+}
