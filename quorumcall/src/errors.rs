@@ -110,6 +110,8 @@ const SECTIONS: &[Section] = &[
             "file-owned";
             "number-not-callable";
             "not-found";
+            "original-gone";
+            "source-unavailable";
             "method-not-allowed";
             "idempotency-key-missing";
             "body-too-large";

@@ -15,6 +15,9 @@ use prometheus_client::registry::Registry;
 
 type Labelled<M, const N: usize> = Family<[(&'static str, String); N], M>;
 
+/// The route that waits by design, and would distort the latency histogram.
+const LONG_POLL_ROUTE: &str = "/v1/inboxes/{inbox}/outbox";
+
 static REQUESTS: LazyLock<Labelled<Counter, 2>> = LazyLock::new(Family::default);
 static LATENCY: LazyLock<Histogram> = LazyLock::new(|| {
     Histogram::new([0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0])
@@ -44,7 +47,9 @@ pub fn register_metrics(registry: &mut Registry) {
 pub(crate) fn count_response(route: &str, status: StatusCode, latency: Duration) {
     let labels = [("route", route.to_owned()), ("status", status.as_str().to_owned())];
     REQUESTS.get_or_create(&labels).inc();
-    LATENCY.observe(latency.as_secs_f64());
+    if route != LONG_POLL_ROUTE {
+        LATENCY.observe(latency.as_secs_f64());
+    }
 }
 
 pub(crate) fn count_rejected_connection() {

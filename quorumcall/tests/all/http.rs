@@ -79,6 +79,14 @@ const EXPECTED_ROLES: &str = "
     GET    /v1/reports/contacts            viewer supervisor operator admin gateway
     GET    /v1/reports/ivr                 viewer supervisor operator admin gateway
     GET    /v1/contacts/{contact}/voicemail listener
+    GET    /v1/contacts/{contact}/messages viewer supervisor operator admin gateway
+    GET    /v1/contacts/{contact}/original viewer supervisor operator admin gateway
+    GET    /v1/messages                    viewer supervisor operator admin gateway
+    POST   /v1/inboxes/{inbox}/messages    ingress gateway
+    GET    /v1/inboxes/{inbox}/outbox      ingress gateway
+    GET    /v1/inboxes/{inbox}/attachment  ingress gateway
+    POST   /v1/inboxes/{inbox}/deliveries  ingress gateway
+    POST   /v1/inboxes/{inbox}/lease       ingress gateway
     GET    /v1/curves                      viewer supervisor operator admin gateway wallboard
     GET    /v1/events                      viewer supervisor operator admin gateway
     GET    /v1/announcements               viewer supervisor operator admin gateway
@@ -622,6 +630,7 @@ fn every_route_admits_only_its_intended_roles() {
         for (role, key) in &keys {
             let path = path.replace("{incident}", "1");
             let path = path.replace('{', "").replace('}', &format!("-{role}"));
+            let path = path.replace("/attachment", &format!("/attachment?asset={:064}&size=1", 0));
             let once = format!("Idempotency-Key: {role}\r\n");
             let body = match *method {
                 // No gateway delivers to this URL.
@@ -634,6 +643,11 @@ fn every_route_admits_only_its_intended_roles() {
                         "time_zone":"UTC","ends_at":"2000-01-01T00:00:00Z"}}"#
                 }
                 "POST" if path.ends_with("/settings") => r#"{"settings":{}}"#,
+                "POST" if path.ends_with("/messages") => {
+                    r#"{"thread":"1","id":"1","text":"Hello","queue":"support"}"#
+                }
+                "POST" if path.ends_with("/deliveries") => r#"{"contact":"c","seq":1}"#,
+                "POST" if path.ends_with("/lease") => r#"{"holder":"a"}"#,
                 "PATCH" => "{}",
                 "POST" if path.ends_with("/annotate") => "{}",
                 "POST" if path.contains("campaign") => "{}",

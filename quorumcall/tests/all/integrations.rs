@@ -14,17 +14,17 @@ use test_support::ClusterPermit;
 use crate::http::send;
 use crate::world::TEST_TIMEOUT;
 
-const EXAMPLES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/examples");
+pub const EXAMPLES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/examples");
 const HISTORY: &str = "/v1/customers/Customer%40example.com/contacts";
 
 /// A background process and its output. Terminated on drop.
-struct Background {
+pub struct Background {
     child: Child,
     lines: Receiver<String>,
 }
 
 impl Background {
-    fn start(mut command: Command) -> Self {
+    pub fn start(mut command: Command) -> Self {
         let (reader, writer) = std::io::pipe().expect("a pipe");
         command.stdout(writer.try_clone().expect("a pipe")).stderr(writer);
         let (sender, lines) = channel();
@@ -35,7 +35,7 @@ impl Background {
     }
 
     /// Returns the next line of output that contains `text`.
-    fn wait_for(&self, text: &str) -> String {
+    pub fn wait_for(&self, text: &str) -> String {
         let (start, mut skipped) = (Instant::now(), Vec::new());
         loop {
             match self.lines.recv_timeout(TEST_TIMEOUT.saturating_sub(start.elapsed())) {

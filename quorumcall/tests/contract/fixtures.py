@@ -22,6 +22,7 @@ IDS = {
     "code": "not-found",
     "contact": "handled",
     "customer": "4711",
+    "inbox": "viber",
     "list": "national",
     "principal": "vera",
     "prompt": "greeting",
@@ -101,6 +102,7 @@ def populate() -> None:
     enqueue("abandoned", "sales", customer="4711")
     withdraw("abandoned")
     send("POST", "/v1/announcements", {"id": "welcome", "audience": {"queue": "sales"}, "text": "Welcome"})
+    send("POST", "/v1/inboxes/viber/messages", {"thread": "1", "id": "1", "text": "Hello", "queue": "sales"})
     send("POST", "/v1/prompts/greeting/audio", tone())
     send("POST", "/v1/do-not-call/lists/national", b"number\n+380440000001\n")
     parts = send("POST", "/v1/call-lists", b"number\n+380440000002\n")["list"]

@@ -16,8 +16,9 @@ from conformance import validate
 from fixtures import IDS, offer, populate, tone, webhook
 from gateway import DOCUMENT, OPERATIONS, STREAMS, URL, caller_of, integration, run
 
-# The objects of these reads need a PBX, an outage or a particular audit entry. Their own tests use conformance.py.
-WITHOUT_FIXTURE = {"getVoicemailAudio", "getIncident", "previewUndo"}
+# These reads have their own tests: they need a PBX, an outage, a particular audit entry, a mailbox or an agent's file.
+WITHOUT_FIXTURE = {"getVoicemailAudio", "getIncident", "previewUndo", "getOriginal", "getOutboxAttachment"}
+REQUIRED_QUERIES = {"searchMessages": {"text": "hello"}}
 READS = [it for it in OPERATIONS if it["method"] == "get" and it["operationId"] not in STREAMS | WITHOUT_FIXTURE]
 
 
@@ -49,6 +50,7 @@ class ClientTests(TestCase):
         for operation in READS:
             with self.subTest(operation["operationId"]):
                 arguments = {name: IDS[name] for name in re.findall("{(.+)}", operation["path"])}
+                arguments |= REQUIRED_QUERIES.get(operation["operationId"], {})
                 response = call(operation["operationId"], **arguments)
                 self.assertIsNotNone(response.parsed)
                 if content := operation["responses"]["200"]["content"].get("application/json"):
@@ -65,6 +67,11 @@ class ClientTests(TestCase):
         event = integration("crm").events_until("contact.closed", contact, since=since)[-1]
         record = models.ContactClosedEvent.from_dict(event).data
         self.assertEqual(call("getContact", contact=contact).parsed.closed_at, record.closed_at)
+
+    def test_python_client_posts_a_message(self) -> None:
+        new = import_module("generated.models").NewMessage(thread="python", id="1", text="Hello", queue="sales")
+        contact = call("addMessage", inbox="viber", body=new).parsed.contact
+        self.assertEqual([it.text for it in call("listMessages", contact=contact).parsed.messages], ["Hello"])
 
     def test_python_client_transfers_audio(self) -> None:
         call("uploadPromptAudio", prompt="python", body=import_module("generated.types").File(io.BytesIO(tone())))

@@ -17,7 +17,7 @@ from gateway import DOCUMENT, OPERATIONS, STREAMS, URL, caller_of, integration, 
 # These operations can store a URL, which the gateway would then call. Their own tests use conformance.py.
 WITH_URLS = {"putWebhook", "saveWebhook", "planConfiguration", "applyConfiguration", "undoAction"}
 # Valid values of request fields, without which few changes would succeed.
-BODY_VALUES = {"queue": "sales", "site": "kyiv", "number": "+380440000003", "reason": "test"}
+BODY_VALUES = {"queue": "sales", "site": "kyiv", "number": "+380440000003", "reason": "test", "thread": "1"}
 CHECKS = [
     "not_a_server_error",
     "status_code_conformance",
@@ -40,6 +40,8 @@ def configuration(operations: list[Any]) -> str:
     """Returns a schemathesis.toml that gives each operation its credentials and, mostly, existing ids."""
     # An overloaded machine may cause the documented statuses 503 and 504.
     lines = ['checks.not_a_server_error.expected-statuses = ["2xx", "4xx", "503", "504"]']
+    # A long poll would only add waiting time.
+    lines.append('parameters."query.wait_ms" = 1')
     for name, value in IDS.items():
         lines.append(f'dictionaries.{name}.values = ["{value}"]')
         # Changing any other account could revoke this test's credentials.

@@ -41,7 +41,7 @@ use crate::views::{self, AsOf, Attributes, Contact, Records, Time};
 const DEFAULT_SKILL_LEVEL: u32 = 1;
 /// The contact attributes that hold a customer's phone number and are normalised. The `customer`
 /// attribute is excluded, since it may hold a customer id.
-const NUMBER_ATTRIBUTES: [&str; 2] = ["from", CALLBACK_ATTRIBUTE];
+pub(super) const NUMBER_ATTRIBUTES: [&str; 2] = ["from", CALLBACK_ATTRIBUTE];
 /// The period after an enqueue in which an identical `PUT` of the contact counts as a retry. A
 /// later `PUT` counts as a new message from the customer. The period exceeds the cluster RPC
 /// timeout, so a slow first attempt is never mistaken for a new message.

@@ -12,6 +12,7 @@ mod dashboard;
 mod errors;
 pub(crate) mod events;
 mod incidents;
+mod messages;
 mod outbound;
 mod planning;
 mod prompts;
@@ -33,7 +34,8 @@ use crate::routing::Route;
 type SectionView = fn(&Sections) -> (&'static str, Value);
 
 /// The fields that features add to the `state` event of an agent's web session.
-pub(crate) const SESSION_SECTIONS: &[SectionView] = &[announcements::session_section];
+pub(crate) const SESSION_SECTIONS: &[SectionView] =
+    &[announcements::session_section, messages::session_section];
 
 /// Returns the routes of all resources, including their variants for wallboards.
 pub(crate) fn routes() -> impl Iterator<Item = Route> {
@@ -50,6 +52,7 @@ pub(crate) fn routes() -> impl Iterator<Item = Route> {
         errors::routes(),
         events::routes(),
         incidents::routes(),
+        messages::routes(),
         outbound::routes(),
         planning::routes(),
         prompts::routes(),

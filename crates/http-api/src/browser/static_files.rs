@@ -63,7 +63,8 @@ fn accepts_gzip(headers: &HeaderMap) -> bool {
 
 /// Serves the web app's documents, assets and service worker.
 pub(crate) struct StaticFiles {
-    /// The web app's content security policy.
+    /// The web app's content security policy. It ends with `frame-src`, which allows the originals
+    /// of e-mails, so that CRM origins can be appended.
     csp: String,
     /// The response headers of unversioned files, apart from the content security policy.
     headers: HeaderMap,
@@ -80,7 +81,8 @@ impl StaticFiles {
             pages.gateways().iter().skip(1).map(|other| format!(" {other}")).collect();
         let csp = format!(
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; media-src 'self' blob:; \
-             connect-src 'self'{others}; manifest-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
+             connect-src 'self'{others}; manifest-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; \
+             frame-src 'self'{others}"
         );
         // Make browsers revalidate on every use.
         headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-cache"));
@@ -94,8 +96,7 @@ impl StaticFiles {
             let a_year = HeaderValue::from_static("max-age=31536000");
             headers.insert(STRICT_TRANSPORT_SECURITY, a_year);
         }
-        let web_dir = env::var_os(WEB_DIR_VARIABLE).filter(|_| cfg!(debug_assertions));
-        Self { csp, headers, web_dir: web_dir.map(PathBuf::from), assets: Mutex::default() }
+        Self { csp, headers, web_dir: development_dir(), assets: Mutex::default() }
     }
 
     /// Lets the web app, but no embedded CRM page, request the microphone.
@@ -131,7 +132,7 @@ impl StaticFiles {
         let frame_origins = if path == WORKSPACE_PATH { frame_origins() } else { String::new() };
         let mut policy = self.csp.clone();
         if !frame_origins.is_empty() {
-            policy += &format!("; frame-src {frame_origins}");
+            policy += &format!(" {frame_origins}");
         }
         let etag = etag(&assets.version, &policy);
         let is_cached = headers.get(IF_NONE_MATCH).is_some_and(|cached| {
@@ -187,8 +188,13 @@ impl StaticFiles {
     }
 }
 
+/// Returns the directory that replaces the embedded `web/` in a debug build, if one is set.
+pub fn development_dir() -> Option<PathBuf> {
+    env::var_os(WEB_DIR_VARIABLE).filter(|_| cfg!(debug_assertions)).map(PathBuf::from)
+}
+
 /// Responds with `asset`, compressed if the request's `headers` allow it.
-fn encode(asset: &Asset, content_type: &'static str, headers: &HeaderMap) -> Response<Body> {
+pub fn encode(asset: &Asset, content_type: &'static str, headers: &HeaderMap) -> Response<Body> {
     if !accepts_gzip(headers) {
         return build_response(StatusCode::OK, content_type, whole(asset.plain()));
     }
@@ -341,8 +347,8 @@ mod tests {
             (policy, headers[ETAG].clone())
         };
         let (none, (policy, version)) = (answer("/", ""), answer("/", "https://crm.example"));
-        assert!(!none.0.contains("frame-src") && none.0.starts_with("default-src 'none'"));
-        assert!(policy.ends_with("; frame-src https://crm.example"), "{policy}");
+        assert!(none.0.ends_with("frame-src 'self'") && none.0.starts_with("default-src 'none'"));
+        assert!(policy.ends_with("; frame-src 'self' https://crm.example"), "{policy}");
         assert_ne!(version, none.1, "the version changes, so browsers reload the page");
         assert_eq!(answer("/wall", "https://crm.example"), answer("/wall", ""));
     }

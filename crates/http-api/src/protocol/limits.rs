@@ -33,7 +33,7 @@ pub(crate) const HEAD_TIMEOUT: Duration = Duration::from_secs(30);
 /// escapes every byte as `\u0000`.
 pub(crate) const BODY_BYTES_MAX: usize = 32 << 10;
 /// Timeout for receiving an HTTP request body.
-pub(crate) const BODY_TIMEOUT: Duration = Duration::from_secs(10);
+pub const BODY_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long a write to an HTTP client may make no progress before the connection is closed.
 pub(crate) const WRITE_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long data sent to an HTTP client may remain unacknowledged (`TCP_USER_TIMEOUT`). Detects an
@@ -100,6 +100,10 @@ pub(crate) const UPLOADS_MAX: usize = 2;
 pub(crate) const UPLOAD_PERMIT_TIMEOUT: Duration = Duration::from_secs(30);
 /// Timeout for receiving an uploaded file: enough for 64 MiB at 2 Mbit/s.
 pub(crate) const UPLOAD_TIMEOUT: Duration = Duration::from_secs(300);
+/// Maximum number of attachments and original messages in transit, each of which is held in memory.
+pub(crate) const FILE_TRANSFERS_MAX: usize = 16;
+/// Maximum number of attachments and original messages in transit per API key or session.
+pub(crate) const FILE_TRANSFERS_PER_KEY_MAX: usize = 4;
 
 /// The rate limiter's charge for one request, as token bucket refill time. It limits each API key
 /// to 100 requests per second.
@@ -134,19 +138,34 @@ pub(crate) enum RequestClass {
 /// A token bucket for rate limiting (generic cell rate algorithm), stored as the time at which it
 /// will have fully refilled.
 #[derive(Clone, Copy)]
-struct TokenBucket(Instant);
+pub struct TokenBucket(Instant);
 
 impl TokenBucket {
-    fn empty() -> Self {
+    /// Returns a bucket to which nothing has been charged.
+    pub fn empty() -> Self {
         Self(Instant::now())
     }
 
     /// Returns the bucket's state after charging a request of the given `cost`, without modifying
     /// it. If the burst allowance would be exceeded, returns the time to wait as the error.
     fn charged(self, cost: Duration) -> Result<Self, Duration> {
+        self.charged_within(cost, BURST)
+    }
+
+    /// Returns whether all earlier charges have expired.
+    pub fn is_refilled(self) -> bool {
+        self.0 <= Instant::now()
+    }
+
+    /// Returns the bucket's state after charging `cost` against a capacity of `burst`.
+    ///
+    /// # Errors
+    ///
+    /// Returns the time to wait if the capacity would be exceeded.
+    pub fn charged_within(self, cost: Duration, burst: Duration) -> Result<Self, Duration> {
         let now = Instant::now();
         let next = now.max(self.0) + cost;
-        match (next - now).checked_sub(BURST) {
+        match (next - now).checked_sub(burst) {
             Some(wait) if !wait.is_zero() => Err(wait),
             _ => Ok(Self(next)),
         }

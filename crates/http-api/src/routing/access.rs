@@ -67,6 +67,7 @@ pub(crate) struct Policy {
     pub parameters: Vec<Parameter>,
     pub is_historical: bool,
     pub has_own_limit: bool,
+    pub is_frameable: bool,
 }
 
 /// Enforces a route's policy, and provides the handler with its [`RequestContext`] and [`Query`].
@@ -98,7 +99,9 @@ pub(super) async fn authenticate(
         Access::Wallboard => cookie::wallboard_credentials(state.web_app()?, headers)
             .ok_or_else(Problem::not_signed_in)?,
         Access::Key => Bearer::Program(api_key(headers)?),
-        Access::KeyOrSession | Access::Session => state.key_or_session(&method, headers)?,
+        Access::KeyOrSession | Access::Session => {
+            state.key_or_session(&policy, &method, headers)?
+        }
     };
     if access == Access::Session && matches!(key, Bearer::Program(_)) {
         let why = "this operation requires a signed-in user, not an API key";
@@ -107,6 +110,13 @@ pub(super) async fn authenticate(
     state.nodes.check_keys_enforced()?;
     let class = if method == Method::GET { RequestClass::Reads } else { RequestClass::Writes };
     run_as_caller(&state, &policy, &peer, (key, class), request, next).await
+}
+
+/// Returns whether a request loads an iframe for a page that may be another gateway's. Such requests
+/// have no `Origin` header.
+fn is_same_site_frame(headers: &HeaderMap) -> bool {
+    let has = |name: &str, value: &str| headers.get(name).is_some_and(|given| given == value);
+    has("sec-fetch-dest", "iframe") && has("sec-fetch-site", "same-site")
 }
 
 /// Runs an API or wallboard handler on behalf of the owner of `key`.
@@ -198,12 +208,19 @@ impl UserRequest {
 
 impl AppState {
     /// Returns a request's API key or, if it has no `Authorization` header, its user session.
-    fn key_or_session(&self, method: &Method, headers: &HeaderMap) -> Result<Bearer, Problem> {
+    fn key_or_session(
+        &self,
+        policy: &Policy,
+        method: &Method,
+        headers: &HeaderMap,
+    ) -> Result<Bearer, Problem> {
         if let Some((web_app, _)) = &self.pages
             && !headers.contains_key(AUTHORIZATION)
             && let Some(session) = cookie::session(web_app, headers)
         {
-            web_app.check_csrf(method, headers)?;
+            if !(policy.is_frameable && is_same_site_frame(headers)) {
+                web_app.check_csrf(method, headers)?;
+            }
             return Ok(Bearer::Person(session));
         }
         api_key(headers).map(Bearer::Program)

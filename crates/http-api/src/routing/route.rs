@@ -126,8 +126,13 @@ impl Route {
         access: Access,
         handler: MethodRouter<Arc<AppState>>,
     ) -> Self {
-        let policy =
-            Policy { access, parameters: Vec::new(), is_historical: false, has_own_limit: false };
+        let policy = Policy {
+            access,
+            parameters: Vec::new(),
+            is_historical: false,
+            has_own_limit: false,
+            is_frameable: false,
+        };
         Self { method, path, node_method: None, policy, docs: RouteDocs::default(), handler }
     }
 
@@ -147,6 +152,13 @@ impl Route {
     /// Exempts the route from the limit on concurrent reads, because its handler applies another.
     pub(crate) fn with_own_limit(mut self) -> Self {
         self.policy.has_own_limit = true;
+        self
+    }
+
+    /// Lets other gateways' pages load a `GET` route in an iframe. The handler must restrict
+    /// `frame-ancestors`.
+    pub(crate) fn frameable(mut self) -> Self {
+        self.policy.is_frameable = true;
         self
     }
 

@@ -1,7 +1,7 @@
 //! The state of the server and of each connection.
 
 use std::net::{IpAddr, Ipv6Addr};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use acd::ssh_key::PublicKey;
 use client::Client;
@@ -9,6 +9,7 @@ use softphone::SoftphoneServer;
 use tokio::sync::Semaphore;
 use upstream::crm::Crm;
 use upstream::numbers::NumberPlan;
+use upstream::originals::Originals;
 use upstream::outbound::Secret;
 
 use crate::browser::origin::WebAppConfig;
@@ -34,6 +35,9 @@ pub(crate) struct AppState {
     pub softphone_streams: Arc<Permits<PublicKey>>,
     /// The SIP server, or `None` if the softphone is disabled.
     pub softphone: Option<Arc<SoftphoneServer>>,
+    /// The inboxes that this gateway runs, as sources of original messages.
+    pub originals: OnceLock<Arc<dyn Originals>>,
+    pub file_transfers: Arc<Permits<PublicKey>>,
     pub reads: Arc<Semaphore>,
     pub reports: Arc<Semaphore>,
     pub uploads: Arc<Semaphore>,
@@ -69,6 +73,11 @@ impl AppState {
                 limits::WORKSPACES_MAX,
             ),
             softphone: None,
+            originals: OnceLock::new(),
+            file_transfers: Permits::new(
+                limits::FILE_TRANSFERS_PER_KEY_MAX,
+                limits::FILE_TRANSFERS_MAX,
+            ),
             reads: at_once(limits::READS_MAX),
             reports: at_once(limits::REPORTS_MAX),
             uploads: at_once(limits::UPLOADS_MAX),

@@ -1,9 +1,10 @@
-//! The HTTP server: accepts connections within their limits, and serves each with the router.
+//! The HTTP server: its listener, router and background tasks.
 
 mod activity;
 mod admission;
 mod config;
 mod connection;
+mod listener;
 pub(crate) mod openapi;
 mod proxies;
 mod request;
@@ -14,38 +15,29 @@ mod write_timeout;
 use std::future::Future;
 use std::io;
 use std::net::SocketAddr;
-use std::pin::pin;
 use std::sync::Arc;
-use std::time::Duration;
 
 use client::islands::{Placement, Side};
 use client::{ClientError, Identity};
 use monitoring::Readiness;
 use softphone::SoftphoneServer;
-use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::{Semaphore, watch};
+use tokio::sync::watch;
 use tokio::task::JoinSet;
-use tokio::time::timeout;
-use tokio_rustls::TlsAcceptor;
+use upstream::originals::Originals;
 
-use self::admission::{Admission, ConnectionPeer};
-pub use self::config::{HttpConfig, HttpToml, TlsFiles};
-use self::connection::{serve_http1, serve_http2};
+pub use self::config::{HttpConfig, HttpToml, TlsFiles, validate_listener};
+pub use self::listener::Listener;
 pub use self::openapi::{api_routes, openapi};
 pub use self::proxies::TrustedProxies;
-use self::request::{ReadinessFn, RequestHandler};
+use self::request::ReadinessFn;
 pub(crate) use self::router::language_of;
+#[cfg(test)]
 pub(crate) use self::tls::Certificates;
-use self::write_timeout::WriteTimeout;
 use crate::api::run_webhooks;
 use crate::browser::origin::WebAppConfig;
 use crate::cluster::nodes::Nodes;
-use crate::metrics::{self, OpenGuard};
-use crate::protocol::limits::{self, RequestClass};
+use crate::protocol::limits::RequestClass;
 use crate::routing::{AppState, HelpPageFn};
-
-/// Backoff after a failed `accept`, for example when out of file descriptors.
-const ACCEPT_BACKOFF: Duration = Duration::from_millis(100);
 
 /// An error that prevents the HTTP server from starting.
 #[derive(Debug, thiserror::Error)]
@@ -67,18 +59,9 @@ pub enum StartError {
 /// The gateway's HTTP server for the REST API and the web app, bound to its address and ready to
 /// run.
 pub struct HttpServer {
-    listener: TcpListener,
+    listener: Listener,
     state: Arc<AppState>,
-    certificates: Option<Certificates>,
-    trusted_proxies: TrustedProxies,
     readiness: ReadinessFn,
-}
-
-/// What each connection needs to serve its requests.
-struct Endpoint {
-    handler: Arc<RequestHandler>,
-    /// The TLS certificate and key, or `None` for plain HTTP.
-    certificates: Option<Certificates>,
 }
 
 impl HttpServer {
@@ -100,10 +83,7 @@ impl HttpServer {
     ) -> Result<Self, StartError> {
         let HttpConfig { listen, tls, trusted_proxies, pages, lookup_secret, numbers, softphone } =
             config;
-        let certificates = tls.map(Certificates::load).transpose();
-        let certificates = certificates.map_err(StartError::Certificate)?;
-        let listener = TcpListener::bind(listen).await;
-        let listener = listener.map_err(|error| StartError::Listen(listen, error))?;
+        let listener = Listener::bind(listen, tls, trusted_proxies).await?;
         let nodes = Arc::new(Nodes::discover(identity, site, side, placement).await?);
         tracing::info!(%listen, pages = pages.is_some(), "HTTP server listening");
         if let Some(domain) = pages.as_ref().and_then(WebAppConfig::domain) {
@@ -119,26 +99,32 @@ impl HttpServer {
             tracing::info!(listen = %server.address(), "softphone SIP server listening");
             state = state.with_softphone(server);
         }
-        Ok(Self { trusted_proxies, ..Self::new(listener, state, certificates) })
+        Ok(Self::with_listener(listener, state))
     }
 
+    #[cfg(test)]
     pub(crate) fn new(
-        listener: TcpListener,
+        socket: tokio::net::TcpListener,
         state: AppState,
         certificates: Option<Certificates>,
     ) -> Self {
-        Self {
-            listener,
-            state: Arc::new(state),
-            certificates,
-            trusted_proxies: TrustedProxies::default(),
-            readiness: Box::new(|| Readiness::Ready),
-        }
+        let trusted_proxies = TrustedProxies::default();
+        Self::with_listener(Listener { socket, certificates, trusted_proxies }, state)
+    }
+
+    fn with_listener(listener: Listener, state: AppState) -> Self {
+        Self { listener, state: Arc::new(state), readiness: Box::new(|| Readiness::Ready) }
     }
 
     /// Sets the check behind `/readyz`. By default, a listening server is ready.
     pub fn with_readiness(self, check: impl Fn() -> Readiness + Send + Sync + 'static) -> Self {
         Self { readiness: Box::new(check), ..self }
+    }
+
+    /// Sets the source of original messages and their attachments. Later calls have no effect.
+    pub fn with_originals(self, originals: Arc<dyn Originals>) -> Self {
+        self.state.originals.get_or_init(|| originals);
+        self
     }
 
     /// Returns the bound address, including the port that the system chose if 0 was configured.
@@ -147,18 +133,13 @@ impl HttpServer {
     ///
     /// Fails if the operating system cannot report the address.
     pub fn address(&self) -> io::Result<SocketAddr> {
-        self.listener.local_addr()
+        self.listener.socket.local_addr()
     }
 
     /// Serves HTTP requests until `stop` completes. Requests still in progress are then aborted,
     /// and their clients must retry on this or another gateway.
     pub async fn run(self, stop: impl Future<Output = ()>) {
-        let Self { listener, state, certificates, trusted_proxies, readiness } = self;
-        let admission = Admission::new(trusted_proxies, certificates.is_some());
-        let handler = Arc::new(RequestHandler::new(router::router(&state), admission, readiness));
-        let endpoint = Arc::new(Endpoint { handler, certificates });
-        let connections = Arc::new(Semaphore::new(limits::CONNECTIONS_MAX));
-        let mut stop = pin!(stop);
+        let Self { listener, state, readiness } = self;
         // Dropping the set aborts the tasks.
         let mut tasks = JoinSet::new();
         let nodes = state.nodes.clone();
@@ -174,63 +155,6 @@ impl HttpServer {
         if let Some(server) = state.softphone.clone() {
             tasks.spawn(server.run());
         }
-        loop {
-            let accepted = tokio::select! {
-                accepted = listener.accept() => accepted,
-                () = &mut stop => return,
-            };
-            let (stream, from) = match accepted {
-                Ok(accepted) => accepted,
-                Err(error) => {
-                    tracing::warn!(%error, "failed to accept HTTP connection");
-                    tokio::time::sleep(ACCEPT_BACKOFF).await;
-                    continue;
-                }
-            };
-            while tasks.try_join_next().is_some() {}
-            let Ok(permit) = connections.clone().try_acquire_owned() else {
-                tracing::warn!(%from, "HTTP connection rejected: connection limit reached");
-                metrics::count_rejected_connection();
-                continue;
-            };
-            let peer = match endpoint.handler.admission.admit_connection(from.ip()) {
-                Ok(peer) => peer,
-                Err(full) => {
-                    tracing::warn!(%from, ?full, "HTTP connection rejected: too many new connections");
-                    continue;
-                }
-            };
-            let endpoint = endpoint.clone();
-            tasks.spawn(async move {
-                let _held = (permit, OpenGuard::connection());
-                endpoint.serve(stream, &peer).await;
-            });
-        }
-    }
-}
-
-impl Endpoint {
-    async fn serve(&self, stream: TcpStream, peer: &ConnectionPeer) {
-        // A failure only adds latency.
-        let _ = stream.set_nodelay(true);
-        // A failure only delays the detection of a dead peer.
-        #[cfg(target_os = "linux")]
-        let _ = rustix::net::sockopt::set_tcp_user_timeout(
-            &stream,
-            limits::TCP_ACK_TIMEOUT.as_millis() as u32,
-        );
-        let stream = WriteTimeout::new(stream, limits::WRITE_TIMEOUT);
-        let Some(certificates) = &self.certificates else {
-            return serve_http1(stream, &self.handler, peer).await;
-        };
-        let acceptor = TlsAcceptor::from(certificates.current());
-        match timeout(limits::HEAD_TIMEOUT, acceptor.accept(stream)).await {
-            Ok(Ok(stream)) if stream.get_ref().1.alpn_protocol() == Some(tls::ALPN_HTTP2) => {
-                serve_http2(stream, &self.handler, peer).await;
-            }
-            Ok(Ok(stream)) => serve_http1(stream, &self.handler, peer).await,
-            Ok(Err(error)) => tracing::debug!(%error, "TLS handshake with client failed"),
-            Err(_) => tracing::debug!("TLS handshake with client timed out"),
-        }
+        listener.serve(router::router(&state), readiness, stop).await;
     }
 }

@@ -5,6 +5,7 @@
 use std::time::Duration;
 
 use hyper::StatusCode;
+use prost::Message;
 use proto::api::v1::desktop_request::{Call, LogOut, NotReady, Ready, Request, UsePhone};
 use proto::stored::v1 as stored;
 use proto::stored::v1::transfer_target::Target as To;
@@ -76,6 +77,8 @@ pub(super) enum AgentAction {
         contact: String,
         queue: String,
         number: String,
+        /// The customer's id on another channel, which adds the call to that customer's history.
+        customer: Option<String>,
     },
     Accept {
         contact: String,
@@ -226,11 +229,15 @@ impl AgentAction {
                 let phone = phone.map(|name| stored::Phone { name, site });
                 return Ok(Request::UsePhone(UsePhone { phone, alone }));
             }
-            Self::Call { contact, queue, number } => {
+            Self::Call { contact, queue, number, customer } => {
                 // Normalise the number, so that the cluster can detect a customer who is already on
                 // the line.
                 let number = numbers.normalise_for_site(&number, other_site);
-                return Ok(Request::Call(Call { contact, queue, number, ..Call::default() }));
+                let item =
+                    customer.map(|value| stored::Attribute { name: "customer".into(), value });
+                let items = item.into_iter().collect();
+                let attributes = stored::Attributes { items }.encode_to_vec().into();
+                return Ok(Request::Call(Call { contact, queue, number, attributes }));
             }
             Self::Accept { contact, token } => Command::Accept(work::Accept { contact, token }),
             Self::Decline { contact, token } => Command::Decline(work::Decline { contact, token }),
@@ -398,7 +405,8 @@ mod tests {
             ("lviv", "112", "112"),
         ] {
             let (contact, queue) = ("c-1".to_owned(), "support".to_owned());
-            let action = AgentAction::Call { contact, queue, number: written.to_owned() };
+            let action =
+                AgentAction::Call { contact, queue, number: written.to_owned(), customer: None };
             match action.into_request("kyiv", &kyiv_numbers(), Some(site)) {
                 Ok(Request::Call(call)) => assert_eq!(call.number, number, "{site}: {written}"),
                 other => panic!("{written}: {other:?}"),

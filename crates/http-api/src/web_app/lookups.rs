@@ -37,6 +37,9 @@ pub(super) fn routes() -> Vec<Route> {
         Route::get("/seat/contacts", Access::User, find_contacts)
             .calls("Seat/FindContacts")
             .with_parameters(&[Parameter::internal("customer")]),
+        Route::get("/seat/canned-replies", Access::User, list_canned_replies)
+            .calls("Seat/ListCannedReplies")
+            .with_parameters(&[Parameter::internal("queue")]),
         Route::get("/seat/choices", Access::User, list_codes).calls("Reads/GetRules"),
         Route::get("/seat/names", Access::User, get_names).calls("Seat/GetNames").with_parameters(
             &[
@@ -96,6 +99,16 @@ async fn list_own_queues(context: RequestContext) -> Result<Response<Body>, Prob
         shown
     });
     Ok(ok(&json!({ "queues": queues.collect::<Vec<_>>() })))
+}
+
+async fn list_canned_replies(
+    context: RequestContext,
+    query: Query,
+) -> Result<Response<Body>, Problem> {
+    let queue = query.text("queue").unwrap_or_default().to_owned();
+    let replies = context.query(api::ListCannedRepliesRequest { queue }).await?.replies;
+    let replies = replies.iter().map(|reply| json!({ "id": reply.id, "text": reply.text }));
+    Ok(ok(&json!({ "replies": replies.collect::<Vec<_>>() })))
 }
 
 /// Responds with the closed contacts that match the `customer` query parameter. Without that
@@ -222,6 +235,8 @@ fn past_contact_json(past: &Past) -> Value {
         "disposition": past.disposition,
         "notes": past.notes,
         "waited_ms": past.waited_ms,
+        "contact": past.contact,
+        "messages": past.messages,
     })
 }
 
@@ -300,7 +315,8 @@ mod tests {
         let long_ago = "1970-01-01T00:00:00.000Z";
         let past = json!({
             "arrived_at": long_ago, "channel": "unspecified", "queue": "", "outcome": "unspecified",
-            "agent": null, "disposition": null, "notes": "", "waited_ms": 0,
+            "agent": null, "disposition": null, "notes": "", "waited_ms": 0, "contact": "",
+            "messages": 0,
         });
         let expected = json!({
             "queue_name": "", "why": "next", "waited_ms": 0, "past": [past], "more": 0,

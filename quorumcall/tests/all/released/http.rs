@@ -157,6 +157,8 @@ impl HttpScenario {
         {
             // Unlike in the release, pages may play a voicemail that they have downloaded.
             *policy = policy.replace("media-src 'self' blob:", "media-src 'self'");
+            // They may also frame the gateways, for the originals of e-mails.
+            policy.truncate(policy.find("; frame-src 'self'").unwrap_or(policy.len()));
         }
         self.normaliser.has_changed_state |= what.starts_with("PUT ");
         self.normaliser.normalise(&mut answer, "");

@@ -31,8 +31,9 @@ use tonic::Code;
 use self::body::ReportBody;
 use self::dispositions::{Dispositions, GROUP, report_dispositions};
 use self::ivr::{IvrReport, report_ivr};
+pub(super) use self::parameters::Period;
 use self::parameters::{
-    COMPARE_DAYS_MAX, Period, REPEAT_DAYS, REPEAT_DAYS_MAX, records_request, report_request,
+    COMPARE_DAYS_MAX, REPEAT_DAYS, REPEAT_DAYS_MAX, records_request, report_request,
 };
 use self::states::{States, list_agent_states};
 use crate::cluster::request_context::RequestContext;
@@ -52,12 +53,12 @@ const REPORT_TIMEOUT: Duration = Duration::from_secs(60);
 const REPORT_DESCRIPTION: &str = "Requires one of these roles: viewer, supervisor, operator, \
      admin, gateway. Limited to 400 days and 100,000 rows, in whole 15-minute intervals.";
 const REPORT_STATUSES: Statuses = &[(200, "Statistics up to the time in `as_of`.")];
-const FROM: Parameter = Parameter::text(
+pub(super) const FROM: Parameter = Parameter::text(
     "from",
     "Start of the period: a date in the centre's calendar, such as `2026-12-21`, or an RFC 3339 \
      timestamp. Defaults to the start of today.",
 );
-const TO: Parameter = Parameter::text(
+pub(super) const TO: Parameter = Parameter::text(
     "to",
     "End of the period, in the same format as `from`; a date means the start of that day. \
      Defaults to now.",
@@ -376,7 +377,10 @@ async fn search_records(
 impl RequestContext {
     /// Resolves a report period to its start and optional end, in Unix milliseconds. Uses the
     /// cluster's clock and reporting time zone.
-    async fn resolve_period(&self, period: Period) -> Result<(u64, Option<u64>), Problem> {
+    pub(super) async fn resolve_period(
+        &self,
+        period: Period,
+    ) -> Result<(u64, Option<u64>), Problem> {
         let answer = self.get_cluster().await?;
         let now_ms = answer.freshness.map_or(0, |freshness| freshness.now_ms);
         let now = Timestamp::from_millisecond(now_ms.cast_signed()).unwrap_or_default();

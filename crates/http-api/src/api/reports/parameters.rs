@@ -61,7 +61,7 @@ impl QueryTime {
 
 /// The period of a report.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Period {
+pub(crate) struct Period {
     /// The start of the period, or `None` for the start of today.
     from: Option<QueryTime>,
     /// The end of the period, or `None` for the current time.

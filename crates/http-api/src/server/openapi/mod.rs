@@ -143,6 +143,8 @@ fn content(media_type: &str, schema: &Schema) -> Value {
         BINARY => json!({ BINARY: binary }),
         // openapi-python-client omits a response unless it knows one of its media types.
         "audio/wav" => json!({ media_type: binary, BINARY: binary }),
+        // An original message has several representations.
+        "text/html" => json!({ BINARY: binary, media_type: binary, "text/plain": binary }),
         _ => json!({ media_type: { "schema": schema } }),
     }
 }
@@ -192,6 +194,7 @@ fn parameters(route: &Route) -> Vec<Value> {
                 "The client's own ID for the contact: 1 to 128 printable ASCII characters \
                  without spaces."
             }
+            "inbox" => "Inbox ID: lower-case letters, digits, `.`, `_` and `-`.",
             "webhook" => "Webhook ID: lower-case letters, digits, `.`, `_` and `-`.",
             _ => "Resource ID.",
         };

@@ -34,6 +34,7 @@ const EXPECTED_ACCESS: &str = "
     GET    /seat/returned                 agent
     GET    /seat/day                      agent
     GET    /seat/targets                  agent
+    GET    /seat/canned-replies           agent
     GET    /seat/queues                   agent
     GET    /seat/contacts                 agent
     GET    /seat/choices                  viewer supervisor operator admin agent
@@ -116,6 +117,10 @@ fn is_mocked(path: &str) -> bool {
         "/emergency-message",
         "/ivr",
         "/voicemail",
+        "/messages",
+        "/original",
+        "/v1/inboxes/",
+        "/seat/contacts/",
         "/v1/call",
         "/campaigns",
         "/do-not-call",

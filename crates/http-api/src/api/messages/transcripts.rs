@@ -1,0 +1,116 @@
+//! Transcripts and message search. The nodes apply the caller's scope and audit the reads.
+
+use hyper::Response;
+use proto::api::v1 as api;
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use super::view::Message;
+use super::{TRANSCRIPT_ROLES, read_messages};
+use crate::api::reports::{FROM, Period, TO};
+use crate::cluster::request_context::RequestContext;
+use crate::protocol::pagination::invalid_cursor;
+use crate::protocol::problem::Problem;
+use crate::protocol::query::{Parameter, Query};
+use crate::protocol::responses::{Body, ok};
+use crate::routing::docs::{CURSOR, LIMIT, LIVE_STATUSES};
+use crate::routing::{Access, ResourceId, Route};
+use crate::views::{self, Page};
+
+/// The largest page of messages that a node returns.
+const PAGE_SIZE_MAX: u32 = 200;
+
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct Transcript {
+    /// Oldest first. Empty for calls, and for contacts whose content stays in another system.
+    messages: Vec<Message>,
+    /// Whether the contact is a conversation that has not closed yet.
+    live: bool,
+    /// Whether the node is still copying records, so that messages may be missing.
+    incomplete: bool,
+}
+
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct Matches {
+    /// Newest first.
+    messages: Vec<Message>,
+    /// Whether the node is still copying records, so that messages may be missing.
+    incomplete: bool,
+}
+
+pub(super) fn routes() -> Vec<Route> {
+    vec![
+        Route::get("/v1/contacts/{contact}/messages", Access::KeyOrSession, list)
+            .calls("Messages/List")
+            .historical()
+            .with_docs("listMessages", "List a live or closed contact's messages", TRANSCRIPT_ROLES)
+            .with_parameters(&[
+                Parameter::text(
+                    "cursor",
+                    "The `next_cursor` of the previous page, or the `seq` of the last known message.",
+                ),
+                LIMIT,
+            ])
+            .with_response::<Page<Transcript>>(LIVE_STATUSES),
+        Route::get("/v1/messages", Access::KeyOrSession, search)
+            .calls("Messages/Search")
+            .historical()
+            .with_docs(
+                "searchMessages",
+                "Search the messages within the caller's scope",
+                "Requires one of these roles: viewer, supervisor, operator, admin, gateway. \
+                 Recorded in the audit log.",
+            )
+            .with_parameters(&[
+                Parameter::text(
+                    "text",
+                    "Required. Words that must all occur in the text or subject, ignoring case: \
+                     at most 200 bytes.",
+                ),
+                FROM,
+                TO,
+                Parameter::text("queue", "Filter by queue."),
+                Parameter::text("agent", "Filter by the agent who was handling the contact."),
+                CURSOR,
+                LIMIT,
+            ])
+            .with_response::<Page<Matches>>(LIVE_STATUSES),
+    ]
+}
+
+async fn list(
+    context: RequestContext,
+    ResourceId(contact): ResourceId,
+    query: Query,
+) -> Result<Response<Body>, Problem> {
+    let cursor = query.cursor().unwrap_or("0");
+    let after_seq = cursor.parse().map_err(|_| invalid_cursor(cursor))?;
+    let page =
+        read_messages(&context, contact, after_seq, query.limit()?.min(PAGE_SIZE_MAX)).await?;
+    let next = page.messages.last().filter(|_| page.more).map(|last| last.seq.to_string());
+    let transcript = Transcript {
+        messages: page.messages.into_iter().map(Message::from).collect(),
+        live: page.conversation.is_some(),
+        incomplete: page.incomplete,
+    };
+    Ok(ok(&views::page(transcript, next, page.freshness.as_ref())))
+}
+
+async fn search(context: RequestContext, query: Query) -> Result<Response<Body>, Problem> {
+    let (from_ms, to_ms) = context.resolve_period(Period::parse(&query)?).await?;
+    let request = api::SearchMessagesRequest {
+        text: query.text("text").unwrap_or_default().to_owned(),
+        from_ms,
+        to_ms,
+        queue: query.text("queue").map(str::to_owned),
+        agent: query.text("agent").map(str::to_owned),
+        limit: query.limit()?.min(PAGE_SIZE_MAX),
+        after: query.cursor().map(str::to_owned),
+    };
+    let page = context.query(request).await?;
+    let messages = page.messages.into_iter().map(Message::from).collect();
+    let matches = Matches { messages, incomplete: page.incomplete };
+    Ok(ok(&views::page(matches, page.next, page.freshness.as_ref())))
+}

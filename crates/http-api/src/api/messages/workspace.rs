@@ -1,0 +1,149 @@
+//! The agent workspace's side of a conversation.
+//!
+//! Commands carry the offer's token and need no agent session, so any gateway accepts a retry.
+
+use std::sync::Arc;
+
+use acd::asset::Asset;
+use acd::features::conversations::{ConversationCommand, MessageContent};
+use acd::ids::{ContactId, OfferToken};
+use acd::text::Label;
+use axum::extract::State;
+use client::{ATTACHMENT_BYTES_MAX, Sections, SessionSection};
+use hyper::Response;
+use proto::api::v1 as api;
+use proto::stored::v1 as stored;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::files::{Transfer, parse_asset};
+use super::{append, execute, parse_message, read_messages, unexpected_reply};
+use crate::cluster::request_context::RequestContext;
+use crate::protocol::limits::UPLOAD_TIMEOUT;
+use crate::protocol::parse::read_raw_body;
+use crate::protocol::problem::Problem;
+use crate::protocol::responses::{Body, ok};
+use crate::routing::{Access, AppState, Json, ResourceId, Route};
+use crate::views::format_time;
+
+#[derive(Deserialize)]
+struct NewReply {
+    token: u64,
+    /// The idempotency key.
+    client_id: String,
+    text: String,
+    /// The last message that the agent has read. By default, all count as read.
+    read: Option<u32>,
+    #[serde(default)]
+    attachments: Vec<UploadedFile>,
+}
+
+#[derive(Deserialize)]
+struct UploadedFile {
+    asset: String,
+    name: String,
+    size: u64,
+    #[serde(default)]
+    media_type: String,
+}
+
+#[derive(Deserialize)]
+struct Typing {
+    token: u64,
+}
+
+#[derive(Deserialize)]
+struct ReadMark {
+    token: u64,
+    seq: u32,
+}
+
+pub(super) fn routes() -> Vec<Route> {
+    vec![
+        Route::post("/seat/contacts/{contact}/messages", Access::User, send)
+            .calls("Messages/Submit"),
+        Route::post("/seat/contacts/{contact}/typing", Access::User, report_typing)
+            .calls("Messages/Submit"),
+        Route::post("/seat/contacts/{contact}/read", Access::User, mark_read)
+            .calls("Messages/Submit"),
+        Route::post("/seat/contacts/{contact}/attachments", Access::User, upload)
+            .calls("Messages/UploadAttachment"),
+    ]
+}
+
+/// Renders the status of an agent's conversations for the `state` event of the web session.
+pub(crate) fn session_section(sections: &Sections) -> (&'static str, Value) {
+    let section: api::AgentConversations = sections.get().unwrap_or_else(|error| {
+        tracing::warn!(%error, "failed to decode an agent's conversations");
+        api::AgentConversations::default()
+    });
+    let views = section.conversations.iter().map(|conversation| {
+        let typing_until = Some(conversation.customer_typing_until_ms).filter(|ms| *ms > 0);
+        json!({
+            "contact": conversation.contact,
+            "inbox": conversation.inbox,
+            "last_seq": conversation.last_seq,
+            "last_customer_seq": conversation.customer_seq,
+            "read_seq": conversation.read_seq,
+            "deliveries": conversation.deliveries,
+            "customer_typing_until": typing_until.and_then(format_time),
+            "customer_left": conversation.customer_left,
+        })
+    });
+    (api::AgentConversations::NAME, views.collect())
+}
+
+async fn send(
+    context: RequestContext,
+    ResourceId(contact): ResourceId,
+    body: Body,
+) -> Result<Response<Body>, Problem> {
+    let NewReply { token, client_id, text, read, attachments } = parse_message(body).await?;
+    let mut content = stored::MessageContent { text, ..Default::default() };
+    for UploadedFile { asset, name, size: bytes, media_type } in attachments {
+        let asset = Some(parse_asset(&asset, bytes)?);
+        content.attachments.push(stored::MessageAttachment { name, media_type, bytes, asset });
+    }
+    let command = ConversationCommand::Send {
+        contact: ContactId::new(&contact)?,
+        token: OfferToken(token),
+        id: Label::new(&client_id)?,
+        content: MessageContent::new(content)?,
+        read,
+    };
+    append(&context, command).await
+}
+
+async fn report_typing(
+    context: RequestContext,
+    ResourceId(contact): ResourceId,
+    Json(Typing { token }): Json<Typing>,
+) -> Result<Response<Body>, Problem> {
+    let (contact, token) = (ContactId::new(&contact)?, OfferToken(token));
+    execute(&context, ConversationCommand::AgentTyping { contact, token }).await
+}
+
+async fn mark_read(
+    context: RequestContext,
+    ResourceId(contact): ResourceId,
+    Json(ReadMark { token, seq }): Json<ReadMark>,
+) -> Result<Response<Body>, Problem> {
+    let (contact, token) = (ContactId::new(&contact)?, OfferToken(token));
+    execute(&context, ConversationCommand::MarkRead { contact, token, seq }).await
+}
+
+/// Stores a file in the cluster, and responds with the id by which a reply can attach it.
+async fn upload(
+    State(state): State<Arc<AppState>>,
+    context: RequestContext,
+    ResourceId(contact): ResourceId,
+    body: Body,
+) -> Result<Response<Body>, Problem> {
+    // Only a user with access to the contact may make the gateway buffer a file.
+    read_messages(&context, contact.clone(), 0, 1).await?;
+    let _transfer = Transfer::begin(&state, &context)?;
+    let content = read_raw_body(body, ATTACHMENT_BYTES_MAX, UPLOAD_TIMEOUT).await?;
+    let asset = context.query(api::UploadAttachmentRequest { contact, content }).await?;
+    let asset = Asset::try_from(asset).map_err(|_| unexpected_reply())?;
+    Ok(ok(&json!({ "asset": asset.id.to_string() })))
+}
