@@ -16,6 +16,7 @@ contacts-export-cut-detail = Export shorter periods to get the rest.
 contacts-call = Call
 
 contacts-record = Contact
+contacts-read-transcript = Read transcript
 contacts-record-missing = No record of this contact
 contacts-record-missing-detail = The contact may still be in progress, or its record may have been deleted.
 contacts-unknown-customer = Unknown customer

@@ -5,6 +5,7 @@ nav-workforce = Workforce
 nav-incidents = Incidents
 nav-announcements = Announcements
 nav-contacts = Contacts
+nav-messages = Messages
 nav-reports = Reports
 nav-campaigns = Campaigns
 nav-do-not-call = Do not call
@@ -90,6 +91,8 @@ error-code-stale-revision = Another user has changed this. Review it and try aga
 error-code-number-not-callable = This number cannot be called. Include the area code, or + and the country code.
 error-code-do-not-call = This number is on the do-not-call list.
 error-code-do-not-call-stale = The do-not-call list is loading. Try again.
+error-code-original-gone = The original is no longer in the mailbox or messenger.
+error-code-source-unavailable = The mailbox or messenger is unavailable. Try again later.
 error-code-incomplete-number = Enter the full number, with + and the country code.
 
 sign-in-title = Sign in

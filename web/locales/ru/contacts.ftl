@@ -16,6 +16,7 @@ contacts-export-cut-detail = Чтобы получить остальные, э�
 contacts-call = Позвонить
 
 contacts-record = Обращение
+contacts-read-transcript = Читать переписку
 contacts-record-missing = Записи об этом обращении нет
 contacts-record-missing-detail = Обращение может ещё продолжаться, или его запись удалена.
 contacts-unknown-customer = Неизвестный клиент

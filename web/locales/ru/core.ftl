@@ -5,6 +5,7 @@ nav-workforce = Планирование
 nav-incidents = Инциденты
 nav-announcements = Объявления
 nav-contacts = Обращения
+nav-messages = Сообщения
 nav-reports = Отчёты
 nav-campaigns = Кампании
 nav-do-not-call = Стоп-лист
@@ -90,6 +91,8 @@ error-code-stale-revision = Другой пользователь изменил
 error-code-number-not-callable = На этот номер нельзя позвонить. Добавьте код города или + и код страны.
 error-code-do-not-call = Этот номер в стоп-листе.
 error-code-do-not-call-stale = Стоп-лист загружается. Попробуйте ещё раз.
+error-code-original-gone = Оригинала больше нет в почтовом ящике или мессенджере.
+error-code-source-unavailable = Почтовый ящик или мессенджер недоступен. Повторите позже.
 error-code-incomplete-number = Введите полный номер с + и кодом страны.
 
 sign-in-title = Войти

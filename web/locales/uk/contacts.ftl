@@ -16,6 +16,7 @@ contacts-export-cut-detail = Щоб отримати решту, експорт�
 contacts-call = Подзвонити
 
 contacts-record = Звернення
+contacts-read-transcript = Читати листування
 contacts-record-missing = Запису про це звернення немає
 contacts-record-missing-detail = Звернення може ще тривати, або його запис видалено.
 contacts-unknown-customer = Невідомий клієнт

@@ -5,6 +5,7 @@ nav-workforce = Планування
 nav-incidents = Інциденти
 nav-announcements = Оголошення
 nav-contacts = Звернення
+nav-messages = Повідомлення
 nav-reports = Звіти
 nav-campaigns = Кампанії
 nav-do-not-call = Стоп-лист
@@ -90,6 +91,8 @@ error-code-stale-revision = Інший користувач змінив ці д
 error-code-number-not-callable = На цей номер не можна зателефонувати. Додайте код міста або + і код країни.
 error-code-do-not-call = Цей номер у стоп-листі.
 error-code-do-not-call-stale = Стоп-лист завантажується. Спробуйте ще раз.
+error-code-original-gone = Оригіналу вже немає в поштовій скриньці чи месенджері.
+error-code-source-unavailable = Поштова скринька чи месенджер недоступні. Спробуйте пізніше.
 error-code-incomplete-number = Введіть повний номер із + і кодом країни.
 
 sign-in-title = Увійти

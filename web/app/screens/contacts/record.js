@@ -14,6 +14,7 @@ import {
   timeZone,
 } from '../../core/format.js'
 import {t} from '../../core/i18n.js'
+import {canReadMessages} from '../messages/access.js'
 import {mailto} from '../reports/export.js'
 import {urlOf} from '../reports/filters.js'
 import {describeChoice, ivrPathOf} from '../reports/ivr-choices.js'
@@ -164,7 +165,12 @@ function drawerContent(record, directory, url) {
       ),
       section(t('reports-timeline'), timeline(record, directory)),
     ],
-    footer: button(t('reports-mail'), {icon: 'mail', href: mailto(title, lines)}),
+    footer: [
+      record.attributes.inbox &&
+        canReadMessages() &&
+        button(t('contacts-read-transcript'), {icon: 'chat', href: urlOf('/messages', {contact: record.contact})}),
+      button(t('reports-mail'), {icon: 'mail', href: mailto(title, lines)}),
+    ],
   }
 }
 

@@ -111,6 +111,8 @@ function actions(context, agent) {
         onclick: () => returnAgent(context, agent.agent).catch(toastError),
       }),
     monitorButtons(context, agent),
+    agent.state === 'writing' &&
+      button(t('dashboard-read-along'), {key: 'read', small, href: urlOf('/messages', {agent: agent.agent})}),
   ]
 }
 

@@ -7,6 +7,7 @@ import {get} from '../../../core/api.js'
 import {h, patch} from '../../../core/dom.js'
 import {formatDuration, formatNumber, formatPercent, formatRecent, formatSpan, joinParts} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
+import {canReadMessages, isWritten} from '../../messages/access.js'
 import {closeQueue, reopenQueue} from '../actions/close-queue.js'
 import {customerLabel, isUnanswered, moveContact, rejectContact} from '../actions/waiting-contact.js'
 import {findAgent, personName, queueName} from '../centre.js'
@@ -57,6 +58,14 @@ function contactItem(context, contact) {
     'li',
     {key: contact.contact},
     h('span', {class: 'lines grow'}, h('b', {class: 'truncate'}, name), h('small', {class: 'num'}, details)),
+    isWritten(contact) &&
+      canReadMessages() &&
+      button(t('dashboard-read-along-named', {name}), {
+        icon: 'chat',
+        small: true,
+        iconOnly: true,
+        href: urlOf('/messages', {queue: contact.queue, contact: contact.contact}),
+      }),
     isSupervisor(user) &&
       isInScope &&
       isUnanswered(contact) &&
