@@ -19,6 +19,7 @@
 //! | `views` | the JSON representations of the contact centre |
 //! | `metrics` | Prometheus metrics |
 //! | `protocol` | problem details, responses, parsing and limits |
+//! | [`public`] | the parts that the chat widget's server reuses |
 //!
 //! To add a resource, create a module in `api` with its handlers and a `routes` function that
 //! declares each [`Route`], and list that function in `api::routes`. The router, authentication and
@@ -32,6 +33,7 @@ mod metrics;
 #[cfg(test)]
 mod mock_node;
 mod protocol;
+pub mod public;
 mod routing;
 mod server;
 #[cfg(test)]

@@ -49,7 +49,7 @@ pub(super) fn version_of(sources: &Sources) -> String {
 }
 
 /// A response body, which is compressed when it is first requested.
-pub(super) struct Asset {
+pub struct Asset {
     text: Bytes,
     compressed: OnceLock<Bytes>,
 }

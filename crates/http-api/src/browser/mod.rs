@@ -1,9 +1,9 @@
 //! What browsers need from the gateway: origin checks, cookies and the web app's static files.
 
-mod assets;
+pub(crate) mod assets;
 pub(crate) mod cookie;
 pub(crate) mod device_cookie;
 pub(crate) mod origin;
-mod source_text;
+pub(crate) mod source_text;
 pub(crate) mod static_files;
 mod web_dir;

@@ -102,6 +102,11 @@ impl Origin {
     }
 }
 
+/// Returns an origin as browsers write it in the `Origin` header, or `None` if it is malformed.
+pub fn normalise_origin(text: &str) -> Option<String> {
+    Origin::parse(text).map(|origin| origin.to_string())
+}
+
 fn ipv6(host: &str) -> Option<Ipv6Addr> {
     host.strip_prefix('[')?.strip_suffix(']')?.parse().ok()
 }

@@ -2,7 +2,7 @@
 
 /// Removes JSDoc and whole-line comments, which are a third of a script's compressed size. Line
 /// numbers stay valid for stack traces. String literals must not contain such comments.
-pub(super) fn strip_script_comments(script: &str) -> String {
+pub fn strip_script_comments(script: &str) -> String {
     let lines = script.lines().map(|line| if line.trim().starts_with("//") { "" } else { line });
     strip_blocks(&lines.collect::<Vec<_>>().join("\n"), "/**")
 }

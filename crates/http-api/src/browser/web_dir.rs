@@ -4,8 +4,9 @@ use std::path::Path;
 use std::{fs, io};
 
 const EXTENSIONS: [&str; 6] = ["css", "ftl", "html", "js", "json", "svg"];
-/// Directories and files that only development tools read.
-const EXCLUDED: [&str; 4] = ["tests", "biome.json", "tsconfig.json", "tsconfig.worker.json"];
+/// The chat widget, and the directories and files that only development tools read.
+const EXCLUDED: [&str; 5] =
+    ["widget", "tests", "biome.json", "tsconfig.json", "tsconfig.worker.json"];
 
 /// Returns the sorted paths of the web app's files, relative to `root`.
 pub(crate) fn list(root: &Path) -> io::Result<Vec<String>> {

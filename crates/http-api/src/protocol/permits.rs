@@ -11,7 +11,8 @@ use tokio::time::timeout;
 
 use super::problem::Problem;
 
-pub(crate) struct Permits<K: Eq + Hash> {
+/// A semaphore with a limit per holder and a total limit.
+pub struct Permits<K: Eq + Hash> {
     per_holder_max: usize,
     total_max: usize,
     taken: Mutex<HashMap<K, usize>>,
@@ -20,7 +21,7 @@ pub(crate) struct Permits<K: Eq + Hash> {
 /// The reason why a semaphore permit was denied: either the per-holder limit or the total limit was
 /// reached.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum LimitReached {
+pub enum LimitReached {
     /// The holder already has its maximum number of permits.
     PerHolder,
     Total,
@@ -56,7 +57,8 @@ impl<K: Eq + Hash> Permits<K> {
     }
 }
 
-pub(crate) struct Permit<K: Eq + Hash> {
+/// A permit from [`Permits`], released on drop.
+pub struct Permit<K: Eq + Hash> {
     permits: Arc<Permits<K>>,
     holder: K,
 }

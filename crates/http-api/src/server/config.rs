@@ -58,29 +58,10 @@ impl HttpToml {
         pages: Option<RawPagesConfig>,
         dir: &Path,
     ) -> Result<HttpConfig, String> {
-        let listen: SocketAddr = self.listen.parse().map_err(|_| {
-            format!(
-                "`http.listen` must be an IP address and port, such as 127.0.0.1:8080, not {:?}",
-                self.listen
-            )
-        })?;
-        let trusted_proxies = TrustedProxies::parse(&self.trusted_proxies)?;
+        let Self { listen, certificate, key, trusted_proxies } = self;
+        let (listen, tls, trusted_proxies) =
+            validate_listener("http", &listen, certificate, key, &trusted_proxies, dir)?;
         let has_proxy = !trusted_proxies.is_empty();
-        let tls = match (self.certificate, self.key) {
-            (Some(certificate), Some(key)) => {
-                Some(TlsFiles { certificate: dir.join(certificate), key: dir.join(key) })
-            }
-            (None, None) if listen.ip().is_loopback() || has_proxy => None,
-            (None, None) => {
-                return Err(
-                    "`http.listen` is reachable from other machines, so API keys would be \
-                            sent unencrypted: set `certificate` and `key`, or listen on 127.0.0.1; \
-                            behind a reverse proxy, set `trusted_proxies`"
-                        .to_owned(),
-                );
-            }
-            _ => return Err("`http.certificate` and `http.key` must be set together".to_owned()),
-        };
         let pages =
             pages.map(|pages| pages.validate_origins(tls.is_some(), has_proxy, dir)).transpose()?;
         Ok(HttpConfig {
@@ -93,4 +74,45 @@ impl HttpToml {
             softphone: None,
         })
     }
+}
+
+/// Validates the listener's keys in the table `section` of `gateway.toml`. Relative paths are
+/// resolved against `dir`.
+///
+/// # Errors
+///
+/// Fails if a value is malformed, or if other machines could connect without TLS.
+pub fn validate_listener(
+    section: &str,
+    listen: &str,
+    certificate: Option<PathBuf>,
+    key: Option<PathBuf>,
+    trusted_proxies: &[String],
+    dir: &Path,
+) -> Result<(SocketAddr, Option<TlsFiles>, TrustedProxies), String> {
+    let listen: SocketAddr = listen.parse().map_err(|_| {
+        format!(
+            "`{section}.listen` must be an IP address and port, such as 127.0.0.1:8080, not \
+             {listen:?}"
+        )
+    })?;
+    let trusted_proxies = TrustedProxies::parse(trusted_proxies)
+        .map_err(|why| format!("`{section}.trusted_proxies` {why}"))?;
+    let tls = match (certificate, key) {
+        (Some(certificate), Some(key)) => {
+            Some(TlsFiles { certificate: dir.join(certificate), key: dir.join(key) })
+        }
+        (None, None) if listen.ip().is_loopback() || !trusted_proxies.is_empty() => None,
+        (None, None) => {
+            return Err(format!(
+                "`{section}.listen` is reachable from other machines, so credentials would be \
+                 sent unencrypted: set `certificate` and `key`, or listen on 127.0.0.1; behind a \
+                 reverse proxy, set `trusted_proxies`"
+            ));
+        }
+        _ => {
+            return Err(format!("`{section}.certificate` and `{section}.key` must be set together"));
+        }
+    };
+    Ok((listen, tls, trusted_proxies))
 }

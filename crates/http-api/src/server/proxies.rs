@@ -13,21 +13,21 @@ const RANGES_MAX: usize = 256;
 pub struct TrustedProxies(Vec<IpNet>);
 
 impl TrustedProxies {
-    /// Parses IP addresses and CIDR ranges.
+    /// Parses IP addresses and CIDR ranges. An error lacks its subject, the configuration key.
     pub(crate) fn parse(entries: &[String]) -> Result<Self, String> {
         if entries.len() > RANGES_MAX {
-            return Err(format!("`http.trusted_proxies` must have at most {RANGES_MAX} entries"));
+            return Err(format!("must have at most {RANGES_MAX} entries"));
         }
         let parse = |entry: &String| {
             let single = entry.parse::<IpAddr>().map(|address| address.to_canonical().into());
             match single.or_else(|_| entry.parse::<IpNet>()) {
                 Ok(range) if range.prefix_len() > 0 => Ok(range),
                 Ok(_) => Err(format!(
-                    "`http.trusted_proxies` must list only proxies: {entry} would let every \
+                    "must list only proxies: {entry} would let every \
                      client forge its address"
                 )),
                 Err(_) => Err(format!(
-                    "`http.trusted_proxies` must contain IP addresses or ranges, such as \
+                    "must contain IP addresses or ranges, such as \
                      10.0.0.0/24, not {entry:?}"
                 )),
             }

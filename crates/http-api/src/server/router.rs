@@ -38,7 +38,6 @@ pub(super) fn router(state: &Arc<AppState>) -> Router {
         .layer(Extension(Arc::<WorkspaceSessions>::default()))
         .layer(from_fn(translate_problems))
         .layer(from_fn_with_state(state.clone(), cors))
-        .layer(from_fn(expose_route))
         .with_state(state.clone())
 }
 
@@ -94,7 +93,7 @@ async fn cors(State(state): State<Arc<AppState>>, request: Request, next: Next) 
 }
 
 /// Copies the matched route to the response, for the metrics and the access log.
-async fn expose_route(request: Request, next: Next) -> Response<Body> {
+pub(super) async fn expose_route(request: Request, next: Next) -> Response<Body> {
     let route = request.extensions().get::<MatchedPath>().cloned();
     let mut response = next.run(request).await;
     if let Some(route) = route {
