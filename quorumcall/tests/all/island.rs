@@ -59,7 +59,7 @@ impl<'a> WebUser<'a> {
     }
 
     /// Accepts an invitation and sets a password.
-    fn accept_invitation(world: &World, gateway: &'a Gateway, name: &str) -> Self {
+    pub fn accept_invitation(world: &World, gateway: &'a Gateway, name: &str) -> Self {
         let link = world.must_run(&["identity", "invite", name, "--address", &gateway.web_app_url]);
         let (_, invitation) = link.trim().split_once("#welcome=").expect("an invitation");
         let typed = json!({ "invitation": invitation, "password": PASSWORD });

@@ -1,0 +1,173 @@
+//! `[chat]` in `gateway.toml`.
+
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+
+use acd::ids::{InboxId, QueueId};
+use acd::rejection::Rejection;
+use http_api::public::{normalise_origin, validate_listener};
+use http_api::{TlsFiles, TrustedProxies};
+use serde::Deserialize;
+
+const DEFAULT_INBOX: &str = "web";
+/// Maximum number of entries in `chat.origins` and in `chat.others`.
+const ORIGINS_MAX: usize = 64;
+
+/// The configuration of the chat widget's server.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ChatConfig {
+    /// The address and port to listen on.
+    pub listen: SocketAddr,
+    /// The certificate for HTTPS, or `None` for plain HTTP on loopback or behind a proxy.
+    pub tls: Option<TlsFiles>,
+    /// The widget's inbox, which is the same at every site.
+    pub name: InboxId,
+    /// The queue for chats.
+    pub queue: QueueId,
+    /// The destination of offline messages, or `None` if the widget takes none.
+    pub offline: Option<OfflineConfig>,
+    pub(crate) trusted_proxies: TrustedProxies,
+    /// The origins of the pages that may embed the widget.
+    pub(crate) origins: Vec<String>,
+    /// The origins of the chat servers to which the widget fails over.
+    pub(crate) others: Vec<String>,
+    pub(crate) has_sample_page: bool,
+}
+
+/// The destination of offline messages.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OfflineConfig {
+    /// The mailbox that sends the replies. It may run on another gateway.
+    pub mailbox: InboxId,
+    /// The queue for the resulting e-mail contacts.
+    pub queue: QueueId,
+}
+
+/// The unvalidated `[chat]` section of `gateway.toml`.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ChatToml {
+    listen: String,
+    certificate: Option<PathBuf>,
+    key: Option<PathBuf>,
+    #[serde(default)]
+    trusted_proxies: Vec<String>,
+    name: Option<String>,
+    queue: String,
+    origins: Vec<String>,
+    #[serde(default)]
+    others: Vec<String>,
+    offline: Option<OfflineToml>,
+    #[serde(default)]
+    sample_page: bool,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct OfflineToml {
+    mailbox: String,
+    queue: String,
+}
+
+impl ChatToml {
+    /// Validates the section. Relative paths are resolved against `dir`.
+    ///
+    /// # Errors
+    ///
+    /// Returns a message that names the invalid key.
+    pub fn validate(self, dir: &Path) -> Result<ChatConfig, String> {
+        let (listen, tls, trusted_proxies) = validate_listener(
+            "chat",
+            &self.listen,
+            self.certificate,
+            self.key,
+            &self.trusted_proxies,
+            dir,
+        )?;
+        if self.origins.is_empty() {
+            return Err("`chat.origins` must list the web sites that embed the widget".to_owned());
+        }
+        let name =
+            InboxId::new(self.name.as_deref().unwrap_or(DEFAULT_INBOX)).map_err(invalid("name"))?;
+        let offline = self.offline.map(OfflineToml::validate).transpose()?;
+        if offline.as_ref().is_some_and(|offline| offline.mailbox == name) {
+            return Err("`chat.offline.mailbox` must name a mailbox, not the chat".to_owned());
+        }
+        Ok(ChatConfig {
+            listen,
+            tls,
+            name,
+            queue: QueueId::new(&self.queue).map_err(invalid("queue"))?,
+            offline,
+            trusted_proxies,
+            origins: parse_origins("origins", &self.origins)?,
+            others: parse_origins("others", &self.others)?,
+            has_sample_page: self.sample_page,
+        })
+    }
+}
+
+impl OfflineToml {
+    fn validate(self) -> Result<OfflineConfig, String> {
+        Ok(OfflineConfig {
+            mailbox: InboxId::new(&self.mailbox).map_err(invalid("offline.mailbox"))?,
+            queue: QueueId::new(&self.queue).map_err(invalid("offline.queue"))?,
+        })
+    }
+}
+
+fn invalid(key: &str) -> impl Fn(Rejection) -> String {
+    move |rejection| format!("`chat.{key}`: {rejection}")
+}
+
+fn parse_origins(key: &str, entries: &[String]) -> Result<Vec<String>, String> {
+    if entries.len() > ORIGINS_MAX {
+        return Err(format!("`chat.{key}` must have at most {ORIGINS_MAX} entries"));
+    }
+    let parse = |entry: &String| {
+        normalise_origin(entry).ok_or_else(|| {
+            format!(
+                "`chat.{key}` must contain URLs without a path or wildcard, such as \
+                 https://shop.example, not {entry:?}"
+            )
+        })
+    };
+    entries.iter().map(parse).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn validate(change: &str) -> Result<ChatConfig, String> {
+        let valid = "listen = '127.0.0.1:7480'\nqueue = 'support'\norigins = ['https://a.example']";
+        let mut table: toml::Table = toml::from_str(valid).unwrap();
+        table.extend(toml::from_str::<toml::Table>(change).unwrap());
+        table.try_into::<ChatToml>().unwrap().validate(Path::new(""))
+    }
+
+    #[test]
+    fn origins_are_normalised_as_browsers_send_them() {
+        let config = validate("origins = ['https://Shop.example:443/']").unwrap();
+        assert_eq!(config.origins, ["https://shop.example"]);
+    }
+
+    #[test]
+    fn errors_name_the_invalid_key() {
+        for change in [
+            "listen = '0.0.0.0:7480'",
+            "certificate = 'chat.pem'",
+            "trusted_proxies = ['0.0.0.0/0']",
+            "origins = []",
+            "origins = ['https://*.example']",
+            "others = ['https://chat.example/widget.js']",
+            "name = 'Web chat'",
+            "queue = ''",
+            "offline = { mailbox = 'web', queue = 'mail' }",
+        ] {
+            let (key, _) = change.split_once(' ').unwrap();
+            let error = validate(change).unwrap_err();
+            assert!(error.starts_with(&format!("`chat.{key}")), "{error}");
+        }
+    }
+}

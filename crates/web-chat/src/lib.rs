@@ -1,0 +1,28 @@
+//! The chat widget's public server.
+//!
+//! The server has its own listener, reads no cookies and keeps no durable state, so a visitor can
+//! continue at any gateway. A visitor's only credential is a random token that the widget creates.
+//! The token's hash is the visitor's thread, and nothing else that a visitor sends selects what
+//! they can read.
+//!
+//! | module | purpose |
+//! |---|---|
+//! | `server` | start-up and background tasks |
+//! | `routes`, `visitor`, `error` | the widget's protocol |
+//! | `threads`, `events` | one feed from the cluster, fanned out to each visitor's event stream |
+//! | `script` | the widget, assembled from `web/widget` |
+//! | `config`, `limits` | `[chat]` in `gateway.toml`, and rate limits |
+
+mod config;
+mod error;
+mod events;
+mod limits;
+mod routes;
+mod script;
+mod server;
+mod state;
+mod threads;
+mod visitor;
+
+pub use config::{ChatConfig, ChatToml, OfflineConfig};
+pub use server::ChatServer;

@@ -1,0 +1,183 @@
+//! The widget's protocol.
+//!
+//! Each request is a `POST` of a JSON object with the visitor's `token`, which thus stays out of
+//! URLs and proxies' logs. Requests can be retried at any gateway, and 204 means that a quorum has
+//! the change. Open pages outlive an upgrade, so fields may be added but not changed.
+//!
+//! | path | further fields | purpose |
+//! |---|---|---|
+//! | `/chat/events` | `after` | streams the thread's messages and status |
+//! | `/chat/messages` | `id`, `text`, `name`, `language`, `path` | sends a message, and opens a chat if necessary |
+//! | `/chat/offline` | the same, and `email` | creates an e-mail contact |
+//! | `/chat/typing` | | shows the typing indicator |
+//! | `/chat/end` | | ends the chat |
+
+use std::sync::Arc;
+
+use acd::channel::Channel;
+use acd::features::conversations::{ConversationCommand, ConversationRoute, MessageContent};
+use acd::text::Label;
+use axum::Router;
+use axum::extract::{Request, State};
+use axum::http::header::{ACCESS_CONTROL_ALLOW_ORIGIN, CACHE_CONTROL, ORIGIN, VARY};
+use axum::http::{HeaderMap, StatusCode};
+use axum::middleware::{Next, from_fn_with_state};
+use axum::response::{Html, IntoResponse, Response};
+use axum::routing::{get, post};
+use http_api::public::{Asset, asset_response};
+use proto::api::v1::thread_status::Stage;
+use proto::stored::v1 as stored;
+use serde::Deserialize;
+
+use crate::error::ChatError;
+use crate::state::ChatState;
+use crate::visitor::{VisitorDetails, VisitorRequest, first_line, is_email_address, thread_key};
+use crate::{events, script};
+
+/// A stale script lets a visitor continue on the next page while the script's gateway is down.
+const SCRIPT_CACHING: &str = "max-age=300, stale-while-revalidate=86400";
+/// How many digits of a thread key form the visitor's customer id.
+const CUSTOMER_ID_DIGITS: usize = 20;
+const SUBJECT_CHARS_MAX: usize = 70;
+
+#[derive(Deserialize)]
+struct NewMessage {
+    /// The idempotency key.
+    id: String,
+    text: String,
+    #[serde(flatten)]
+    details: VisitorDetails,
+}
+
+impl NewMessage {
+    fn content(&self) -> Result<stored::MessageContent, ChatError> {
+        if self.text.trim().is_empty() {
+            return Err(ChatError::BadRequest("`text` must not be empty".to_owned()));
+        }
+        let (text, sender_name) = (self.text.clone(), self.details.name());
+        Ok(stored::MessageContent { text, sender_name, ..Default::default() })
+    }
+}
+
+#[derive(Deserialize)]
+struct OfflineMessage {
+    email: String,
+    #[serde(flatten)]
+    message: NewMessage,
+}
+
+pub(crate) fn router(state: Arc<ChatState>) -> Router {
+    let widget = Arc::new(Asset::new(script::widget(&state.config)));
+    let mut router = Router::new()
+        .route("/chat/events", post(events::stream))
+        .route("/chat/messages", post(send_message))
+        .route("/chat/offline", post(send_offline_message))
+        .route("/chat/typing", post(report_typing))
+        .route("/chat/end", post(end_chat))
+        .route_layer(from_fn_with_state(state.clone(), check_origin))
+        .route("/widget.js", get(serve_widget).with_state(widget));
+    if state.config.has_sample_page {
+        router = router.route("/", get(Html(script::sample_page())));
+    }
+    router.with_state(state)
+}
+
+async fn serve_widget(State(widget): State<Arc<Asset>>, request: HeaderMap) -> impl IntoResponse {
+    let headers = [
+        (CACHE_CONTROL, SCRIPT_CACHING),
+        (VARY, "accept-encoding"),
+        (ACCESS_CONTROL_ALLOW_ORIGIN, "*"),
+    ];
+    (headers, asset_response(&widget, "text/javascript; charset=utf-8", &request))
+}
+
+async fn check_origin(
+    State(state): State<Arc<ChatState>>,
+    request: Request,
+    next: Next,
+) -> Result<Response, ChatError> {
+    let origin = request.headers().get(ORIGIN).cloned();
+    let origin = origin.filter(|origin| state.config.origins.iter().any(|listed| listed == origin));
+    let headers = [(ACCESS_CONTROL_ALLOW_ORIGIN, origin.ok_or(ChatError::ForeignOrigin)?)];
+    Ok((headers, next.run(request).await).into_response())
+}
+
+async fn send_message(
+    State(state): State<Arc<ChatState>>,
+    VisitorRequest { address, origin, thread, body }: VisitorRequest<NewMessage>,
+) -> Result<StatusCode, ChatError> {
+    let (id, content) = (Label::new(&body.id)?, MessageContent::new(body.content()?)?);
+    let customer = format!("web-{}", &thread.as_str()[..CUSTOMER_ID_DIGITS]);
+    let route = ConversationRoute {
+        queue: state.config.queue.clone(),
+        channel: Channel::Chat,
+        attributes: body.details.attributes(&origin, &[("customer", &customer)])?,
+        acknowledgement: None,
+    };
+    if state.threads().stage(&thread) == Stage::Unspecified {
+        state.limits.contacts.charge(address)?;
+    }
+    state.limits.messages.charge(address)?;
+    let (inbox, route) = (state.config.name.clone(), Some(Box::new(route)));
+    let command =
+        ConversationCommand::Receive { inbox, thread, id, content, route, progress: None };
+    state.submit(command).await.map(|()| StatusCode::NO_CONTENT)
+}
+
+/// Opens a new thread in the mailbox's inbox. The widget never reads that inbox, so replies reach
+/// only the owner of the claimed address. There is no acknowledgement, because it would let anyone
+/// send mail to any address.
+async fn send_offline_message(
+    State(state): State<Arc<ChatState>>,
+    VisitorRequest { address, origin, thread, body }: VisitorRequest<OfflineMessage>,
+) -> Result<StatusCode, ChatError> {
+    let offline = state.config.offline.as_ref().ok_or(ChatError::OfflineDisabled)?;
+    let OfflineMessage { email, message } = body;
+    if !is_email_address(&email) {
+        return Err(ChatError::BadEmail);
+    }
+    let route = ConversationRoute {
+        queue: offline.queue.clone(),
+        channel: Channel::Email,
+        attributes: message
+            .details
+            .attributes(&origin, &[("from", &email), ("unverified", "true")])?,
+        acknowledgement: None,
+    };
+    let command = ConversationCommand::Receive {
+        inbox: offline.mailbox.clone(),
+        // With the address in the key, a later request cannot redirect the thread's replies.
+        thread: thread_key(&format!("offline {} {email} {}", thread.as_str(), message.id)),
+        id: Label::new(&message.id)?,
+        content: MessageContent::new(stored::MessageContent {
+            subject: first_line(&message.text, SUBJECT_CHARS_MAX),
+            reply_to: email,
+            ..message.content()?
+        })?,
+        route: Some(Box::new(route)),
+        progress: None,
+    };
+    state.limits.contacts.charge(address)?;
+    state.submit(command).await.map(|()| StatusCode::NO_CONTENT)
+}
+
+async fn report_typing(
+    State(state): State<Arc<ChatState>>,
+    VisitorRequest { thread, .. }: VisitorRequest<()>,
+) -> Result<StatusCode, ChatError> {
+    if state.threads().stage(&thread) == Stage::Connected {
+        state.limits.typing.charge(thread.clone())?;
+        let inbox = state.config.name.clone();
+        state.submit(ConversationCommand::CustomerTyping { inbox, thread }).await?;
+    }
+    Ok(StatusCode::NO_CONTENT)
+}
+
+async fn end_chat(
+    State(state): State<Arc<ChatState>>,
+    VisitorRequest { address, thread, .. }: VisitorRequest<()>,
+) -> Result<StatusCode, ChatError> {
+    state.limits.messages.charge(address)?;
+    let command = ConversationCommand::Leave { inbox: state.config.name.clone(), thread };
+    state.submit(command).await.map(|()| StatusCode::NO_CONTENT)
+}

@@ -1,0 +1,8 @@
+//! The chat widget and its server.
+
+mod browser;
+pub mod clients;
+mod failover;
+pub mod fixture;
+mod server;
+pub mod widget;

@@ -1,0 +1,258 @@
+// A visitor's chat: identity, transcript, unsent messages and status.
+
+/** @import {Gateways} from './gateways.js' */
+/** @typedef {{cursor: string, id?: string, name: string, text: string, at: number}} Message `id` marks the visitor's own. */
+/** @typedef {{id: string, text: string, isStored?: boolean}} OutgoingMessage */
+/**
+ * @typedef {object} Status
+ * @property {'idle' | 'waiting' | 'connected'} stage
+ * @property {number} [position]
+ * @property {string} [agent]
+ * @property {boolean} [typing]
+ * @property {boolean} [closed]
+ * @property {number | null} [opens]
+ */
+/** @typedef {{messages: Message[], after: string | null, status: Status}} Update */
+/** @typedef {{token: string, used: number, isActive: boolean, read: string}} Visitor Shared by all tabs. */
+/** @typedef {{token?: string, isOpen: boolean, draft: string, outbox: OutgoingMessage[]}} TabState */
+
+const VISITOR_LIFETIME_MS = 30 * 86_400_000
+const TYPING_INTERVAL_MS = 5000
+const BACKOFF_MAX_MS = 5000
+
+/** Returns 128 random bits in hexadecimal. */
+export const randomId = () =>
+  Array.from(crypto.getRandomValues(new Uint8Array(16)), byte => byte.toString(16).padStart(2, '0')).join('')
+
+/** @param {number} failures */
+const backOff = failures =>
+  new Promise(done => setTimeout(done, Math.min(200 * 2 ** failures, BACKOFF_MAX_MS) * (0.5 + Math.random() / 2)))
+
+export class Chat {
+  /** @type {Message[]} */
+  messages = []
+  /** @type {Status} */
+  status = {stage: 'idle'}
+  /** @type {'connecting' | 'online' | 'reconnecting'} */
+  link = 'connecting'
+  /** The error code of the visitor's last action, if it failed. */
+  error = ''
+  onChange = () => {}
+  /** @type {string | null} */
+  #after = null
+  /** @type {AbortController | undefined} */
+  #stream
+  #isSending = false
+  #typedAt = 0
+
+  /**
+   * @param {Gateways} gateways
+   * @param {string} key the storage key
+   * @param {() => object} context describes the visitor and the page to the agent
+   */
+  constructor(gateways, key, context) {
+    this.gateways = gateways
+    this.key = key
+    this.context = context
+    this.visitor = this.#loadVisitor()
+    this.tab = this.#loadTab()
+    addEventListener('storage', event => event.key === key && this.#adopt(this.#loadVisitor()))
+    addEventListener('offline', () => this.#stream?.abort())
+    // A page in the back/forward cache must not keep the visitor in the queue.
+    addEventListener('pagehide', () => this.#stream?.abort())
+    addEventListener('pageshow', ({persisted}) => {
+      if (!persisted) return
+      this.#adopt(this.#loadVisitor())
+      this.tab = {...this.#loadTab(), isOpen: this.tab.isOpen}
+      this.resume()
+    })
+  }
+
+  get unread() {
+    return this.messages.filter(({id, cursor}) => !id && cursor > this.visitor.read).length
+  }
+
+  get #needsStream() {
+    return this.tab.isOpen || this.visitor.isActive || this.tab.outbox.length > 0
+  }
+
+  /** Continues a chat from an earlier page, if there is one. */
+  resume() {
+    this.#follow()
+    this.#flush()
+    this.onChange()
+  }
+
+  /** @param {boolean} isOpen */
+  setOpen(isOpen) {
+    this.tab.isOpen = isOpen
+    this.visitor.used = Date.now()
+    this.#commit()
+    this.#follow()
+  }
+
+  /** @param {string} text */
+  setDraft(text) {
+    this.tab.draft = text
+    this.#commit()
+    if (text && this.status.stage === 'connected' && Date.now() - this.#typedAt > TYPING_INTERVAL_MS) {
+      this.#typedAt = Date.now()
+      this.#post('typing')
+    }
+  }
+
+  sendDraft() {
+    const text = this.tab.draft.trim()
+    if (!text) return
+    this.tab.outbox.push({id: randomId(), text})
+    this.error = ''
+    this.visitor.used = Date.now()
+    this.setDraft('')
+    this.#flush()
+  }
+
+  /**
+   * Sends an offline message, which replaces a waiting chat. Resolves to whether it was stored.
+   * @param {{id: string, name: string, email: string, text: string}} message
+   */
+  async sendOffline(message) {
+    const isStored = await this.#act('offline', {...this.context(), ...message})
+    if (isStored) this.setDraft('')
+    if (isStored && this.status.stage === 'waiting') await this.end()
+    return isStored
+  }
+
+  end() {
+    return this.#act('end')
+  }
+
+  /** Replaces the visitor's token, so that this browser can no longer read the transcript. */
+  forget() {
+    this.#adopt(newVisitor())
+    this.#commit()
+  }
+
+  /** @param {Visitor} visitor */
+  #adopt(visitor) {
+    if (visitor.token !== this.visitor.token) {
+      this.messages = []
+      this.status = {...this.status, stage: 'idle'}
+      this.tab = {isOpen: this.tab.isOpen, draft: '', outbox: []}
+      this.#after = null
+      this.#stream?.abort()
+    }
+    this.visitor = visitor
+    this.resume()
+  }
+
+  /** @type {(path: string, body?: object) => Promise<string>} */
+  #post(path, body) {
+    return this.gateways.post(path, {token: this.visitor.token, ...body})
+  }
+
+  /** @type {(path: string, body?: object) => Promise<boolean>} */
+  async #act(path, body) {
+    const result = await this.#post(path, body)
+    this.error = result === 'ok' ? '' : result
+    this.onChange()
+    return !this.error
+  }
+
+  /** Sends the outbox in order. A message stays there until it appears in the transcript. */
+  async #flush() {
+    if (this.#isSending) return
+    this.#isSending = true
+    for (let failures = 0; ; ) {
+      const message = this.tab.outbox.find(({isStored}) => !isStored)
+      if (!message) break
+      const result = await this.#post('messages', {...this.context(), id: message.id, text: message.text})
+      const canRetry = result === 'unavailable' || result === 'too-many-requests'
+      message.isStored = result === 'ok'
+      this.error = message.isStored || result === 'unavailable' ? '' : result
+      if (!message.isStored && !canRetry) this.#restoreDraft()
+      this.#commit()
+      failures = canRetry ? failures + 1 : 0
+      if (canRetry) await backOff(failures)
+    }
+    this.#isSending = false
+  }
+
+  #restoreDraft() {
+    const {outbox, draft} = this.tab
+    const unsent = outbox.filter(({isStored}) => !isStored).map(({text}) => text)
+    this.tab.draft = [...unsent, draft].join('\n').trim()
+    this.tab.outbox = outbox.filter(({isStored}) => isStored)
+  }
+
+  async #follow() {
+    if (this.#stream) return
+    for (let failures = 0; this.#needsStream; failures++) {
+      this.#stream = new AbortController()
+      const request = {token: this.visitor.token, after: this.#after}
+      await this.gateways.follow(request, this.#stream, (/** @type {Update} */ update) => {
+        failures = 0
+        this.#onUpdate(update)
+      })
+      // One quick reconnection needs no warning.
+      if (failures > 0) this.link = 'reconnecting'
+      this.onChange()
+      await backOff(failures)
+    }
+    this.#stream = undefined
+    this.link = 'connecting'
+  }
+
+  /** @param {Update} update */
+  #onUpdate({messages, after, status}) {
+    const byCursor = new Map([...this.messages, ...messages].map(message => [message.cursor, message]))
+    this.messages = [...byCursor.values()].sort((a, b) => (a.cursor < b.cursor ? -1 : 1))
+    this.tab.outbox = this.tab.outbox.filter(({id}) => !this.messages.some(message => message.id === id))
+    this.#after = after
+    this.status = status
+    this.link = 'online'
+    this.visitor.isActive = status.stage !== 'idle'
+    this.#commit()
+    if (!this.#needsStream) this.#stream?.abort()
+  }
+
+  /** Saves and displays the state. Never runs before the visitor has opened the widget. */
+  #commit() {
+    const last = this.messages.at(-1)?.cursor ?? ''
+    if (this.tab.isOpen && !document.hidden && last > this.visitor.read) this.visitor.read = last
+    try {
+      localStorage.setItem(this.key, JSON.stringify(this.visitor))
+      sessionStorage.setItem(this.key, JSON.stringify({...this.tab, token: this.visitor.token}))
+    } catch {
+      // Without storage, the chat lasts as long as the page.
+    }
+    this.onChange()
+  }
+
+  /** @returns {TabState} */
+  #loadTab() {
+    /** @type {TabState | null} */
+    const tab = this.#load('sessionStorage')
+    if (tab?.token !== this.visitor.token) return {isOpen: false, draft: '', outbox: []}
+    return {...tab, outbox: tab.outbox.filter(({isStored}) => !isStored)}
+  }
+
+  /** @returns {Visitor} */
+  #loadVisitor() {
+    const stored = this.#load('localStorage')
+    return Date.now() - stored?.used < VISITOR_LIFETIME_MS ? stored : newVisitor()
+  }
+
+  /** @param {'localStorage' | 'sessionStorage'} area */
+  #load(area) {
+    try {
+      return JSON.parse(window[area].getItem(this.key) ?? 'null')
+    } catch {
+      return null
+    }
+  }
+}
+
+/** @returns {Visitor} */
+function newVisitor() {
+  return {token: randomId(), used: Date.now(), isActive: false, read: ''}
+}

@@ -1,0 +1,48 @@
+// The widget's entry point. The chat server joins these modules into one classic script that calls `start`, so
+// top-level names must be unique across the modules, and each import must fit on one line.
+
+import {Chat} from './chat.js'
+import {Gateways} from './gateways.js'
+import {Panel} from './panel.js'
+import {language} from './texts.js'
+
+/**
+ * Returns white if it has a WCAG contrast of 4.5 on `color` (#rrggbb). Otherwise black does.
+ * @param {string} color
+ */
+function textColorOn(color) {
+  const [r, g, b] = [1, 3, 5]
+    .map(at => Number.parseInt(color.slice(at, at + 2), 16) / 255)
+    .map(value => (value <= 0.04045 ? value / 12.92 : ((value + 0.055) / 1.055) ** 2.4))
+  return 1.05 / (0.2126 * r + 0.7152 * g + 0.0722 * b + 0.05) >= 4.5 ? '#fff' : '#000'
+}
+
+/** @param {{inbox: string, others: string[], hasOfflineForm: boolean, styles: string}} server */
+export async function start({inbox, others, hasOfflineForm, styles}) {
+  const {src, dataset} = /** @type {HTMLScriptElement} */ (document.currentScript)
+  if (document.readyState === 'loading') await new Promise(done => addEventListener('DOMContentLoaded', done))
+  // A page may load the script from several gateways, in case one is down.
+  if (document.querySelector('quorumcall-chat')) return
+
+  const {title, greeting, color = '', theme = 'auto', position = 'right'} = dataset
+  const host = document.createElement('quorumcall-chat')
+  host.lang = language
+  Object.assign(host.dataset, {theme, position})
+  if (/^#[\da-f]{6}$/i.test(color)) {
+    host.style.setProperty('--qc-accent', color)
+    host.style.setProperty('--qc-on-accent', textColorOn(color))
+  }
+  const root = host.attachShadow({mode: 'open'})
+  // Unlike a style element, a constructed style sheet needs no exception in the page's content security policy.
+  const sheet = new CSSStyleSheet()
+  sheet.replaceSync(styles)
+  root.adoptedStyleSheets = [sheet]
+  document.body.append(host)
+
+  // The query and the fragment may contain secrets.
+  const context = () => ({language, name: dataset.name, path: location.pathname})
+  const chat = new Chat(new Gateways([new URL(src).origin, ...others]), `quorumcall.chat.${inbox}`, context)
+  const panel = new Panel(root, chat, {title, greeting, hasOfflineForm})
+  chat.onChange = () => panel.render()
+  chat.resume()
+}
