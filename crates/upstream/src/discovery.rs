@@ -7,6 +7,8 @@ use client::{Client, ClientError, Endpoint, Identity, is_current};
 use proto::api::v1 as api;
 use proto::stored::v1::site_state::State;
 use serde::Serialize;
+use tokio::sync::watch;
+use tokio::time::sleep;
 
 /// The timeout for discovering the cluster's nodes at startup. When it expires, the gateway uses
 /// the nodes that it already knows. It is short because calls in progress may be waiting for the
@@ -17,6 +19,7 @@ pub const CALL_TIMEOUT: Duration = Duration::from_secs(10);
 /// How long, in milliseconds, a cluster node must be unreachable from its peers before the gateway
 /// considers it down.
 const DOWN_THRESHOLD_MS: u64 = 60_000;
+const MEMBERSHIP_INTERVAL: Duration = Duration::from_secs(10);
 
 /// A node's site and address.
 pub type NodeAddress = (String, String);
@@ -71,6 +74,25 @@ pub async fn discover(
     };
     let (client, endpoints) = connect(identity, site, nodes)?;
     Ok((client, endpoints, feature_level))
+}
+
+/// Replaces the client in `clients` whenever the cluster's members change. Never returns.
+pub async fn follow_membership(identity: &Identity, site: &str, clients: &watch::Sender<Client>) {
+    let mut known = Vec::new();
+    loop {
+        sleep(MEMBERSHIP_INTERVAL).await;
+        let current = clients.borrow().clone();
+        // After a failure the known nodes stay in use, and the client's users report any outage.
+        if let Ok(ClusterView { nodes, .. }) = query_cluster(&current).await
+            && !nodes.is_empty()
+            && nodes != known
+            && let Ok((client, _)) = connect(identity, site, nodes.clone())
+        {
+            identity.remember(&nodes);
+            known = nodes;
+            clients.send_replace(client);
+        }
+    }
 }
 
 /// Queries a node for the cluster's members, feature level and site outages.

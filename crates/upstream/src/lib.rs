@@ -7,12 +7,14 @@
 //! | [`outbound`] | signed HTTP requests to CRMs and webhook receivers |
 //! | [`crm`] | CRM lookups and screen pops |
 //! | [`contact`], [`numbers`] | the contact attributes and telephone numbers that these systems exchange |
+//! | [`originals`] | the full mails and files that stay in a mailbox or messenger |
 //! | [`softphone`] | the SIP user by which Asterisk addresses a browser softphone |
 
 pub mod contact;
 pub mod crm;
 pub mod discovery;
 pub mod numbers;
+pub mod originals;
 pub mod outbound;
 pub mod side;
 pub mod softphone;

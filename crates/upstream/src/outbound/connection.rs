@@ -12,7 +12,7 @@ use http_body_util::{BodyExt, Full, LengthLimitError, Limited};
 use hyper::body::Bytes;
 use hyper::client::conn::http1::{Builder, SendRequest};
 use hyper::header::{CONTENT_TYPE, HOST, HeaderValue, USER_AGENT};
-use hyper::{Request, Uri};
+use hyper::{Method, Request, Uri};
 use hyper_util::rt::TokioIo;
 use rustls::crypto::ring::default_provider;
 use rustls::pki_types::pem::PemObject;
@@ -119,9 +119,10 @@ impl Connection {
         !self.sender.is_closed()
     }
 
-    /// Sends `post` as an HTTP `POST` request on this connection and reads the response.
+    /// Sends a request on this connection and reads the response.
     pub async fn send(
         &mut self,
+        method: &Method,
         server: &RemoteServer,
         url: &Uri,
         post: Post<'_>,
@@ -130,10 +131,12 @@ impl Connection {
         let path = url.path_and_query().map_or("/", |path| path.as_str());
         let host = url.authority().map_or(server.host.as_str(), |authority| authority.as_str());
         let mut request = Request::new(Full::new(post.body.clone()));
-        *request.method_mut() = hyper::Method::POST;
+        *request.method_mut() = method.clone();
         *request.uri_mut() = path.parse().map_err(|_| PostError::InvalidUrl)?;
         let headers = request.headers_mut();
-        headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
+        if method == Method::POST {
+            headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
+        }
         headers.extend(post.headers.clone());
         headers.insert(HOST, HeaderValue::try_from(host).map_err(|_| PostError::InvalidUrl)?);
         let agent = concat!("quorumcall/", env!("CARGO_PKG_VERSION"));

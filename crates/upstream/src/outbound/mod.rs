@@ -1,4 +1,4 @@
-//! HTTP requests to external servers: CRMs and webhook receivers.
+//! HTTP requests to external servers: CRMs, webhook receivers and messengers.
 //!
 //! ```text
 //!  post ─▶ pooled connection, or a new one: host name ─▶ addresses ─▶ [reach] address filter ─▶ TCP ─▶ TLS
@@ -22,7 +22,7 @@ use std::time::Duration;
 
 use hyper::body::Bytes;
 use hyper::header::HeaderMap;
-use hyper::{StatusCode, Uri};
+use hyper::{Method, StatusCode, Uri};
 use rustls::RootCertStore;
 use tokio::sync::{Semaphore, oneshot};
 use tokio::time::{Instant, timeout};
@@ -147,14 +147,33 @@ impl OutboundClient {
     /// Sends a `POST` request and returns the response. The request is retried if a pooled
     /// connection breaks, so the server may receive it twice.
     pub async fn post(&self, post: Post<'_>) -> Result<PostResponse, PostError> {
+        self.request(&Method::POST, post).await
+    }
+
+    /// Sends a `GET` request. The parameters are those of [`Post`].
+    pub async fn get(
+        &self,
+        url: &str,
+        private_allowlist: &[IpAddr],
+        timeout: Duration,
+        response_bytes_max: usize,
+    ) -> Result<PostResponse, PostError> {
+        let (headers, body) = (&HeaderMap::new(), &Bytes::new());
+        let response_bytes_max = Some(response_bytes_max);
+        let request = Post { url, private_allowlist, headers, body, timeout, response_bytes_max };
+        self.request(&Method::GET, request).await
+    }
+
+    async fn request(&self, method: &Method, post: Post<'_>) -> Result<PostResponse, PostError> {
         let url: Uri = post.url.parse().map_err(|_| PostError::InvalidUrl)?;
         let server = RemoteServer::of(&url).ok_or(PostError::InvalidUrl)?;
-        let answer = timeout(post.timeout, self.send(&server, &url, post)).await;
+        let answer = timeout(post.timeout, self.send(method, &server, &url, post)).await;
         answer.unwrap_or(Err(PostError::TimedOut))
     }
 
     async fn send(
         &self,
+        method: &Method,
         server: &RemoteServer,
         url: &Uri,
         post: Post<'_>,
@@ -170,7 +189,7 @@ impl OutboundClient {
             if !may_ask || connection.opened_at.elapsed() >= CONNECTION_LIFETIME {
                 continue;
             }
-            match connection.send(server, url, post).await {
+            match connection.send(method, server, url, post).await {
                 Err(PostError::Broken { .. }) => {}
                 Ok(answer) => {
                     return_to_pool(&self.pool, server, connection);
@@ -180,7 +199,7 @@ impl OutboundClient {
             }
         }
         let mut connection = self.open(server, post.private_allowlist).await?;
-        let answer = connection.send(server, url, post).await?;
+        let answer = connection.send(method, server, url, post).await?;
         return_to_pool(&self.pool, server, connection);
         Ok(answer)
     }

@@ -1,0 +1,29 @@
+//! Connects mailboxes and messengers to the cluster.
+//!
+//! Every gateway runs the same inboxes, and the holder of an inbox's lease reads its source and
+//! delivers its replies. A message and the read position are committed together, so each message
+//! is recorded once. Replies are delivered at least once.
+//!
+//! | module | purpose |
+//! |---|---|
+//! | `source` | the trait that a mailbox or messenger implements |
+//! | `inboxes` | a gateway's inboxes, and access to their originals |
+//! | `runner` | one inbox's lease and read loop |
+//! | `sink`, `limits` | the commit of incoming messages, shortened to the cluster's limits |
+//! | `outbox` | the delivery of replies |
+//! | `metrics` | Prometheus metrics |
+//! | `telegram` | the Telegram Bot API as a source |
+
+mod inboxes;
+mod limits;
+mod metrics;
+mod outbox;
+mod runner;
+mod sink;
+mod source;
+mod telegram;
+
+pub use inboxes::{InboxCheck, Inboxes};
+pub use sink::InboxSink;
+pub use source::{InboxError, InboxSource, IncomingMessage, OutgoingReply};
+pub use telegram::{TelegramBot, TelegramConfig, TelegramToml};

@@ -1,0 +1,128 @@
+//! Commits an inbox's messages and read position under its lease.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
+
+use acd::channel::Channel;
+use acd::features::conversations::{
+    ConversationCommand, ConversationRoute, InboxId, InboxProgress,
+};
+use acd::ids::QueueId;
+use acd::reply::Reply;
+use acd::text::Label;
+use client::{Client, ClientError};
+use proto::stored::v1 as stored;
+use tokio::sync::{Mutex, watch};
+
+use crate::limits::{fit_attributes, fit_content, fit_label};
+use crate::metrics::InboxMetrics;
+use crate::{InboxError, InboxSource, IncomingMessage};
+
+/// The cluster's side of an inbox, to which a source passes its messages.
+pub struct InboxSink {
+    clients: watch::Receiver<Client>,
+    inbox: InboxId,
+    queue: QueueId,
+    channel: Channel,
+    holder: Label,
+    /// The last committed cursor. Locked during each command that reads or changes it.
+    cursor: Mutex<Option<String>>,
+    pub(crate) metrics: Arc<InboxMetrics>,
+}
+
+impl InboxSink {
+    pub(crate) fn new<S: InboxSource>(
+        source: &S,
+        clients: watch::Receiver<Client>,
+        holder: Label,
+        metrics: Arc<InboxMetrics>,
+    ) -> Self {
+        let channel = match S::CHANNEL {
+            stored::Channel::Email => Channel::Email,
+            _ => Channel::Message,
+        };
+        let (inbox, queue) = (source.name().clone(), source.queue().clone());
+        Self { clients, inbox, queue, channel, holder, cursor: Mutex::default(), metrics }
+    }
+
+    /// Commits `message`, unless it is a duplicate, together with the read position after it.
+    ///
+    /// # Errors
+    ///
+    /// Fails without a quorum, the lease or a suitable queue. The source must not skip the message.
+    pub async fn deliver(&self, message: IncomingMessage, cursor: &str) -> Result<(), InboxError> {
+        let acknowledgement = message
+            .acknowledgement
+            .map(|text| fit_content(stored::MessageContent { text, ..Default::default() }));
+        let route = ConversationRoute {
+            queue: self.queue.clone(),
+            channel: self.channel,
+            attributes: fit_attributes(message.attributes)?,
+            acknowledgement: acknowledgement.transpose()?,
+        };
+        let progress = InboxProgress { holder: self.holder.clone(), cursor: Label::new(cursor)? };
+        let command = ConversationCommand::Receive {
+            inbox: self.inbox.clone(),
+            thread: message.thread,
+            id: fit_label(&message.id),
+            content: fit_content(message.content)?,
+            route: (!message.is_notice).then(|| Box::new(route)),
+            progress: Some(progress),
+        };
+        self.commit(&command, cursor).await?;
+        self.metrics.received.fetch_add(1, Relaxed);
+        self.metrics.is_up.store(true, Relaxed);
+        Ok(())
+    }
+
+    /// Commits a read position without a message.
+    ///
+    /// # Errors
+    ///
+    /// Fails without a quorum or the lease.
+    pub async fn advance(&self, cursor: &str) -> Result<(), InboxError> {
+        self.commit(&self.lease_command(Some(Label::new(cursor)?)), cursor).await
+    }
+
+    /// Records that the source is healthy and has no unread messages.
+    pub fn report_caught_up(&self) {
+        self.metrics.is_up.store(true, Relaxed);
+    }
+
+    async fn commit(&self, command: &ConversationCommand, cursor: &str) -> Result<(), InboxError> {
+        let mut committed = self.cursor.lock().await;
+        self.client().submit_conversation(None, command).await?;
+        *committed = Some(cursor.to_owned());
+        Ok(())
+    }
+
+    /// Takes or renews the lease. Returns whether the cluster had an unexpected cursor, as after a
+    /// restore.
+    pub(crate) async fn lease(&self) -> Result<bool, ClientError> {
+        let mut committed = self.cursor.lock().await;
+        let answer = self.client().submit_conversation(None, &self.lease_command(None)).await?;
+        let Reply::Leased { cursor } = answer.reply else {
+            return Err(ClientError::Unknown { last: "unexpected reply to a lease".to_owned() });
+        };
+        let cursor = cursor.map(|cursor| cursor.as_str().to_owned());
+        let has_moved = *committed != cursor;
+        *committed = cursor;
+        Ok(has_moved)
+    }
+
+    fn lease_command(&self, cursor: Option<Label>) -> ConversationCommand {
+        ConversationCommand::Lease {
+            inbox: self.inbox.clone(),
+            holder: self.holder.clone(),
+            cursor,
+        }
+    }
+
+    pub(crate) async fn cursor(&self) -> Option<String> {
+        self.cursor.lock().await.clone()
+    }
+
+    pub(crate) fn client(&self) -> Client {
+        self.clients.borrow().clone()
+    }
+}
