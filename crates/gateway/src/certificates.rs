@@ -24,7 +24,8 @@ const RENEWAL_INTERVAL: Duration = Duration::from_secs(3_600);
 pub(crate) struct CertificateUpkeep {
     pub identity: Arc<Identity>,
     pub identity_file: PathBuf,
-    pub https: Option<TlsFiles>,
+    /// The certificates of the HTTP API and the chat. The earliest expiry is reported.
+    pub https: Vec<TlsFiles>,
     pub client: Client,
 }
 
@@ -45,7 +46,7 @@ impl CertificateUpkeep {
             }
             // While the files are unusable, the server keeps its previous certificate.
             https_expires_ms =
-                self.https.as_ref().and_then(TlsFiles::expires_ms).or(https_expires_ms);
+                self.https.iter().filter_map(TlsFiles::expires_ms).min().or(https_expires_ms);
             self.client.report_https_expiry(https_expires_ms).await;
             tokio::select! {
                 () = sleep(pause) => pause = (2 * pause).min(REPORT_INTERVAL),

@@ -37,10 +37,10 @@ pub enum GatewayError {
         /// The reason why Asterisk rejected the connector's login.
         why: String,
     },
-    /// The HTTP API cannot be served.
+    /// The HTTP API or the chat cannot be served.
     #[error("{why}")]
     Http {
-        /// The reason why the HTTP API cannot be served.
+        /// The reason why the server cannot start.
         why: String,
     },
     /// The address for metrics and probes cannot be bound.
@@ -62,6 +62,12 @@ pub enum GatewayError {
     /// Another connector has taken over the ARI application on this gateway's Asterisk PBX.
     #[error("another connector has taken over this Asterisk's ARI application")]
     Replaced,
+}
+
+impl From<ClientError> for GatewayError {
+    fn from(error: ClientError) -> Self {
+        Self::Cluster { error }
+    }
 }
 
 impl From<ConnectorError> for GatewayError {

@@ -20,8 +20,10 @@ const OBSERVATION_LIFETIME: Duration = Duration::from_secs(5);
 pub(crate) struct Health {
     pub has_http: bool,
     pub has_connector: bool,
+    pub has_chat: bool,
     pub connector: ConnectorStatus,
     is_http_listening: AtomicBool,
+    is_chat_listening: AtomicBool,
     cluster: Mutex<ClusterHealth>,
 }
 
@@ -46,8 +48,8 @@ fn is_current(observed: Option<Instant>) -> bool {
 }
 
 impl Health {
-    pub fn new(has_http: bool, has_connector: bool) -> Self {
-        Self { has_http, has_connector, ..Self::default() }
+    pub fn new(has_http: bool, has_connector: bool, has_chat: bool) -> Self {
+        Self { has_http, has_connector, has_chat, ..Self::default() }
     }
 
     pub fn cluster(&self) -> ClusterHealth {
@@ -76,15 +78,27 @@ impl Health {
         self.is_http_listening.store(true, Ordering::Relaxed);
     }
 
-    /// Returns the answer to `/readyz`. Asterisk counts only if the connector is the only service,
-    /// because a PBX outage must not take chats, e-mails and dashboards offline.
+    pub fn mark_chat_listening(&self) {
+        self.is_chat_listening.store(true, Ordering::Relaxed);
+    }
+
+    /// Returns the answer to `/readyz`. Asterisk counts only if the gateway has no HTTP listener,
+    /// because a PBX outage must not take chats, e-mails and dashboards offline. Likewise, the chat
+    /// counts only without the HTTP API. Mailboxes and bots never count.
     pub fn readiness(&self) -> Readiness {
         let cluster = self.cluster();
         if !is_current(cluster.last_response) {
             Readiness::NotReady("no node is reachable")
         } else if self.has_http && !self.is_http_listening.load(Ordering::Relaxed) {
             Readiness::NotReady("the HTTP server is not listening")
-        } else if !self.has_http && !self.connector.is_connected() {
+        } else if self.has_chat && !self.has_http && !self.is_chat_listening.load(Ordering::Relaxed)
+        {
+            Readiness::NotReady("the chat server is not listening")
+        } else if self.has_connector
+            && !self.has_http
+            && !self.has_chat
+            && !self.connector.is_connected()
+        {
             Readiness::NotReady("Asterisk is not connected")
         } else if cluster.has_quorum() {
             Readiness::Ready
@@ -106,7 +120,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn http_gateway_needs_a_node_but_neither_quorum_nor_asterisk() {
-        let health = Health::new(true, true);
+        let health = Health::new(true, true, true);
         assert_eq!(poll(&health, 0), Readiness::NotReady("the HTTP server is not listening"));
         health.mark_http_listening();
         health.record_poll(&[]);
@@ -117,8 +131,17 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
+    async fn written_channels_need_no_asterisk() {
+        assert_eq!(poll(&Health::new(false, false, false), 0), Readiness::Ready);
+        let health = Health::new(false, true, true);
+        assert_eq!(poll(&health, 0), Readiness::NotReady("the chat server is not listening"));
+        health.mark_chat_listening();
+        assert_eq!(health.readiness(), Readiness::Ready);
+    }
+
+    #[tokio::test(start_paused = true)]
     async fn connector_alone_needs_asterisk() {
-        let health = Health::new(false, true);
+        let health = Health::new(false, true, false);
         assert_eq!(poll(&health, 0), Readiness::NotReady("Asterisk is not connected"));
     }
 }

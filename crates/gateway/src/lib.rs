@@ -1,5 +1,6 @@
-//! The gateway process of a site. It runs the Asterisk connector ([`telephony`]), the HTTP API and
-//! web app ([`http_api`]), or both.
+//! The gateway process of a site. It runs any of these services: the Asterisk connector
+//! ([`telephony`]), the HTTP API and web app ([`http_api`]), the chat server ([`web_chat`]), and
+//! mailboxes and bots ([`messaging`]).
 //!
 //! | module | purpose |
 //! |---|---|
@@ -7,7 +8,7 @@
 //! | `serve` | the main loop, which restarts a failed service |
 //! | `certificates` | renewal, reloading and expiry reports of the gateway's certificates |
 //! | `health`, `metrics` | readiness and Prometheus metrics |
-//! | `island` | partition detection and island mode, decided once for both services |
+//! | `island` | partition detection and island mode, decided once for all services |
 
 mod certificates;
 mod config;
@@ -18,7 +19,7 @@ mod metrics;
 mod references;
 mod serve;
 
-pub use config::{ConfigError, DEFAULT_CONFIG_FILE, ServicesConfig};
+pub use config::{ChannelsConfig, ConfigError, DEFAULT_CONFIG_FILE, ServicesConfig};
 pub use error::GatewayError;
-pub use references::References;
-pub use serve::serve;
+pub use references::{References, RouteStatus};
+pub use serve::{load_identity, serve};

@@ -6,6 +6,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use client::Identity;
 use http_api::TlsFiles;
+use messaging::Inboxes;
 use monitoring::{Endpoint, MetricsWriter, Readiness, write_process_metrics};
 use prometheus_client::collector::Collector;
 use prometheus_client::encoding::DescriptorEncoder;
@@ -19,6 +20,8 @@ pub(crate) struct GatewayMetrics {
     pub identity: Arc<Identity>,
     pub site: String,
     pub https: Option<TlsFiles>,
+    pub chat_https: Option<TlsFiles>,
+    pub inboxes: Arc<Inboxes>,
     pub started: SystemTime,
 }
 
@@ -26,8 +29,10 @@ impl GatewayMetrics {
     /// Publishes the gateway's metrics and readiness at `endpoint`.
     pub fn publish(self, endpoint: &Endpoint) {
         let (mut registry, health) = (Registry::default(), self.health.clone());
-        if health.has_http {
+        if health.has_http || health.has_chat {
             http_api::register_metrics(&mut registry);
+        }
+        if health.has_http {
             softphone::register_metrics(&mut registry);
         }
         registry.register_collector(Box::new(self));
@@ -43,7 +48,7 @@ impl fmt::Debug for GatewayMetrics {
 
 impl Collector for GatewayMetrics {
     fn encode(&self, encoder: DescriptorEncoder<'_>) -> fmt::Result {
-        let Self { health, identity, site, https, started } = self;
+        let Self { health, identity, site, https, chat_https, inboxes, started } = self;
         let mut page = MetricsWriter(encoder);
         page.write_info(
             "quorumcall_gateway",
@@ -90,8 +95,10 @@ impl Collector for GatewayMetrics {
             "quorumcall_gateway_certificate_expiry_timestamp_seconds",
             "Expiry time of a certificate, in seconds since the Unix epoch.",
             |out| {
-                let https = https.as_ref().and_then(TlsFiles::expires_ms);
-                for (kind, expires_ms) in [("client", identity.expires_ms()), ("https", https)] {
+                let [https, chat] = [https, chat_https].map(|files| files.as_ref()?.expires_ms());
+                for (kind, expires_ms) in
+                    [("client", identity.expires_ms()), ("https", https), ("chat", chat)]
+                {
                     if let Some(expires_ms) = expires_ms {
                         out.put([("kind", kind)], expires_ms / 1_000)?;
                     }
@@ -99,6 +106,7 @@ impl Collector for GatewayMetrics {
                 Ok(())
             },
         )?;
+        inboxes.write_metrics(&mut page)?;
         let started = started.duration_since(UNIX_EPOCH).unwrap_or_default();
         write_process_metrics(&mut page, started.as_millis() as u64)
     }

@@ -4,8 +4,10 @@ use std::collections::BTreeSet;
 use std::future::pending;
 use std::time::Duration;
 
+use acd::ids::QueueId;
 use client::{Client, ClientError, Identity};
 use proto::api::v1 as api;
+use proto::stored::v1::Channel;
 use tokio::time::sleep;
 use upstream::discovery::CALL_TIMEOUT;
 
@@ -24,12 +26,43 @@ pub struct References {
     pub sites: BTreeSet<String>,
     /// The queue ids used as values in the `[queues]` section of `gateway.toml`.
     pub queues: BTreeSet<String>,
+    /// The queues of the chat, mailboxes and bots, each with the channel that it must accept.
+    pub routes: BTreeSet<(QueueId, Channel)>,
     /// The names of the sections in `gateway.toml` that are ignored because `[asterisk]` is not
     /// configured.
     pub unused_tables: Vec<&'static str>,
 }
 
+/// Whether an inbox's queue can take its conversations.
+pub struct RouteStatus {
+    /// The queue in `gateway.toml`.
+    pub queue: QueueId,
+    /// The inbox's channel, as written in `centre.toml`.
+    pub channel: String,
+    /// Whether the queue exists and accepts the channel.
+    pub is_accepted: bool,
+}
+
 impl References {
+    /// Looks up the queues of the chat, mailboxes and bots in the cluster.
+    pub async fn check_routes(&self, client: &Client) -> Result<Vec<RouteStatus>, ClientError> {
+        if self.routes.is_empty() {
+            return Ok(Vec::new());
+        }
+        let listed = client.ask(api::ListQueuesRequest { linearizable: true, queue: None }).await?;
+        let configs: Vec<_> = listed.queues.into_iter().filter_map(|queue| queue.config).collect();
+        let status = |(queue, channel): &(QueueId, Channel)| {
+            let config = configs.iter().find(|config| config.id == queue.as_str());
+            RouteStatus {
+                queue: queue.clone(),
+                channel: upstream::contact::channel(*channel),
+                is_accepted: config
+                    .is_some_and(|config| config.channels().any(|it| it == *channel)),
+            }
+        };
+        Ok(self.routes.iter().map(status).collect())
+    }
+
     /// Checks that the sites and queues in `gateway.toml` exist in the cluster. Also warns of
     /// settings that have no effect. Returns only if the gateway's own site does not exist.
     ///
@@ -86,6 +119,15 @@ impl References {
                 tracing::warn!(
                     queue,
                     "gateway.toml: the cluster has no such queue; transfers to it will fail"
+                );
+            }
+        }
+        for RouteStatus { queue, channel, is_accepted } in self.check_routes(&client).await? {
+            if !is_accepted {
+                tracing::warn!(
+                    %queue,
+                    channel,
+                    "gateway.toml: the queue does not exist or does not accept this channel"
                 );
             }
         }

@@ -1,23 +1,26 @@
-//! The gateway's main loop, which runs the Asterisk connector, the HTTP server, or both.
+//! The gateway's main loop, which runs the Asterisk connector, the HTTP server, the chat server
+//! and the inboxes, as configured.
 //!
-//! A failure of one service does not stop the other. The exception is a replaced connector, which
+//! A failure of one service does not stop the others. The exception is a replaced connector, which
 //! stops the gateway so that the loss of telephony is noticed.
 
 use std::env;
 use std::future::{Future, pending};
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 use client::{Client, Identity};
 use http_api::{HelpPageFn, HttpConfig, HttpServer};
+use messaging::Inboxes;
 use monitoring::Endpoint;
 use telephony::{Connector, ConnectorConfig};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 use upstream::side::SharedSide;
+use web_chat::{ChatConfig, ChatServer};
 
 use crate::certificates::CertificateUpkeep;
 use crate::health::Health;
@@ -25,15 +28,14 @@ use crate::island::IslandMonitor;
 use crate::metrics::GatewayMetrics;
 use crate::{GatewayError, ServicesConfig};
 
-/// The delay before the gateway restarts a failed service (the Asterisk connector or the HTTP
-/// server).
+/// The delay before the gateway restarts a failed service.
 const RESTART_DELAY: Duration = Duration::from_secs(10);
 /// The environment variable in which systemd passes the service's `StateDirectory=`. The gateway
 /// keeps its state there, since its files in `/etc` are read-only.
 const STATE_DIR_VARIABLE: &str = "STATE_DIRECTORY";
 
-/// Runs the gateway's services until `stop` completes. The services are the Asterisk connector and
-/// the HTTP server. If both are configured, a failed service is restarted.
+/// Runs the gateway's services until `stop` completes. If several are configured, a failed
+/// service is restarted.
 ///
 /// # Errors
 ///
@@ -50,6 +52,7 @@ pub async fn serve(
         site,
         connector,
         http,
+        channels,
         metrics,
         references,
     } = served;
@@ -57,27 +60,22 @@ pub async fn serve(
     if let Some(numbers) = numbers.or(http.as_ref().map(|http| &http.numbers)).cloned() {
         tokio::task::spawn_blocking(move || numbers.warn_of_unknown_countries());
     }
-    let health = Arc::new(Health::new(http.is_some(), connector.is_some()));
+    let (inboxes, has_inboxes) = (Arc::new(channels.inboxes()), channels.has_inboxes());
+    let chat = channels.chat;
+    let health = Arc::new(Health::new(http.is_some(), connector.is_some(), chat.is_some()));
+    let chat_https = chat.as_ref().and_then(|chat| chat.tls.clone());
     let https = http.as_ref().and_then(|http| http.tls.clone());
     let serves = async {
         let (started, endpoint) = (SystemTime::now(), bind_metrics(metrics).await?);
         let hangup =
             signal(SignalKind::hangup()).map_err(|error| GatewayError::Signal { error })?;
-        let identity = Identity::load(&identity_file);
-        let mut identity = identity.map_err(|error| GatewayError::Identity { error })?;
-        if let Some(dir) = env::var_os(STATE_DIR_VARIABLE) {
-            identity = identity.remembering_in(Path::new(&dir));
-        }
-        if let Some(source) = source {
-            identity = identity.from_address(source);
-        }
-        identity.load_renewal();
-        identity.check_expiry().map_err(|error| GatewayError::CertificateExpired { error })?;
-        let identity = Arc::new(identity);
+        let identity = Arc::new(load_identity(&identity_file, source)?);
         let site = site.as_str();
         if let Some(endpoint) = &endpoint {
             let (health, identity, https) = (health.clone(), identity.clone(), https.clone());
-            GatewayMetrics { health, identity, site: site.to_owned(), https, started }
+            let (site, chat_https, inboxes) =
+                (site.to_owned(), chat_https.clone(), inboxes.clone());
+            GatewayMetrics { health, identity, site, https, chat_https, inboxes, started }
                 .publish(endpoint);
         }
         let (monitor, sides) = IslandMonitor::start(identity.clone(), site, health.clone()).await?;
@@ -88,23 +86,24 @@ pub async fn serve(
         let upkeep = CertificateUpkeep {
             identity: identity.clone(),
             identity_file,
-            https,
-            client: client.map_err(|error| GatewayError::Cluster { error })?,
+            https: https.into_iter().chain(chat_https).collect(),
+            client: client?,
         };
         tasks.spawn(upkeep.run(hangup));
         let connect = |config| run_connector(config, &identity, &sides, &health);
-        let answer = |http| run_http(http, &identity, site, &sides, &health, help_page);
+        let answer = |http| run_http(http, &identity, site, &sides, &health, &inboxes, help_page);
+        let serve_chat = |chat| run_chat(chat, &identity, site, &health);
+        let run_inboxes = |()| async { Ok(inboxes.run(&identity, site).await?) };
+        let configured = [connector.is_some(), http.is_some(), chat.is_some(), has_inboxes];
+        let is_alone = configured.into_iter().filter(|is_set| *is_set).count() == 1;
         let services = async {
-            match (connector, http) {
-                (Some(connector), Some(http)) => {
-                    let telephone = supervise_service("telephony", || connect(connector.clone()));
-                    let http_service = supervise_service("HTTP", || answer(http.clone()));
-                    tokio::try_join!(telephone, http_service).map(|_| ())
-                }
-                (Some(connector), None) => connect(connector).await,
-                (None, Some(http)) => answer(http).await,
-                (None, None) => pending().await,
-            }
+            tokio::try_join!(
+                run_service("telephony", connector, is_alone, connect),
+                run_service("HTTP", http, is_alone, answer),
+                run_service("chat", chat, is_alone, serve_chat),
+                run_service("inboxes", has_inboxes.then_some(()), is_alone, run_inboxes),
+            )
+            .map(drop)
         };
         tokio::select! {
             ended = services => ended,
@@ -115,6 +114,39 @@ pub async fn serve(
         ended = serves => ended,
         () = stop => Ok(()),
     }
+}
+
+/// Loads the gateway's identity and its latest renewal. `source` is the local address of its
+/// connections to nodes.
+///
+/// # Errors
+///
+/// Fails if the file is unusable or the certificate has expired.
+pub fn load_identity(file: &Path, source: Option<IpAddr>) -> Result<Identity, GatewayError> {
+    let identity = Identity::load(file);
+    let mut identity = identity.map_err(|error| GatewayError::Identity { error })?;
+    if let Some(dir) = env::var_os(STATE_DIR_VARIABLE) {
+        identity = identity.remembering_in(Path::new(&dir));
+    }
+    if let Some(source) = source {
+        identity = identity.from_address(source);
+    }
+    identity.load_renewal();
+    identity.check_expiry().map_err(|error| GatewayError::CertificateExpired { error })?;
+    Ok(identity)
+}
+
+/// Runs a service if it has a configuration. A gateway's only service is not restarted.
+async fn run_service<C: Clone, F: Future<Output = Result<(), GatewayError>>>(
+    service_name: &str,
+    config: Option<C>,
+    is_alone: bool,
+    start: impl Fn(C) -> F,
+) -> Result<(), GatewayError> {
+    let Some(config) = config else { return Ok(()) };
+    // The services' futures are too large for the stack.
+    let start = || Box::pin(start(config.clone()));
+    if is_alone { start().await } else { supervise_service(service_name, start).await }
 }
 
 /// Runs the gateway service that `start` creates, and restarts it whenever it fails.
@@ -163,6 +195,7 @@ async fn run_http(
     site: &str,
     sides: &SharedSide,
     health: &Arc<Health>,
+    inboxes: &Arc<Inboxes>,
     explain: HelpPageFn,
 ) -> Result<(), GatewayError> {
     let (side, placement) = (sides.current.clone(), sides.placement.clone());
@@ -170,7 +203,20 @@ async fn run_http(
         HttpServer::start(config, identity.clone(), site, side, placement, explain).await?;
     health.mark_http_listening();
     let health = health.clone();
+    let server = server.with_originals(inboxes.clone());
     server.with_readiness(move || health.readiness()).run(pending()).await;
+    Ok(())
+}
+
+async fn run_chat(
+    config: ChatConfig,
+    identity: &Arc<Identity>,
+    site: &str,
+    health: &Health,
+) -> Result<(), GatewayError> {
+    let server = ChatServer::start(config, identity.clone(), site).await?;
+    health.mark_chat_listening();
+    server.run(pending()).await;
     Ok(())
 }
 

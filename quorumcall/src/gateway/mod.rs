@@ -33,10 +33,11 @@ pub enum GatewayVerb {
     /// Inspects the running Asterisk and shows a plan. Writes only its own files and `#include`
     /// lines, and does not contact a cluster. Later runs default to the options of earlier ones.
     Setup(Box<SetupArgs>),
-    /// Diagnose the connection to Asterisk and the softphone's media path
+    /// Diagnose Asterisk, the softphone, web chat, mailboxes and bots
     ///
     /// Checks ARI, SRTP, the softphone's PJSIP endpoint, the SIP listener, the media address, and
-    /// each STUN and TURN server. Run it on the host of a running gateway; calls are not affected.
+    /// each STUN and TURN server. Signs in to each mailbox and bot, and checks their queues.
+    /// Run it on the host of a running gateway; calls are not affected.
     Check {
         /// Configuration file
         #[arg(long, value_name = "FILE", env = "QUORUMCALL_GATEWAY_CONFIG", default_value = DEFAULT_CONFIG_FILE)]

@@ -1,9 +1,11 @@
 //! `gateway.toml`: the configuration of a site's gateway.
 
+mod channels;
 mod transfer_keys;
 
 use std::collections::BTreeMap;
 use std::io;
+use std::mem::take;
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -13,14 +15,18 @@ use acd::rejection::Rejection;
 use acd::text::Label;
 use http_api::{HttpConfig, HttpToml, RawPagesConfig};
 use i18n::{Language, refusal};
+use mail::MailboxToml;
+use messaging::TelegramToml;
 use serde::Deserialize;
 use settings::{Overlay, OverlayError};
 use softphone::SoftphoneToml;
 use telephony::{AriLogin, ConnectorConfig, PhoneRoutes, RecordingsConfig, WaitingConfig};
 use upstream::numbers::{NumberPlan, is_keypad_number};
 use upstream::outbound::Secret;
+use web_chat::ChatToml;
 
 use crate::references::References;
+pub use channels::ChannelsConfig;
 use transfer_keys::TransfersToml;
 
 /// The default configuration file, which is optional if the environment has settings.
@@ -30,7 +36,8 @@ const VARIABLE_PREFIX: &str = "QUORUMCALL_GATEWAY";
 /// The maximum size in bytes of `gateway.toml`, and of each password file that it refers to.
 const FILE_BYTES_MAX: u64 = 1 << 20;
 
-/// The services of a site's gateway: an Asterisk connector, the HTTP API, or both.
+/// The services of a site's gateway: any of an Asterisk connector, the HTTP API and written
+/// channels.
 #[derive(Clone)]
 pub struct ServicesConfig {
     /// The path of the identity file that authenticates the gateway to the cluster. Its principal
@@ -45,6 +52,8 @@ pub struct ServicesConfig {
     pub connector: Option<ConnectorConfig>,
     /// The HTTP API's configuration, or `None` if it is disabled.
     pub http: Option<HttpConfig>,
+    /// The chat widget, mailboxes and bots.
+    pub channels: ChannelsConfig,
     /// The plain-HTTP address for metrics and probes, or `None` if it is disabled.
     pub metrics: Option<SocketAddr>,
     /// The sites and queues named in `gateway.toml`. The gateway checks that they exist in the
@@ -91,6 +100,11 @@ struct GatewayToml {
     http: Option<HttpToml>,
     pages: Option<RawPagesConfig>,
     softphone: Option<SoftphoneToml>,
+    chat: Option<ChatToml>,
+    #[serde(default)]
+    mailbox: Vec<MailboxToml>,
+    #[serde(default)]
+    telegram: Vec<TelegramToml>,
     #[serde(default)]
     numbers: NumberPlan,
     #[serde(default)]
@@ -274,7 +288,10 @@ impl ServicesConfig {
         let site = SiteId::new(&written.site);
         let site = site.map_err(|error| invalid(describe_rejection("site", &error)))?;
         written.numbers.validate_plan().map_err(invalid)?;
-        let references = written.references().map_err(invalid)?;
+        let (mailboxes, bots) = (take(&mut written.mailbox), take(&mut written.telegram));
+        let channels = ChannelsConfig::validate(written.chat.take(), mailboxes, bots, dir);
+        let channels = channels.map_err(invalid)?;
+        let references = written.references(&channels).map_err(invalid)?;
         let pages = written.pages.take();
         if pages.is_some() && written.http.is_none() {
             return Err(invalid(
@@ -293,6 +310,11 @@ impl ServicesConfig {
         let softphone = softphone.transpose()?;
         let http = written.http.take().map(|http| http.validate_http(pages, dir));
         let http = http.transpose().map_err(invalid)?;
+        if let (Some(http), Some(chat)) = (&http, &channels.chat)
+            && http.listen == chat.listen
+        {
+            return Err(invalid("`chat.listen` must differ from `http.listen`".to_owned()));
+        }
         let lookup_secret = written.lookups.secret.take().map(|text| {
             let what = "`lookups.secret` must be whsec_ followed by 24 to 64 bytes in base64";
             Secret::new(&text).ok_or_else(|| invalid(what.to_owned()))
@@ -306,9 +328,9 @@ impl ServicesConfig {
         });
         let (identity, source) = (dir.join(&written.identity), written.source);
         let connector = match written.asterisk.take() {
-            None if http.is_none() => {
-                let what =
-                    "at least one of [asterisk] (telephony) and [http] (HTTP API) is required";
+            None if http.is_none() && channels.is_empty() => {
+                let what = "at least one of [asterisk] (telephony), [http] (HTTP API), [chat], \
+                            [[mailbox]] and [[telegram]] is required";
                 return Err(invalid(what.to_owned()));
             }
             None => None,
@@ -342,7 +364,7 @@ impl ServicesConfig {
                 })
             }
         };
-        Ok(Self { identity, source, site, connector, http, metrics, references })
+        Ok(Self { identity, source, site, connector, http, channels, metrics, references })
     }
 }
 
@@ -357,8 +379,10 @@ fn read(path: &Path) -> Result<String, ConfigError> {
 fn format_parse_error(text: &str, error: &toml::de::Error) -> String {
     let Some(span) = error.span() else { return error.message().to_owned() };
     let line = text.get(..span.start).unwrap_or(text).matches('\n').count();
-    let is_secret = |line: &str| line.contains("password") || line.contains("secret");
-    let is_secret = text.lines().nth(line).is_some_and(is_secret);
+    let is_secret = |line: &str| ["password", "secret", "token"].iter().any(|it| line.contains(it));
+    // The message about an unknown key quotes no value.
+    let is_secret = text.lines().nth(line).is_some_and(is_secret)
+        && !error.message().starts_with("unknown field");
     let message = i18n::reword_parser_error(error.message());
     let what = if is_secret { "expected a quoted string" } else { &message };
     format!("line {}: {what}", line + 1)
@@ -377,7 +401,7 @@ fn first_line(text: &str) -> &str {
 impl GatewayToml {
     /// Returns the sites and queues named in `gateway.toml`, so that they can be checked against
     /// the cluster. Fails if an id or a DTMF code in the file is malformed.
-    fn references(&self) -> Result<References, String> {
+    fn references(&self, channels: &ChannelsConfig) -> Result<References, String> {
         let numbers = self.numbers.sites.keys().map(|site| ("numbers", site));
         let sites = numbers.chain(self.phones.sites.keys().map(|site| ("phones", site)));
         for (table, site) in sites.clone() {
@@ -411,6 +435,7 @@ impl GatewayToml {
         Ok(References {
             sites: sites.map(|(_, site)| site.clone()).collect(),
             queues: self.queues.values().cloned().collect(),
+            routes: channels.routes(),
             unused_tables: unused.map(|(table, _)| table).collect(),
         })
     }

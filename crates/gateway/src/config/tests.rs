@@ -230,3 +230,37 @@ fn sample_mentions_every_accepted_key() {
         }
     }
 }
+
+#[test]
+fn written_channels_run_alone_and_are_validated() {
+    let sample = include_str!("../../../../deploy/channels.toml");
+    let dir = tempfile::tempdir().expect("a directory");
+    let write = |name: &str, text: &str| fs::write(dir.path().join(name), text).expect("a file");
+    write("support.password", "hunter2\n");
+    write("telegram.token", "1:hunter2\r\n");
+    let load = |text: &str| {
+        write("gateway.toml", text);
+        ServicesConfig::load(&dir.path().join("gateway.toml")).map_err(|error| error.to_string())
+    };
+    let config = load(sample).expect("a configuration");
+    assert!(config.http.is_none() && config.channels.chat.is_some());
+    assert_eq!(config.references.routes.len(), 3);
+    for (old, new, expected) in [
+        ("name = \"telegram\"", "name = \"support\"", "already named support"),
+        ("name = \"support\"", "name = \"web\"", "already named web"),
+        ("mailbox = \"support\"", "mailbox = \"telegram\"", "not a bot"),
+        (
+            "[metrics]",
+            "[http]\nlisten = '0.0.0.0:8444'\ncertificate = 'c'\nkey = 'k'\n[metrics]",
+            "must differ",
+        ),
+        ("telegram.token", "support.password", "only the token"),
+        ("telegram.token", "1:hunter2", "must name a file"),
+        ("greeting", "token = '1:hunter2'\ngreeting", "unknown field `token`"),
+        ("greeting", "api_url = 'http://bots.example'\ngreeting", "https://"),
+        ("Hello! How can we help?", " ", "1 to 4096 characters"),
+    ] {
+        let error = load(&sample.replace(old, new)).err().expect(new);
+        assert!(error.contains(expected) && !error.contains("hunter2"), "{error}");
+    }
+}

@@ -1,6 +1,7 @@
-//! `quorumcall gateway check`: diagnoses the connection to Asterisk and the softphone's media path.
+//! `quorumcall gateway check`: diagnoses Asterisk, the softphone and the written channels.
 
 mod asterisk;
+mod channels;
 mod network;
 
 use cli::text::sanitise;
@@ -91,5 +92,8 @@ async fn check_all(config: &ServicesConfig) -> Vec<Finding> {
         Some(softphone) => network::check(softphone).await,
         None => skipped("softphone"),
     });
+    if !config.channels.is_empty() {
+        findings.extend(channels::check(config).await);
+    }
     findings
 }
