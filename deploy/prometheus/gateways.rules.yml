@@ -123,6 +123,7 @@ groups:
         expr: >-
           quorumcall_gateway_http_streams{route="/v1/events"} > 0.8 * 200
           or quorumcall_gateway_http_streams{route=~"/seat/(events|softphone)"} > 0.8 * 4000
+          or quorumcall_gateway_http_streams{route="/chat/events"} > 0.8 * 2000
         for: 10m
         labels: { severity: ticket }
         annotations:
@@ -151,6 +152,30 @@ groups:
         annotations:
           summary: "Gateway {{ $labels.instance }} has a certificate that expires within 7 days"
           description: >-
-            For the kind `https`, replace the certificate files. For `client`, the log shows why
-            renewal fails.
+            For the kinds `https` and `chat`, replace the certificate files. For `client`, the log
+            shows why renewal fails.
+          runbook: docs/gateway-metrics.md#alerts
+
+      - alert: QuorumcallGatewayInboxDown
+        expr: >-
+          max by (job, inbox) (quorumcall_gateway_inbox_up) == 0
+          or sum by (job, inbox) (rate(quorumcall_gateway_inbox_read_failures_total[2m])) > 0.1
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: "No gateway can read the inbox {{ $labels.inbox }}"
+          description: >-
+            Run `quorumcall gateway check`, and search the log for `inbox read failed`. Telegram
+            discards unread messages after 24 hours.
+          runbook: docs/gateway-metrics.md#alerts
+
+      - alert: QuorumcallGatewayRepliesDelayed
+        expr: >-
+          sum by (job, inbox) (rate(quorumcall_gateway_inbox_deliveries_total{result="deferred"}[12m])) > 0
+        for: 20m
+        labels: { severity: ticket }
+        annotations:
+          summary: "Replies of the inbox {{ $labels.inbox }} are delayed"
+          description: >-
+            Search the log for `reply delivery deferred`. Replies are retried for 24 hours.
           runbook: docs/gateway-metrics.md#alerts

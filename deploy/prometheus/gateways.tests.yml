@@ -168,3 +168,41 @@ tests:
         eval_time: 45m
         exp_samples:
           - { labels: '{alertname="QuorumcallGatewayCertificateExpiring",alertstate="firing"}', value: 1 }
+
+  - name: no gateway reads an inbox
+    interval: 1m
+    input_series:
+      - { series: 'up{job="quorumcall",instance="kyiv-1"}', values: "1x60" }
+      - { series: 'quorumcall_gateway_inbox_up{job="quorumcall-gateway",instance="kyiv",inbox="bot"}', values: "1x9 0x50" }
+      - { series: 'quorumcall_gateway_inbox_up{job="quorumcall-gateway",instance="lviv",inbox="bot"}', values: "0x60" }
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m }
+      - expr: 'count by (alertname, alertstate) (ALERTS)'
+        eval_time: 45m
+        exp_samples:
+          - { labels: '{alertname="QuorumcallGatewayInboxDown",alertstate="firing"}', value: 1 }
+
+  - name: another program competes for a bot
+    interval: 1m
+    input_series:
+      - { series: 'up{job="quorumcall",instance="kyiv-1"}', values: "1x60" }
+      - { series: 'quorumcall_gateway_inbox_up{job="quorumcall-gateway",instance="kyiv",inbox="bot"}', values: "1x60" }
+      - { series: 'quorumcall_gateway_inbox_read_failures_total{job="quorumcall-gateway",instance="kyiv",inbox="bot"}', values: "0x9 20+20x50" }
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m }
+      - expr: 'count by (alertname, alertstate) (ALERTS)'
+        eval_time: 45m
+        exp_samples:
+          - { labels: '{alertname="QuorumcallGatewayInboxDown",alertstate="firing"}', value: 1 }
+
+  - name: a gateway keeps retrying replies
+    interval: 1m
+    input_series:
+      - { series: 'up{job="quorumcall",instance="kyiv-1"}', values: "1x60" }
+      - { series: 'quorumcall_gateway_inbox_deliveries_total{job="quorumcall-gateway",instance="kyiv",inbox="bot",result="deferred"}', values: "0x9 1+1x50" }
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m }
+      - expr: 'count by (alertname, alertstate) (ALERTS)'
+        eval_time: 45m
+        exp_samples:
+          - { labels: '{alertname="QuorumcallGatewayRepliesDelayed",alertstate="firing"}', value: 1 }

@@ -33,6 +33,14 @@ EVERYTHING: Json = REQUIRED | {
         "trustedProxies": ["192.0.2.0/24"],
         "service": SERVICE,
         "ingress": {"enabled": True, "className": "traefik", "tlsSecret": "tls", "annotations": {"a": "b"}},
+        "chat": {
+            "enabled": True,
+            "queue": "chat",
+            "origins": ["https://shop.example"],
+            "otherUrls": ["https://lviv.chat.example"],
+            "tlsSecret": "chat-tls",
+            "service": SERVICE,
+        },
         "extraSecrets": ["oidc"],
         **POD_OPTIONS,
     },
@@ -75,6 +83,7 @@ class ChartTest(unittest.TestCase):
             ("gateway.enabled=true", "set gateway.tlsSecret"),
             ("gateway.enabled=true,gateway.tlsSecret=tls,gateway.ingress.enabled=true", "needs gateway.url"),
             ("gateway.enabled=true,gateway.tlsSecret=tls,gateway.url=https://a.example,gateway.replicas=2", "sessions"),
+            ("gateway.enabled=true,gateway.tlsSecret=tls,gateway.chat.enabled=true", "gateway.chat needs"),
             ("backup.enabled=true", "set backup.url"),
         ]:
             with self.subTest(settings):

@@ -95,6 +95,21 @@ gateway:
     className: ""
     annotations: {}
     tlsSecret: ""
+  # The chat widget's public server, behind the Service RELEASE-chat.
+  chat:
+    enabled: false
+    queue: ""
+    # The web sites that embed the widget, and the other sites' chat URLs.
+    origins: []
+    otherUrls: []
+    # Set at least one, as for the gateway.
+    tlsSecret: ""
+    trustedProxies: []
+    service:
+      type: ClusterIP
+      annotations: {}
+      loadBalancerClass: ""
+      loadBalancerSourceRanges: []
   # QUORUMCALL_GATEWAY__SECTION__KEY sets any key of gateway.toml.
   env: []
   # Further Secrets, each mounted at /etc/quorumcall/extra/NAME.

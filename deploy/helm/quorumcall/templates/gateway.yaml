@@ -6,6 +6,7 @@
 {{- if and $gateway.url (gt (int $gateway.replicas) 1) }}
 {{- fail "gateway.url needs gateway.replicas=1, because web sessions cannot be load-balanced" }}
 {{- end }}
+{{- $chat := $gateway.chat }}
 {{- $component := list . "gateway" }}
 apiVersion: apps/v1
 kind: Deployment
@@ -61,12 +62,33 @@ spec:
             - name: QUORUMCALL_GATEWAY__PAGES__OTHERS
               value: {{ without $gateway.otherUrls $gateway.url | toJson | quote }}
             {{- end }}
+            {{- if $chat.enabled }}
+            - name: QUORUMCALL_GATEWAY__CHAT__LISTEN
+              value: 0.0.0.0:8444
+            - name: QUORUMCALL_GATEWAY__CHAT__QUEUE
+              value: {{ quote $chat.queue }}
+            - name: QUORUMCALL_GATEWAY__CHAT__ORIGINS
+              value: {{ toJson $chat.origins | quote }}
+            - name: QUORUMCALL_GATEWAY__CHAT__OTHERS
+              value: {{ toJson $chat.otherUrls | quote }}
+            - name: QUORUMCALL_GATEWAY__CHAT__TRUSTED_PROXIES
+              value: {{ toJson $chat.trustedProxies | quote }}
+            {{- if $chat.tlsSecret }}
+            - name: QUORUMCALL_GATEWAY__CHAT__CERTIFICATE
+              value: /etc/quorumcall/chat-tls/tls.crt
+            - name: QUORUMCALL_GATEWAY__CHAT__KEY
+              value: /etc/quorumcall/chat-tls/tls.key
+            {{- end }}
+            {{- end }}
             {{- include "quorumcall.logEnv" . | nindent 12 }}
             {{- with $gateway.env }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
           ports:
             - {name: web, containerPort: 8443}
+            {{- if $chat.enabled }}
+            - {name: chat, containerPort: 8444}
+            {{- end }}
             - {name: metrics, containerPort: 9465}
           {{- include "quorumcall.probes" . | nindent 10 }}
           # The gateway exits immediately on SIGTERM, so load balancers must remove it first.
@@ -80,6 +102,9 @@ spec:
             {{- if $gateway.tlsSecret }}
             - {name: tls, mountPath: /etc/quorumcall/tls, readOnly: true}
             {{- end }}
+            {{- if and $chat.enabled $chat.tlsSecret }}
+            - {name: chat-tls, mountPath: /etc/quorumcall/chat-tls, readOnly: true}
+            {{- end }}
             {{- range $index, $name := $gateway.extraSecrets }}
             - {name: extra-{{ $index }}, mountPath: /etc/quorumcall/extra/{{ $name }}, readOnly: true}
             {{- end }}
@@ -92,6 +117,10 @@ spec:
           emptyDir: {}
         - name: tmp
           emptyDir: {}
+        {{- if and $chat.enabled $chat.tlsSecret }}
+        - name: chat-tls
+          secret: {secretName: {{ quote $chat.tlsSecret }}, defaultMode: 0440}
+        {{- end }}
         {{- with $gateway.tlsSecret }}
         - name: tls
           secret: {secretName: {{ quote . }}, defaultMode: 0440}
