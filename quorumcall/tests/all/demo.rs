@@ -267,7 +267,9 @@ fn generated_history_is_labelled_reported_and_planned() {
     let hour = part.last().expect("the last hour");
     let same_hour = day.iter().find(|row| row["from_ms"] == hour["from_ms"]).expect("that hour");
     assert_eq!(hour["before"]["contacts"], same_hour["before"]["contacts"]);
-    web_app::demo::browse_history(&directory, web_app_address(&printed));
+    let (_, rest) = printed.split_once("Chat as a customer: ").expect("a link");
+    let sample_page = rest.lines().next().expect("a URL");
+    web_app::demo::browse_history(&directory, web_app_address(&printed), sample_page);
 
     kill_process(Pid::from_child(&demo), Signal::INT).expect("the process is running");
     stderr.read_to_string(&mut printed).expect("UTF-8");

@@ -6,6 +6,7 @@ use super::axe::assert_accessible;
 use super::browser::Browser;
 use super::page::Page;
 pub use super::page::screenshots_enabled;
+use crate::messaging::chat::widget::{Widget, reply};
 
 /// Answers a call in the demo's web app and checks the wallboard. `address` is the URL that the
 /// demo prints, without `http://`. Browser files are stored in `dir`.
@@ -16,9 +17,10 @@ pub fn take_a_call(dir: &Path, address: &str) {
     agent.open_tab(&format!("http://{address}/wall")).wait_for_all(&["Support", "On contact"]);
 }
 
-/// Checks that the reports show the generated history and label it, and takes the manual's
-/// screenshots if they are enabled. The parameters are those of [`take_a_call`].
-pub fn browse_history(dir: &Path, address: &str) {
+/// Checks that the reports show the generated history and label it, then takes the manual's
+/// screenshots if they are enabled, or else answers a chat from the URL `sample_page`. The other
+/// parameters are those of [`take_a_call`].
+pub fn browse_history(dir: &Path, address: &str, sample_page: &str) {
     let browser = Browser::start(&dir.join("browser"), "UTC");
     let agent = Page::open(&browser, &format!("http://{address}"));
     agent.find("button", "Go available");
@@ -58,7 +60,21 @@ pub fn browse_history(dir: &Path, address: &str) {
         agent.wait_for_all(&["Saved"]);
         agent.screenshot("agent");
         open("wall", &["Support", "On contact"]);
+    } else {
+        answer_chat(&agent, &Widget(Page::open(&browser, sample_page)));
     }
+}
+
+/// Checks that a visitor's chat is offered to the user ahead of the simulated callers.
+fn answer_chat(agent: &Page<'_>, visitor: &Widget<'_>) {
+    visitor.activate("Open chat");
+    visitor.send("Where is my order?");
+    visitor.wait_for_text("You are number 1 in the queue");
+    agent.click("button", "Go available");
+    agent.click("button", "Answer");
+    agent.wait_for_all(&["Where is my order?"]);
+    reply(agent, "On its way.");
+    assert_eq!(visitor.transcript(2), ["Where is my order?", "On its way."]);
 }
 
 /// Waits for `texts`. A busy machine can make requests time out, so this selects any Retry button.

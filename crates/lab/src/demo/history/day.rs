@@ -256,7 +256,7 @@ impl Simulation {
             // sample's statistics are replaced by modelled ones.
             Record::Audit(_) | Record::Tally(_) => false,
             Record::Agent(state) => state.began < state.ended,
-            Record::Contact(_) | Record::Amendment(_) => true,
+            Record::Contact(_) | Record::Amendment(_) | Record::Message(_) => true,
         });
         let now = self.now;
         self.records.extend(records.map(|record| (now, record)));

@@ -22,6 +22,8 @@ pub const NODES: [usize; 3] = [2, 2, 1];
 pub const DESKTOPS: &str = "desktops";
 /// The one unsimulated agent, played by the user in the agent workspace.
 pub const USER_AGENT_ID: &str = "you";
+/// The queue of the sample page's chats, as in `centre.toml`.
+pub const WIDGET_QUEUE: &str = "website";
 
 /// Time without a quorum before a site enters island mode.
 const ISLAND_DELAY: Millis = Millis::seconds(10);
@@ -215,10 +217,10 @@ mod tests {
         let now = LogTime(1_800_000_000_000);
         let file = centre(AGENTS_MAX, now, false).expect("a centre");
         let commands = file.to_commands(now).expect("commands");
-        assert_eq!(commands.len(), 3 + 2 + 1 + 4 + 61 + 8 + 7 + 1);
+        assert_eq!(commands.len(), 3 + 2 + 1 + 5 + 61 + 8 + 7 + 1);
         let mut kinds: BTreeMap<&str, BTreeSet<Vec<&str>>> = BTreeMap::new();
         let mut skilled: BTreeSet<(&str, &str)> = BTreeSet::new();
-        for agent in &file.agents {
+        for agent in file.agents.iter().filter(|agent| agent.id.0.as_str() != USER_AGENT_ID) {
             let site = agent.home_site.0.as_str();
             let queues = agent.queues.keys().map(|queue| queue.0.as_str()).collect();
             kinds.entry(site).or_default().insert(queues);

@@ -1,4 +1,4 @@
-//! Serves the agent workspace and wallboard to the demo's user, who acts as agent `you`.
+//! Serves the web app to the demo's user, who acts as agent `you`, and the chat's sample page.
 //!
 //! ```text
 //!  browser ── address shown in the console ──▶ [proxy] ── signs in as `you`
@@ -25,7 +25,7 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
 use self::sign_in_proxy::SignInProxy;
-use super::scenario::plan::{SITES, USER_AGENT_ID};
+use super::scenario::plan::{SITES, USER_AGENT_ID, WIDGET_QUEUE};
 use super::telephony::Pbx;
 use crate::local::Port;
 use crate::local::guard::GuardedChild;
@@ -47,6 +47,7 @@ struct WebAppHandles {
     _proxy: JoinSet<()>,
     _gateway: GuardedChild,
     _port: Port,
+    chat: Port,
 }
 
 impl WebApp {
@@ -67,6 +68,7 @@ impl WebApp {
                 let wall = format!("{address}/wall");
                 let mut status_lines = vec![
                     tr!("demo-web-app-link", address),
+                    tr!("demo-chat-link", address = format!("http://{}", serving.chat.address)),
                     tr!("demo-admin-link", address = format!("{address}/admin")),
                     tr!("demo-wallboard-link", address = wall),
                 ];
@@ -96,11 +98,12 @@ async fn serve(
     pbx: Option<&Pbx>,
 ) -> io::Result<(String, Vec<String>, WebAppHandles)> {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?;
-    let port = Port::reserve()?;
+    let (port, chat) = (Port::reserve()?, Port::reserve()?);
     let gateway = port.address;
     let proxy = SignInProxy::new(listener.local_addr()?, gateway, &invite(client, now).await?);
     let log = dir.join("pages.log");
     let mut text = config(&std::path::absolute(identity)?, gateway, proxy.address(), notice);
+    text += &chat_config(chat.address);
     text.extend(pbx.map(Pbx::softphone_config));
     let mut process =
         GuardedChild::start_gateway(&identity.with_file_name("pages.toml"), &text, &log)?;
@@ -118,7 +121,11 @@ async fn serve(
     let address = proxy.sign_in_url();
     let mut proxies = JoinSet::new();
     proxies.spawn(Arc::new(proxy).open(listener));
-    Ok((address, sandbox_lines, WebAppHandles { _proxy: proxies, _gateway: process, _port: port }))
+    Ok((
+        address,
+        sandbox_lines,
+        WebAppHandles { _proxy: proxies, _gateway: process, _port: port, chat },
+    ))
 }
 
 /// Invites the demo agent `you` to choose a password, as an administrator would.
@@ -143,6 +150,13 @@ fn config(identity: &Path, gateway: SocketAddr, address: &str, notice: &str) -> 
     format!(
         "identity = {identity:?}\nsite = \"{site}\"\n[http]\nlisten = \"{gateway}\"\n\
          [pages]\naddress = \"{address}\"\nnotice = {notice:?}\n"
+    )
+}
+
+fn chat_config(listen: SocketAddr) -> String {
+    format!(
+        "[chat]\nlisten = \"{listen}\"\nqueue = \"{WIDGET_QUEUE}\"\n\
+         origins = [\"http://{listen}\"]\nsample_page = true\n"
     )
 }
 
