@@ -28,6 +28,7 @@ mod incidents;
 mod integrations;
 mod island;
 mod kubernetes;
+mod messaging;
 mod probes;
 mod prompts;
 mod proxies;
