@@ -4,6 +4,7 @@
 
 pub(crate) mod agent;
 mod calendar;
+mod canned_replies;
 mod code_lists;
 pub(crate) mod drill_plan;
 mod drill_schedule;
@@ -27,6 +28,7 @@ mod whole;
 pub use agent::{AgentConfig, Assignment, Capacity, Grade, SkillLevel, normalise_teams};
 pub(crate) use agent::{check_unique, in_range, limit};
 pub use calendar::{Calendar, Interval};
+pub use canned_replies::CannedReplies;
 pub use screen_pop::{CardPage, CardUrl, LookUp, PastFor, ScreenPopRules, WebUrl};
 
 pub use code_lists::{ChoiceKey, CodeConfig, CodeEntry, CodeList, Language, Translation};

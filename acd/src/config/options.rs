@@ -14,6 +14,7 @@ use alloc::vec::Vec;
 use prost::Message;
 use proto::stored::v1;
 
+use super::canned_replies::CannedReplies;
 use super::drill_schedule::DrillSettings;
 use super::numbers::NumberPlan;
 use super::ownership::EditableKind;
@@ -130,14 +131,16 @@ options! {
         call_back_abandoned: bool, since(level::CAMPAIGNS) as call_back_abandoned;
     }
 
-    /// A queue's treatment of waiting callers. These fields own strings, so they cannot be part of
-    /// [`QueueOptions`], whose protobuf form was released as `Copy`.
+    /// A queue's treatment of waiting callers, and its canned replies. These fields own strings, so
+    /// they cannot be part of [`QueueOptions`], whose protobuf form was released as `Copy`.
     CallTreatment as CallTreatment {
         /// The prompts played to callers, if any.
         prompts: Option<Box<QueuePrompts>>, since(level::PROMPTS) as prompts;
         /// The handling of calls and chats while no agent is on duty for the queue. If `None`, they
         /// wait.
         empty: Option<Overflow>, since(level::EMPTY_QUEUES) as empty;
+        /// The prepared texts for the queue's chats, e-mails and messages.
+        canned_replies: CannedReplies, since(level::CONVERSATIONS) as canned_replies;
     }
 
     /// The optional settings of an agent's roster entry, added in feature level 4 or later.
@@ -187,6 +190,13 @@ options! {
         rpo: Option<Millis>, since(level::CONTINUITY) as rpo_ms;
         /// The kinds of object that the web app owns, and that `apply` leaves alone.
         web_owned: BTreeSet<EditableKind>, since(level::WEB_OWNERSHIP) as web_owned;
+    }
+}
+
+impl CallTreatment {
+    /// Returns a copy without the canned replies, which are too large to encode repeatedly.
+    pub fn without_canned_replies(&self) -> Self {
+        Self { canned_replies: CannedReplies::default(), ..self.clone() }
     }
 }
 

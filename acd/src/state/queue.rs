@@ -262,7 +262,8 @@ impl Entity for Queue {
         if let Some(options) = options.to_bytes() {
             out.str("options").bytes(&options);
         }
-        if let Some(treatment) = treatment.to_bytes() {
+        treatment.canned_replies.digest(out);
+        if let Some(treatment) = treatment.without_canned_replies().to_bytes() {
             out.str("treatment").bytes(&treatment);
         }
     }

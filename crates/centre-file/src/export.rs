@@ -11,7 +11,8 @@ use crate::object_entry::{WEEKDAYS, with_defaults};
 use crate::reconcile::{Object, ObjectKind};
 
 /// The tables that get a section of their own. All others are inline.
-const SECTIONS: [&str; 5] = ["drills", "rebalancing", "sign_in", "special", "weekly"];
+const SECTIONS: [&str; 6] =
+    ["canned_replies", "drills", "rebalancing", "sign_in", "special", "weekly"];
 /// The lists of tables that get a section per item.
 const REPEATED_SECTIONS: [&str; 2] = ["schedule", "step"];
 /// The length from which a list has one item per line, which keeps diffs in version control small.
@@ -76,6 +77,8 @@ fn write_section(text: &mut String, path: &str, is_repeated: bool, table: &Table
                 let lines: Vec<_> = items.iter().map(|item| format!("  {item},\n")).collect();
                 *text += &format!("{key} = [\n{}]\n", lines.concat());
             }
+            // A canned reply's shortcut can have letters that a bare key cannot.
+            value if !key.is_ascii() => *text += &format!("\"{key}\" = {value}\n"),
             value => *text += &format!("{key} = {value}\n"),
         }
     }

@@ -108,6 +108,13 @@ impl ObjectEntry {
                 Value::Table(table) if FLATTENED_TABLES.contains(&&**name) => {
                     flatten(&mut fields, name, table);
                 }
+                Value::Table(replies) if name == "canned_replies" => {
+                    for (shortcut, text) in replies {
+                        // A JSON string is valid TOML, and stays on one line.
+                        let text = serde_json::Value::from(text.as_str()).to_string();
+                        fields.push((format!("{name}.{shortcut}"), text));
+                    }
+                }
                 Value::Array(steps) if name == "step" => {
                     for (step, at) in steps.iter().zip(1..) {
                         let Some(mut step) = step.as_table().cloned() else { continue };

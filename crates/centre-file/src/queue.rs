@@ -7,9 +7,9 @@ use std::sync::Arc;
 use acd::PromptId;
 use acd::channel::{Channel, Channels};
 use acd::config::{
-    CallTreatment, CallbackRules, CardPage, CardUrl, HeadStart, LookUp, Overflow, PastFor,
-    Priority, QueueConfig, QueueOptions, QueuePrompts, RecordingRules, Requirement, ScreenPopRules,
-    ServiceTarget, SitePolicy, SkillLevel, Step, Strategy, WebUrl, WholeQueue,
+    CallTreatment, CallbackRules, CannedReplies, CardPage, CardUrl, HeadStart, LookUp, Overflow,
+    PastFor, Priority, QueueConfig, QueueOptions, QueuePrompts, RecordingRules, Requirement,
+    ScreenPopRules, ServiceTarget, SitePolicy, SkillLevel, Step, Strategy, WebUrl, WholeQueue,
 };
 use acd::ids::{CalendarId, QueueId, SiteId, SkillId};
 use acd::rejection::Rejection;
@@ -132,6 +132,9 @@ pub struct QueueEntry {
     /// The prompt that is repeated while a caller waits.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub periodic_announcement: Option<PeriodicAnnouncementEntry>,
+    /// The texts that agents can insert into replies, by shortcut.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub canned_replies: BTreeMap<String, String>,
     /// Routing steps, which change the set of eligible agents as a contact waits.
     #[serde(default, rename = "step", skip_serializing_if = "Vec::is_empty")]
     pub steps: Vec<StepEntry>,
@@ -375,6 +378,7 @@ impl QueueEntry {
             lookup_url: None,
             lookup_within: None,
             lookup_addresses: Vec::new(),
+            canned_replies: BTreeMap::new(),
             steps: Vec::new(),
         }
     }
@@ -387,7 +391,8 @@ impl QueueEntry {
         let ScreenPopRules { page, look_up } = card;
         let QueueOptions { ring_again, past_for, ignores_redials, ring_all, call_back_abandoned } =
             options;
-        let CallTreatment { prompts, empty } = treatment;
+        let CallTreatment { prompts, empty, canned_replies } = treatment;
+        let canned_replies = canned_replies.as_slice().iter().cloned();
         let QueuePrompts { greeting, periodic_announcement, music } =
             prompts.as_deref().cloned().unwrap_or_default();
         let QueueConfig {
@@ -466,6 +471,7 @@ impl QueueEntry {
                 .iter()
                 .flat_map(|look_up| look_up.addresses.clone())
                 .collect(),
+            canned_replies: canned_replies.map(|reply| (reply.id, reply.text)).collect(),
             steps: steps.iter().map(StepEntry::from_config).collect(),
         }
     }
@@ -487,6 +493,7 @@ impl QueueEntry {
             treatment: CallTreatment {
                 prompts: self.prompts()?,
                 empty: self.empty.as_ref().map(OverflowEntry::to_config),
+                canned_replies: CannedReplies::new(self.canned_replies.clone())?,
             },
         })
     }

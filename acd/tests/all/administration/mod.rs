@@ -1,5 +1,6 @@
 //! Tests of configuration, authorisation, auditing and undo.
 
+mod canned_replies;
 pub mod code_lists;
 mod configuration;
 mod data_access;

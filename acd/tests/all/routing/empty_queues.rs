@@ -11,7 +11,7 @@ use crate::contacts::histories::restore;
 use crate::scene::*;
 
 fn with_rule(config: QueueConfig, rule: Overflow) -> Put {
-    let treatment = CallTreatment { empty: Some(rule), prompts: None };
+    let treatment = CallTreatment { empty: Some(rule), ..Default::default() };
     Put::new(WholeQueue { treatment, ..config.into() })
 }
 

@@ -202,7 +202,7 @@ fn at_most_one_offer_is_accepted_under_random_faults() {
         println!("seed {seed}");
         let (mut s, mut ledger, mut rng) = (centre(5), Ledger::default(), TestRng::new(seed));
         let options = QueueOptions { ring_all: 2, ..QueueOptions::default() };
-        let treatment = CallTreatment { empty: Some(Overflow::Reject), prompts: None };
+        let treatment = CallTreatment { empty: Some(Overflow::Reject), ..Default::default() };
         let config = QueueConfig { wrap_up: seconds(0), ..queue_config("sales") };
         s.apply_ok("olena", Put::new(WholeQueue { options, treatment, ..config.into() }));
         run(&mut s, &mut ledger, &mut rng, 200);
