@@ -103,6 +103,7 @@ questions! {
         get_day(GetDayRequest) -> Day,
         get_names(GetNamesRequest) -> Names,
         get_returned(GetReturnedRequest) -> Returned,
+        list_canned_replies(ListCannedRepliesRequest) -> CannedReplies,
         list_own_queues(ListOwnQueuesRequest) -> OwnQueues,
         list_targets(ListTargetsRequest) -> Targets,
     }

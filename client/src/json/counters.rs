@@ -12,6 +12,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::quality::CallQuality;
+use super::responses::ResponseTimes;
 
 /// Rounds a ratio to four decimal places. Returns `None` if there is no data.
 #[doc(alias = "fraction")]
@@ -334,6 +335,9 @@ pub struct ReportRow {
     /// Audio quality of softphone calls. Omitted if there were none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub quality: Option<CallQuality>,
+    /// Response times of chats, e-mails and messages. Omitted if no agent replied to any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub responses: Option<ResponseTimes>,
     /// The same statistics for the comparison period, with this row's `from_ms`; null if that
     /// period had no activity or `compare_days` was not requested.
     pub earlier: Option<Box<ReportRow>>,
@@ -356,6 +360,7 @@ impl ReportRow {
             outgoing,
             demand,
             quality,
+            responses,
         } = stored;
         let time = |time: api::NotReadyTime| (time.reason, time.ms);
         let mut row = Self {
@@ -373,6 +378,7 @@ impl ReportRow {
             arrived: demand.map(|demand| demand.arrived),
             unanswered_wait_ms: demand.map(|demand| demand.unanswered_wait_ms),
             quality: quality.map(CallQuality::from),
+            responses: responses.map(ResponseTimes::from),
             earlier: earlier.map(|earlier| Box::new(Self::of(*earlier, has_repeats))),
         };
         row.occupancy = share(row.time().occupancy());

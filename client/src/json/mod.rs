@@ -8,3 +8,4 @@ pub mod live;
 pub mod quality;
 pub mod rebalancing;
 pub mod record;
+pub mod responses;

@@ -8,6 +8,7 @@ use stored::moment::{Offered, Overflowed, Shortened, What};
 
 use super::labels::{all, word};
 use super::quality::CallQuality;
+use super::responses::ConversationFigures;
 
 /// Channel of a contact. `callback` is a call back to the customer; `outgoing` is an outbound call
 /// made by an agent.
@@ -85,6 +86,9 @@ pub struct ClosedContact {
     pub recording: Option<String>,
     /// Agents' notes. Notes written after the contact was closed are in `amendments`.
     pub notes: Option<String>,
+    /// Message count and response times. Omitted if the contact has no messages.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub conversation: Option<ConversationFigures>,
 }
 
 impl ClosedContact {
@@ -112,6 +116,7 @@ impl ClosedContact {
             resolved: record.resolved,
             recording: record.recording.clone(),
             notes: record.notes.clone(),
+            conversation: ConversationFigures::of(record),
         }
     }
 }

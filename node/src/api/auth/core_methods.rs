@@ -208,6 +208,7 @@ pub(crate) const METHODS: &[Method] = &[
     Method::new("/quorumcall.api.v1.Seat/GetDay", AnyOf(&[Agent]), Irrelevant),
     Method::new("/quorumcall.api.v1.Seat/GetNames", AnyOf(&[Agent]), Irrelevant),
     Method::new("/quorumcall.api.v1.Seat/GetReturned", AnyOf(&[Agent]), Irrelevant),
+    Method::new("/quorumcall.api.v1.Seat/ListCannedReplies", AnyOf(&[Agent]), Irrelevant),
     Method::new("/quorumcall.api.v1.Seat/ListOwnQueues", AnyOf(&[Agent]), Irrelevant),
     Method::new("/quorumcall.api.v1.Seat/ListTargets", AnyOf(&[Agent]), Irrelevant),
     Method::new("/quorumcall.api.v1.Watches/Watch", READERS, Filtered)

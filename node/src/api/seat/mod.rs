@@ -1,5 +1,5 @@
 //! Data for the agent workspace beyond the session: screen pops, daily statistics, transfer
-//! targets, contact search, reassigned contacts and display names.
+//! targets, contact search, reassigned contacts, canned replies and display names.
 
 mod csat_scores;
 mod daily_stats;
@@ -11,7 +11,7 @@ mod targets;
 
 use std::sync::Arc;
 
-use acd::ids::AgentId;
+use acd::ids::{AgentId, QueueId};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::seat_server::Seat;
@@ -20,7 +20,7 @@ use tonic::{Request, Response, Status};
 
 use self::daily_stats::DailyStatsCache;
 use super::common::intake::{authenticated_caller, caller};
-use super::reads::service::{ReadsService, malformed};
+use super::reads::service::{ReadsService, Viewer, malformed, not_found_status};
 use crate::island::HostResources;
 
 pub(super) struct WorkspaceService<RT: AsyncRuntime> {
@@ -83,6 +83,19 @@ impl<RT: AsyncRuntime> Seat for WorkspaceService<RT> {
     ) -> Result<Response<api::FoundContacts>, Status> {
         let (caller, agent) = (authenticated_caller(&request)?, calling_agent(&request)?);
         self.search(&caller, agent, request.into_inner().customer).await.map(Response::new)
+    }
+
+    async fn list_canned_replies(
+        &self,
+        request: Request<api::ListCannedRepliesRequest>,
+    ) -> Result<Response<api::CannedReplies>, Status> {
+        let id = QueueId::new(&request.get_ref().queue).map_err(malformed)?;
+        let read = self.reads.read_state(Viewer::Unscoped, false, |centre, _| {
+            let queue = centre.queue(&id).ok_or_else(|| not_found_status("queue", id.as_str()))?;
+            Ok(queue.treatment.canned_replies.clone())
+        });
+        let (_, replies) = read.await?;
+        Ok(Response::new(api::CannedReplies { replies: replies.as_slice().to_vec() }))
     }
 
     async fn get_returned(

@@ -71,7 +71,7 @@ fn status(row: QueueRow<'_>, window: &RollingWindow) -> api::QueueStatus {
         expected_queue_length_ms: row.expected.queue_length.map(|wait| wait.0),
         outgoing: row.outgoing.as_ref().map(outgoing_metrics_to_stored),
         options: queue_options_to_stored(&queue.options),
-        treatment: call_treatment_to_stored(&queue.treatment),
+        treatment: call_treatment_to_stored(&queue.treatment.without_canned_replies()),
         opens_ms: row.opens.map(|at| at.0),
         rolling: Some(rolling::of_queue(window, queue)),
     }
