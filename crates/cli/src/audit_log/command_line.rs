@@ -9,6 +9,7 @@ use acd::config::{Assignment, Object};
 use acd::drill::{DrillPlan, Scenario, StopRule};
 use acd::features::announcements::AnnouncementCommand;
 use acd::features::campaigns::CampaignCommand;
+use acd::features::conversations::ConversationCommand;
 use acd::features::do_not_call::DoNotCallCommand;
 use acd::features::incidents::IncidentCommand;
 use acd::features::prompts::{PromptAudio, PromptCommand};
@@ -315,6 +316,7 @@ fn build_line(command: &Command) -> Option<CommandLine> {
         | Command::Identity(I::DeletePassword { .. } | I::Revoke { serial: None, .. })
         | Command::Announcement(AnnouncementCommand::Withdraw { .. })
         | Command::Campaign(CampaignCommand::SetStatus { .. } | CampaignCommand::Delete { .. })
+        | Command::Conversation(ConversationCommand::DeleteInbox { .. })
         | Command::DoNotCall(DoNotCallCommand::DeleteImport { .. })
         | Command::Duty(D::AcknowledgeAlarm { .. })
         | Command::Duty(D::ShelveAlarm { duration: Millis::ZERO, .. }) => plain,

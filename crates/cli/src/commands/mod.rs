@@ -20,9 +20,11 @@ mod drill;
 mod erlang;
 pub(crate) mod find;
 mod identity;
+mod inbox;
 pub mod incident;
 mod ivr;
 mod list_file;
+mod message;
 mod node;
 mod plan;
 mod prompt;
@@ -53,8 +55,10 @@ use self::drill::DrillVerb;
 use self::erlang::ErlangArgs;
 use self::find::FindArgs;
 use self::identity::IdentityVerb;
+use self::inbox::InboxVerb;
 use self::incident::IncidentVerb;
 use self::ivr::IvrVerb;
+use self::message::MessageVerb;
 use self::plan::PlanArgs;
 use self::prompt::PromptVerb;
 use self::queue::QueueVerb;
@@ -128,6 +132,12 @@ nouns! {
     /// Manage calls, chats, e-mails, messages and callbacks.
     #[command(subcommand)]
     Contact(ContactVerb),
+    /// Read and search the messages of chats, e-mails and messengers.
+    #[command(subcommand)]
+    Message(MessageVerb),
+    /// Manage the inboxes of chat widgets, mailboxes and messengers.
+    #[command(subcommand)]
+    Inbox(InboxVerb),
     /// Run outbound campaigns.
     #[command(subcommand)]
     Campaign(CampaignVerb),

@@ -217,6 +217,15 @@ impl Record {
             "talk, hold, wrap-up",
             [contact.talk_ms, contact.hold_ms, contact.wrap_up_ms].map(duration).join(", "),
         );
+        if let Some(conversation) = &contact.conversation {
+            facts.fact("message count", conversation.messages.to_string());
+            if let Some(ms) = conversation.first_response_ms {
+                facts.fact("first response", duration(ms));
+            }
+            if let Some(ms) = conversation.resolution_ms {
+                facts.fact("resolution time", duration(ms));
+            }
+        }
         facts.fact("transfers", contact.transfers.to_string());
         facts.fact("failed offers", contact.failed_offers.to_string());
         for (name, value) in [

@@ -2,10 +2,11 @@
 
 mod erase;
 mod erased;
+mod export;
 
 use std::io::Write;
+use std::iter;
 use std::ops::RangeInclusive;
-use std::{iter, mem};
 
 use acd::customer_id::{plain, without_fillers};
 use acd::text::Notes;
@@ -18,7 +19,7 @@ use serde::Serialize;
 use self::erase::CustomerEraseArgs;
 use self::erased::CustomerErasedArgs;
 pub(crate) use self::erased::read_erasures;
-use super::contact::LiveDetails;
+use self::export::CustomerExport;
 use super::report::ContactRecords;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
@@ -116,26 +117,14 @@ impl Noun for CustomerVerb {
                 print(&CustomerDetails { records }, options.output)
             }
             Self::Export(CustomerExportArgs { customer, read }) => {
-                let conversation = ClusterConnection::open(options)?;
-                let request = api::ListRecordsRequest {
-                    linearizable: read.linearizable,
-                    customer: Some(customer.clone()),
-                    consultations: true,
-                    live: true,
-                    ..api::ListRecordsRequest::default()
-                };
-                let clock = CentreClock::of(&conversation, *read)?;
-                let mut records =
-                    ContactRecords::export(&conversation, request, usize::MAX, clock)?;
+                let connection = ClusterConnection::open(options)?;
+                let export = CustomerExport::read(&connection, customer, *read)?;
                 // Warn on the terminal too, since a field in an exported file is easily missed.
-                if let Some(warning) = records.warning() {
+                if let Some(warning) = export.records.warning() {
                     terminal.say(&warning);
                 }
-                warn_of_call_lists(&conversation, terminal);
-                let now_ms = records.freshness.now_ms;
-                let live = mem::take(&mut records.live).into_iter();
-                let live = live.map(|contact| LiveDetails::of(contact, now_ms)).collect();
-                to_json(&CustomerExport { records, live })
+                warn_of_call_lists(&connection, terminal);
+                to_json(&export)
             }
             Self::Erase(args) => return erase::run(options, args, terminal, out),
             Self::Erased(args) => erased::run(options, args),
@@ -151,15 +140,6 @@ fn warn_of_call_lists(connection: &ClusterConnection, terminal: &mut dyn Termina
     if response.is_ok_and(|response| !response.campaigns.is_empty()) {
         terminal.say(tr!("campaign-lists-not-searched"));
     }
-}
-
-/// All data held on a customer.
-#[derive(Serialize)]
-struct CustomerExport {
-    #[serde(flatten)]
-    records: ContactRecords,
-    /// The customer's live contacts.
-    live: Vec<LiveDetails>,
 }
 
 /// A customer's most recent contacts, followed by the agents' notes.

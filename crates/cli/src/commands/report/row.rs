@@ -141,6 +141,21 @@ pub(super) fn quality_columns() -> Vec<Column> {
     ]
 }
 
+/// Returns the columns for the response times of written conversations.
+pub(super) fn response_columns() -> Vec<Column> {
+    let times = |row: &Row| row.responses.unwrap_or_default();
+    vec![
+        Column::new("responded", ColumnType::Count, move |row| Cell::Count(times(row).responded)),
+        Column::new("mean_first_response_s", ColumnType::Duration, move |row| {
+            times(row).mean_first_response_ms.map_or(Cell::Empty, Cell::Duration)
+        }),
+        Column::new("resolved", ColumnType::Count, move |row| Cell::Count(times(row).resolved)),
+        Column::new("mean_resolution_s", ColumnType::Duration, move |row| {
+            times(row).mean_resolution_ms.map_or(Cell::Empty, Cell::Duration)
+        }),
+    ]
+}
+
 /// Returns the columns for agents' time.
 pub(super) fn agent_columns(rows: &[Row]) -> Vec<Column> {
     let mut columns = vec![

@@ -28,7 +28,7 @@ use crate::text::labels;
 pub struct QueuesArgs {
     /// Report repeat contacts and first-contact resolution instead, with a window of this many days
     /// after an answered contact (7 if omitted).
-    #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(1..=31), num_args = 0..=1, default_missing_value = "7", conflicts_with_all = ["calls", "quality"])]
+    #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(1..=31), num_args = 0..=1, default_missing_value = "7", conflicts_with_all = ["calls", "quality", "responses"])]
     pub repeats: Option<u32>,
     /// Options common to all reports.
     #[command(flatten)]
@@ -53,6 +53,9 @@ pub struct StatsArgs {
     /// Report the packet loss and jitter of softphone calls instead.
     #[arg(long, conflicts_with = "calls")]
     pub quality: bool,
+    /// Report the first-response and resolution times of chats, e-mails and messages instead.
+    #[arg(long, conflicts_with_all = ["calls", "quality"])]
+    pub responses: bool,
     /// Only contacts on this channel when they ended.
     #[arg(long, value_name = "CHANNEL", value_parser = parse_channel)]
     pub channel: Option<stored::Channel>,
@@ -62,6 +65,26 @@ pub struct StatsArgs {
     /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
+}
+
+/// The figures that a report's table shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum ReportTopic {
+    Contacts,
+    OutboundCalls,
+    CallQuality,
+    ResponseTimes,
+}
+
+impl StatsArgs {
+    fn topic(&self) -> ReportTopic {
+        match self {
+            Self { calls: true, .. } => ReportTopic::OutboundCalls,
+            Self { quality: true, .. } => ReportTopic::CallQuality,
+            Self { responses: true, .. } => ReportTopic::ResponseTimes,
+            _ => ReportTopic::Contacts,
+        }
+    }
 }
 
 pub(super) fn run(
@@ -94,8 +117,7 @@ pub(super) fn run(
         has_intervals: args.by.is_some(),
         compared_with: args.compare,
         repeat_days,
-        of_calls: args.calls,
-        of_quality: args.quality,
+        topic: args.topic(),
         behind: drill_down_command(subject, args, repeat_days),
         clock,
     };
@@ -114,12 +136,11 @@ fn drill_down_command(
         api::ReportSubject::Sites => ("site", "abandoned"),
         _ => ("queue", "abandoned"),
     };
-    let number = if args.calls {
-        "called"
-    } else if args.quality {
-        "answered"
-    } else {
-        number
+    let number = match args.topic() {
+        ReportTopic::Contacts => number,
+        ReportTopic::OutboundCalls => "called",
+        ReportTopic::CallQuality => "answered",
+        ReportTopic::ResponseTimes => "handled",
     };
     let number = repeat_days
         .map_or_else(|| number.to_owned(), |days| format!("repeat --repeat-days {days}"));
@@ -143,12 +164,8 @@ struct StatsReport {
     compared_with: Option<u32>,
     #[serde(skip)]
     repeat_days: Option<u32>,
-    /// Whether the table shows outbound calls.
     #[serde(skip)]
-    of_calls: bool,
-    /// Whether the table shows softphone call quality.
-    #[serde(skip)]
-    of_quality: bool,
+    topic: ReportTopic,
     /// The command line that lists the contacts behind a figure in the report (drill-down).
     #[serde(skip)]
     behind: String,
@@ -248,6 +265,29 @@ impl StatsReport {
         self.build_table(columns, cells).text("no activity in this period")
     }
 
+    fn responses_table(&self) -> String {
+        let columns = [
+            left("FROM"),
+            left("ID"),
+            right("RESPONDED"),
+            right("FIRST RESPONSE"),
+            right("RESOLVED"),
+            right("RESOLUTION TIME"),
+        ];
+        let cells = |row: &Row| {
+            let times = row.responses.unwrap_or_default();
+            [
+                self.start(row),
+                row.id.clone(),
+                times.responded.to_string(),
+                times.mean_first_response_ms.map(duration).unwrap_or_default(),
+                times.resolved.to_string(),
+                times.mean_resolution_ms.map(duration).unwrap_or_default(),
+            ]
+        };
+        self.build_table(columns, cells).text("no activity in this period")
+    }
+
     fn agents_table(&self) -> String {
         let columns = [
             left("FROM"),
@@ -325,7 +365,8 @@ impl StatsReport {
         }
         // Append newer columns, so that existing ones keep their positions.
         let mut groups = vec![numbers, row::service_level_columns(), row::outbound_columns()];
-        groups.extend(self.of_quality.then(row::quality_columns));
+        groups.extend((self.topic == ReportTopic::CallQuality).then(row::quality_columns));
+        groups.extend((self.topic == ReportTopic::ResponseTimes).then(row::response_columns));
         let mut columns =
             vec![Heading::new("from", ColumnType::Time), Heading::new("id", ColumnType::Text)];
         for group in &groups {
@@ -366,12 +407,13 @@ impl StatsReport {
 
 impl Printable for StatsReport {
     fn table(&self) -> String {
-        let rows = match (self.of_agents, self.repeat_days) {
-            _ if self.of_calls => self.calls(),
-            _ if self.of_quality => self.quality_table(),
-            (true, _) => self.agents_table(),
-            (false, Some(_)) => self.repeats_table(),
-            (false, None) => self.contacts_table(),
+        let rows = match self.topic {
+            ReportTopic::OutboundCalls => self.calls(),
+            ReportTopic::CallQuality => self.quality_table(),
+            ReportTopic::ResponseTimes => self.responses_table(),
+            ReportTopic::Contacts if self.of_agents => self.agents_table(),
+            ReportTopic::Contacts if self.repeat_days.is_some() => self.repeats_table(),
+            ReportTopic::Contacts => self.contacts_table(),
         };
         let mut text = rows + "\n";
         if let Some(warning) = self.warning() {
@@ -383,7 +425,7 @@ impl Printable for StatsReport {
             text.push('\n');
         }
         let calls = self.rows.iter().map(|row| u64::from(row.outgoing.calls)).sum::<u64>();
-        if calls > 0 && !self.of_calls {
+        if calls > 0 && self.topic != ReportTopic::OutboundCalls {
             text += &tr!("report-outbound-calls-note", calls);
             text.push('\n');
         }

@@ -211,6 +211,11 @@ pub(crate) struct RecordRow {
 }
 
 impl RecordRow {
+    /// Returns the contact's id if the contact has messages.
+    pub(crate) fn conversation_id(&self) -> Option<&str> {
+        self.record.contact.conversation.as_ref().map(|_| self.contact.as_str())
+    }
+
     fn of(stored: api::RecordedContact) -> Result<Self, Failure> {
         let record =
             stored.record.ok_or_else(|| missing_field_failure(tr!("response-lacks-record")))?;

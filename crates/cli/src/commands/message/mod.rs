@@ -1,0 +1,161 @@
+//! `quorumcall message`: transcripts and message search.
+
+mod row;
+
+use std::io::Write;
+
+use acd::ids::{AgentId, ContactId, QueueId};
+use clap::{Args, Subcommand};
+use i18n::tr;
+use proto::api::v1 as api;
+use serde::Serialize;
+
+pub(super) use self::row::MessageRow;
+use crate::connection::ClusterConnection;
+use crate::failure::{CommandOutput, Failure};
+use crate::noun::{Effect, Noun};
+use crate::options::values::{parse_agent, parse_contact, parse_queue};
+use crate::options::{Options, ReadArgs};
+use crate::output::{Freshness, Printable, incomplete_warning, print};
+use crate::records::clock::{CentreClock, TimeArgs};
+use crate::terminal::Terminal;
+
+/// The maximum number of messages in a node's response.
+const PAGE_MESSAGES_MAX: u32 = 200;
+
+/// Message subcommands.
+#[derive(Debug, Subcommand)]
+pub enum MessageVerb {
+    /// Print a contact's transcript.
+    List(MessageListArgs),
+    /// Find messages by text, newest first.
+    Search(MessageSearchArgs),
+}
+
+/// Arguments of `quorumcall message list`.
+#[derive(Debug, Args)]
+pub struct MessageListArgs {
+    /// Contact id.
+    #[arg(value_name = "CONTACT", value_parser = parse_contact)]
+    contact: ContactId,
+    #[command(flatten)]
+    read: ReadArgs,
+}
+
+/// Arguments of `quorumcall message search`.
+#[derive(Debug, Args)]
+pub struct MessageSearchArgs {
+    /// Words that must all occur in the text or subject, ignoring case.
+    #[arg(value_name = "TEXT", required = true)]
+    words: Vec<String>,
+    #[command(flatten)]
+    time: TimeArgs,
+    /// Only messages written while their contact was in this queue.
+    #[arg(long, value_name = "QUEUE", value_parser = parse_queue)]
+    queue: Option<QueueId>,
+    /// Only messages written while this agent handled their contact.
+    #[arg(long, value_name = "AGENT", value_parser = parse_agent)]
+    agent: Option<AgentId>,
+    /// Maximum number of messages to show, keeping the most recent.
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000), default_value = "20")]
+    last: u32,
+}
+
+impl Noun for MessageVerb {
+    fn effect(&self) -> Effect {
+        Effect::Read
+    }
+
+    fn run(
+        &self,
+        options: &Options,
+        _terminal: &mut dyn Terminal,
+        _out: &mut dyn Write,
+    ) -> Result<CommandOutput, Failure> {
+        let connection = ClusterConnection::open(options)?;
+        let list = match self {
+            Self::List(args) => read_transcript(&connection, args.contact.as_str(), args.read)?,
+            Self::Search(args) => search(&connection, args)?,
+        };
+        print(&list, options.output).map(CommandOutput::from)
+    }
+}
+
+/// A transcript, or the results of a search.
+#[derive(Debug, Serialize)]
+pub(super) struct MessageList {
+    freshness: Freshness,
+    /// Whether a responding node may be missing messages.
+    pub incomplete: bool,
+    /// Whether the limit cut off older matches.
+    more: bool,
+    pub messages: Vec<MessageRow>,
+}
+
+impl Printable for MessageList {
+    fn table(&self) -> String {
+        let notes = [
+            self.messages.is_empty().then(|| tr!("transcript-empty")),
+            self.more.then(|| tr!("transcript-more-matches")),
+            incomplete_warning(self.incomplete),
+        ];
+        let notes = notes.into_iter().flatten().map(|note| format!("{note}\n"));
+        let parts = self.messages.iter().map(MessageRow::format).chain(notes);
+        parts.chain([self.freshness.footer()]).collect::<Vec<_>>().join("\n")
+    }
+}
+
+/// Reads all messages of a contact, oldest first.
+pub(super) fn read_transcript(
+    connection: &ClusterConnection,
+    contact: &str,
+    read: ReadArgs,
+) -> Result<MessageList, Failure> {
+    let (mut messages, mut incomplete) = (Vec::<MessageRow>::new(), false);
+    loop {
+        let page = connection.read(api::ListMessagesRequest {
+            contact: contact.to_owned(),
+            after_seq: messages.last().map_or(0, |last| last.seq),
+            limit: PAGE_MESSAGES_MAX,
+            linearizable: read.linearizable,
+        })?;
+        let is_last = !page.more || page.messages.is_empty();
+        incomplete |= page.incomplete;
+        messages.extend(page.messages.into_iter().map(MessageRow::from));
+        if is_last {
+            let freshness = Freshness::of(page.freshness)?;
+            return Ok(MessageList { freshness, incomplete, more: false, messages });
+        }
+    }
+}
+
+fn search(
+    connection: &ClusterConnection,
+    args: &MessageSearchArgs,
+) -> Result<MessageList, Failure> {
+    let clock = CentreClock::of(connection, ReadArgs { linearizable: false })?;
+    let (from_ms, to_ms) = clock.range(&args.time);
+    let mut request = api::SearchMessagesRequest {
+        text: args.words.join(" "),
+        from_ms,
+        to_ms,
+        queue: args.queue.as_ref().map(ToString::to_string),
+        agent: args.agent.as_ref().map(ToString::to_string),
+        // One extra match shows whether the limit cuts off any.
+        limit: (args.last + 1).min(PAGE_MESSAGES_MAX),
+        after: None,
+    };
+    let (mut messages, mut incomplete) = (Vec::new(), false);
+    loop {
+        let page = connection.read(request.clone())?;
+        incomplete |= page.incomplete;
+        messages.extend(page.messages.into_iter().map(MessageRow::from));
+        let more = messages.len() > args.last as usize;
+        if more || page.next.is_none() {
+            messages.truncate(args.last as usize);
+            let freshness = Freshness::of(page.freshness)?;
+            return Ok(MessageList { freshness, incomplete, more, messages });
+        }
+        request.after = page.next;
+    }
+}

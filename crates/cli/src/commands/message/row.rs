@@ -1,0 +1,92 @@
+//! A message in JSON and in human-readable form.
+
+use client::labels::word;
+use i18n::tr;
+use proto::api::v1 as api;
+use proto::api::v1::recorded_message::Delivery;
+use proto::stored::v1::MessageAuthor;
+use serde::Serialize;
+
+use crate::output::time;
+use crate::text::sanitise;
+
+/// A message of a chat, e-mail or messenger conversation.
+#[derive(Debug, Serialize)]
+pub(crate) struct MessageRow {
+    contact: String,
+    pub(super) seq: u32,
+    inbox: String,
+    at_ms: u64,
+    /// `customer`, `agent` or `system`.
+    author: String,
+    /// The author's id, if the author is an agent.
+    agent: Option<String>,
+    sender_name: Option<String>,
+    reply_to: Option<String>,
+    subject: Option<String>,
+    text: String,
+    /// Whether the original's text is longer.
+    truncated: bool,
+    attachments: Vec<AttachmentRow>,
+    /// `pending`, `sent` or `failed`. `None` if the message needs no delivery, and in searches.
+    delivery: Option<String>,
+    failure: Option<String>,
+}
+
+#[derive(Debug, Serialize)]
+struct AttachmentRow {
+    name: String,
+    bytes: u64,
+}
+
+impl From<api::RecordedMessage> for MessageRow {
+    fn from(recorded: api::RecordedMessage) -> Self {
+        let delivery = Some(recorded.delivery()).filter(|it| *it != Delivery::Unspecified);
+        let posted = recorded.message.unwrap_or_default();
+        let author = posted.author();
+        let content = posted.content.unwrap_or_default();
+        let non_empty = |text: String| Some(text).filter(|text| !text.is_empty());
+        let files = content.attachments.into_iter();
+        Self {
+            contact: recorded.contact,
+            seq: recorded.seq,
+            inbox: recorded.inbox,
+            at_ms: recorded.at_ms,
+            author: word(author.as_str_name(), "MESSAGE_AUTHOR"),
+            agent: posted.agent.filter(|_| author == MessageAuthor::Agent),
+            sender_name: non_empty(content.sender_name),
+            reply_to: non_empty(content.reply_to),
+            subject: non_empty(content.subject),
+            text: content.text,
+            truncated: content.truncated,
+            attachments: files.map(|it| AttachmentRow { name: it.name, bytes: it.bytes }).collect(),
+            delivery: delivery.map(|it| word(it.as_str_name(), "DELIVERY")),
+            failure: non_empty(recorded.failure),
+        }
+    }
+}
+
+impl MessageRow {
+    /// Formats a heading, the details and the text. The text is quoted, so that a customer cannot
+    /// imitate the other lines.
+    pub(super) fn format(&self) -> String {
+        let author = match &self.agent {
+            Some(agent) => tr!("transcript-author-agent", agent),
+            None if self.author == "customer" => tr!("transcript-author-customer").to_owned(),
+            None => tr!("transcript-author-system").to_owned(),
+        };
+        let mut lines =
+            vec![format!("{} #{}  {}  {author}", self.contact, self.seq, time(self.at_ms))];
+        lines.extend(self.subject.iter().map(|subject| tr!("transcript-subject", subject)));
+        lines.extend(self.text.lines().map(|line| format!("> {}", line.replace('\t', "    "))));
+        lines.extend(self.truncated.then(|| tr!("transcript-truncated").to_owned()));
+        for AttachmentRow { name, bytes } in &self.attachments {
+            lines.push(tr!("transcript-attachment", name, bytes));
+        }
+        if self.delivery.as_deref() == Some("pending") {
+            lines.push(tr!("transcript-delivery-pending").to_owned());
+        }
+        lines.extend(self.failure.iter().map(|why| tr!("transcript-delivery-failed", why)));
+        lines.iter().map(|line| sanitise(line.trim_end()) + "\n").collect()
+    }
+}

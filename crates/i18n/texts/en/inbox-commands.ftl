@@ -1,0 +1,51 @@
+### Transcripts, inboxes, canned replies and response times on the command line.
+
+inbox-delete-confirm = Delete the inbox?
+inbox-delete-effect = its read position is forgotten, so a new inbox of this name can skip or repeat messages
+inbox-delete-plan = delete inbox { $inbox }
+inbox-delete-unsent = replies that will never be delivered: { $count }
+inbox-lease-expired = NONE (lease expired)
+transcript-attachment = attachment: { $name } ({ $bytes } B)
+transcript-author-agent = from agent { $agent }
+transcript-author-customer = from the customer
+transcript-author-system = automatic message
+transcript-delivery-failed = NOT DELIVERED: { $why }
+transcript-delivery-pending = awaiting delivery
+transcript-empty = no messages found
+transcript-more-matches = Older messages match too: raise --last, or narrow the search.
+transcript-subject = subject: { $subject }
+transcript-truncated = shortened; the full text is at its source
+
+## Labels and parts of rejections, which are looked up by their English text.
+
+canned-reply-invalid-text = a canned reply cannot be empty or contain control characters
+canned-reply-limit-count = canned replies in a queue
+canned-reply-limit-text = bytes in a canned reply
+canned-reply-limit-total = bytes in all canned replies of a queue
+inbox-column-adapter = ADAPTER
+inbox-column-inbox = INBOX
+inbox-column-oldest = OLDEST UNSENT
+inbox-column-reader = READER
+inbox-column-unsent = UNSENT
+inbox-list-empty = no inboxes
+responses-column-first = FIRST RESPONSE
+responses-column-resolution = RESOLUTION TIME
+responses-column-responded = RESPONDED
+responses-fact-first = first response
+responses-fact-messages = message count
+responses-fact-resolution = resolution time
+
+## Command-line help. The English must match the command's doc comment.
+
+help-inbox = Manage the inboxes of chat widgets, mailboxes and messengers
+help-inbox-delete = Delete a retired inbox with its read position and unsent replies
+help-inbox-list = List the inboxes with their readers, conversations and unsent replies
+help-inbox-name = Inbox name, as shown by `inbox list`
+help-message = Read and search the messages of chats, e-mails and messengers
+help-message-agent = Only messages written while this agent handled their contact
+help-message-last = Maximum number of messages to show, keeping the most recent
+help-message-list = Print a contact's transcript
+help-message-queue = Only messages written while their contact was in this queue
+help-message-search = Find messages by text, newest first
+help-message-words = Words that must all occur in the text or subject, ignoring case
+help-report-responses = Report the first-response and resolution times of chats, e-mails and messages instead
