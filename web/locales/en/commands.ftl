@@ -80,3 +80,4 @@ commands-name-dnc-add = Add do-not-call number
 commands-name-dnc-remove = Remove do-not-call number
 commands-name-dnc-import = Import do-not-call list
 commands-name-dnc-delete = Delete do-not-call list
+commands-name-inbox-delete = Delete inbox

@@ -254,3 +254,16 @@ config-export = Export
 config-export-help = Save the running configuration, including the changes made here, to keep it in version control. The file contains no passwords or keys.
 config-download = Download centre.toml
 config-export-command = The same on the command line:
+
+## Canned replies
+
+config-canned-add = Add reply
+config-canned-copy = Copy the replies of another queue
+config-canned-hint = Agents insert these texts into chats and e-mails. { $customer } and { $agent } are replaced by names.
+config-canned-invalid = Use only letters, digits, - and _.
+config-canned-row = Canned reply { $name }
+config-canned-shortcut = Shortcut { $number }
+config-canned-text = Text { $number }
+config-canned-title = Canned replies
+config-canned-too-long = This text is too long. The limit is 4,000 bytes.
+config-canned-twice = Another reply has this shortcut.

@@ -80,3 +80,4 @@ commands-name-dnc-add = Добавление номера в стоп-лист
 commands-name-dnc-remove = Удаление номера из стоп-листа
 commands-name-dnc-import = Импорт стоп-листа
 commands-name-dnc-delete = Удаление стоп-листа
+commands-name-inbox-delete = Удаление ящика

@@ -256,3 +256,16 @@ config-export = Экспорт
 config-export-help = Сохраните текущую конфигурацию вместе со сделанными здесь изменениями в системе контроля версий. Файл не содержит паролей и ключей.
 config-download = Скачать centre.toml
 config-export-command = То же в командной строке:
+
+## Canned replies
+
+config-canned-add = Добавить шаблон
+config-canned-copy = Скопировать шаблоны другой очереди
+config-canned-hint = Операторы вставляют эти тексты в чаты и письма. { $customer } и { $agent } заменяются именами.
+config-canned-invalid = Допустимы только буквы, цифры, - и _.
+config-canned-row = Шаблон ответа { $name }
+config-canned-shortcut = Сокращение { $number }
+config-canned-text = Текст { $number }
+config-canned-title = Шаблоны ответов
+config-canned-too-long = Текст слишком длинный. Лимит — 4000 байт.
+config-canned-twice = Это сокращение уже есть у другого шаблона.

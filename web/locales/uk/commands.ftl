@@ -80,3 +80,4 @@ commands-name-dnc-add = Додавання номера до стоп-листа
 commands-name-dnc-remove = Вилучення номера зі стоп-листа
 commands-name-dnc-import = Імпорт стоп-листа
 commands-name-dnc-delete = Видалення стоп-листа
+commands-name-inbox-delete = Видалення скриньки

@@ -256,3 +256,16 @@ config-export = Експорт
 config-export-help = Збережіть поточну конфігурацію разом зі зробленими тут змінами в системі контролю версій. Файл не містить паролів і ключів.
 config-download = Завантажити centre.toml
 config-export-command = Те саме в командному рядку:
+
+## Canned replies
+
+config-canned-add = Додати шаблон
+config-canned-copy = Скопіювати шаблони іншої черги
+config-canned-hint = Оператори вставляють ці тексти в чати й листи. { $customer } і { $agent } замінюються іменами.
+config-canned-invalid = Дозволено лише літери, цифри, - і _.
+config-canned-row = Шаблон відповіді { $name }
+config-canned-shortcut = Скорочення { $number }
+config-canned-text = Текст { $number }
+config-canned-title = Шаблони відповідей
+config-canned-too-long = Текст задовгий. Ліміт — 4000 байтів.
+config-canned-twice = Це скорочення вже має інший шаблон.

@@ -43,6 +43,8 @@ const METRICS = [
   counter('dialled', 'count', 'calls', 'called'),
   counter('reached', 'count', 'reached', 'reached'),
   counter('outbound-talk', 'duration', 'outbound_talk_ms', 'reached'),
+  counter('responded', 'count', 'responded', 'handled'),
+  counter('resolved', 'count', 'conversations_resolved', 'handled'),
   counter('at-work', 'duration', 'ready_ms', 'at-work'),
   counter('handling', 'duration', 'handling_ms', 'handled'),
   counter('available', 'duration', 'available_ms', 'at-work'),
@@ -92,6 +94,20 @@ const METRICS = [
     value: sums => ratio(add(sums, 'handling_ms'), add(sums, 'handling_ms', 'available_ms')),
   },
   {
+    id: 'first-response',
+    unit: 'duration',
+    countedAs: 'handled',
+    better: -1,
+    value: sums => ratio(add(sums, 'first_response_sum_ms'), add(sums, 'responded')),
+  },
+  {
+    id: 'resolution',
+    unit: 'duration',
+    countedAs: 'handled',
+    better: -1,
+    value: sums => ratio(add(sums, 'resolution_sum_ms'), add(sums, 'conversations_resolved')),
+  },
+  {
     id: 'packet-loss',
     unit: 'percent',
     countedAs: 'answered',
@@ -136,7 +152,7 @@ export const totalOf = rows => ({sums: total(rows.map(row => row.sums)), earlier
 
 /** @param {ReportRow} row @param {Reason[]} reasons */
 function sumsOf(
-  {contacts, repeats, outgoing, quality, not_ready_ms, ready_ms, unreachable_ms, handling_ms, available_ms},
+  {contacts, repeats, outgoing, quality, responses, not_ready_ms, ready_ms, unreachable_ms, handling_ms, available_ms},
   reasons,
 ) {
   const notReady = Object.entries(not_ready_ms).map(([reason, ms]) => ({
@@ -146,8 +162,11 @@ function sumsOf(
   const audio = quality
     ? {packets: quality.packets, packets_lost: quality.lost, jitter_sum_ms: quality.jitter_ms * quality.packets}
     : {}
+  // The repeat counters have a `resolved` of their own.
+  const {responded, first_response_sum_ms, resolved, resolution_sum_ms} = responses ?? {}
+  const written = {responded, first_response_sum_ms, conversations_resolved: resolved, resolution_sum_ms}
   const times = {ready_ms, unreachable_ms, handling_ms, available_ms}
-  return total([contacts, repeats ?? {}, outbound, audio, times, ...notReady])
+  return total([contacts, repeats ?? {}, outbound, audio, written, times, ...notReady])
 }
 
 /** @param {ReportRow} row @param {Reason[]} reasons @returns {Row} */

@@ -26,8 +26,24 @@ const LAYOUTS = {
   },
   states: {tiles: [...STATE_PARTS, 'occupancy'], columns: ['at-work', ...STATE_PARTS]},
 }
-const OUTBOUND_COLUMNS = ['dialled', 'reached', 'outbound-talk']
-const QUALITY_COLUMNS = ['packet-loss', 'jitter']
+
+/** @typedef {{id: string, counter: string, columns: string[]}} Topic Figures that are shown only where `counter` is not 0. */
+/** Each has a table of its own, because one table would not fit a laptop's screen. @type {Topic[]} */
+const TOPICS = [
+  {id: 'outbound', counter: 'calls', columns: ['dialled', 'reached', 'outbound-talk']},
+  {id: 'quality', counter: 'packets', columns: ['packet-loss', 'jitter']},
+  {id: 'responses', counter: 'responded', columns: ['responded', 'first-response', 'resolved', 'resolution']},
+]
+
+/** @param {import('./table.js').Line} line @param {Topic} topic */
+const hasTopic = ({sums, earlier}, {counter}) => Boolean(sums[counter] || earlier[counter])
+
+/** @param {import('./report.js').Report} report @param {import('./table.js').Line[]} lines @param {Topic} topic */
+function topicCard(report, lines, topic) {
+  const title = t(`reports-topic-${topic.id}`)
+  const shown = lines.filter(line => hasTopic(line, topic))
+  return card({title, class: 'card--table'}, reportTable(report, shown, topic.columns.map(metric), {label: title}))
+}
 
 /** @returns {import('./table.js').Column} */
 const stateBarColumn = () => ({
@@ -58,12 +74,11 @@ export async function statisticsView(report) {
   if (!rows.length) return null
   const series = hasSeries ? byInterval(report, rows) : []
   const total = totalOf(rows)
-  const hasOutbound = subject !== 'states' && (total.sums.calls || total.earlier.calls)
   const hasRepeats = 'repeats' in total.sums
-  const ids = [...LAYOUTS[subject].columns, ...(hasOutbound ? OUTBOUND_COLUMNS : [])]
-  if (subject !== 'states' && (total.sums.packets || total.earlier.packets)) ids.push(...QUALITY_COLUMNS)
-  const metrics = ids.filter(id => hasRepeats || (id !== 'repeats' && id !== 'fcr')).map(metric)
-  const table = reportTable(report, linesOf(report, rows), metrics, subject === 'states' ? [stateBarColumn()] : [])
+  const topics = subject === 'states' ? [] : TOPICS.filter(topic => hasTopic(total, topic))
+  const metrics = LAYOUTS[subject].columns.filter(id => hasRepeats || (id !== 'repeats' && id !== 'fcr')).map(metric)
+  const lines = linesOf(report, rows)
+  const table = reportTable(report, lines, metrics, {extraColumns: subject === 'states' ? [stateBarColumn()] : []})
   const comparison =
     compareDays > 0 &&
     t('reports-table-comparison', {range: formatRange(earlierRange(period, compareDays, report.now))})
@@ -82,8 +97,14 @@ export async function statisticsView(report) {
       tiles(report, LAYOUTS[subject].tiles.map(metric), total, series),
       hasCharts &&
         h('div', {class: 'report__row report__row--charts'}, volumeCard(report, series, target), heatCard(report)),
-      kind === 'queue' ? h('div', {class: 'report__row'}, tableCard, dispositionsCard(report)) : tableCard,
+      h(
+        'div',
+        {class: 'report__tables'},
+        tableCard,
+        kind === 'queue' && dispositionsCard(report),
+        topics.map(topic => topicCard(report, lines, topic)),
+      ),
     ],
-    csv: () => reportCsv(report, table.sortedRows, metrics),
+    csv: () => reportCsv(report, table.sortedRows, [...metrics, ...topics.flatMap(({columns}) => columns.map(metric))]),
   }
 }

@@ -89,9 +89,9 @@ function figureCell(report, metric, {id, slot, sums, earlier}) {
  * @param {Report} report
  * @param {Line[]} lines
  * @param {Metric[]} metrics
- * @param {Column[]} [extraColumns] Shown after the names, and not exported.
+ * @param {{label?: string, extraColumns?: Column[]}} [options] Extra columns follow the names, and are not exported.
  */
-export function reportTable(report, lines, metrics, extraColumns = []) {
+export function reportTable(report, lines, metrics, {label, extraColumns = []} = {}) {
   const {directory, kind, rows} = report
   const name = (/** @type {Line} */ {id}) => directory.name(kind, id)
   const total = totalOf(/** @type {Row[]} */ (lines))
@@ -124,9 +124,9 @@ export function reportTable(report, lines, metrics, extraColumns = []) {
     sortBy: (/** @type {Line} */ {sums}) => metric.value(sums),
     footer: () => figureCell(report, metric, total),
   }))
-  const key = `${report.subject} ${rows}`
+  const key = `${report.subject} ${rows} ${metrics[0].id}`
   const table = dataTable({
-    label: t(`reports-subject-${report.subject}`),
+    label: label ?? t(`reports-subject-${report.subject}`),
     class: 'table--figures',
     columns: [...columns, ...extraColumns, ...figures],
     keyOf: ({id, slot}) => `${slot?.start} ${id}`,

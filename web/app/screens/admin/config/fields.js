@@ -59,7 +59,7 @@ export function languageName(code) {
 /** @param {string} field @param {Config} [config] */
 function labelOf(field, config) {
   if (LABELLED.has(field)) return t(`config-field-${field.replace(/[._]/g, '-')}`)
-  const [, table, key] = /^(?:step 1\.)?([a-z]+)\.(.+)$/.exec(field) ?? []
+  const [, table, key] = /^(?:step 1\.)?([a-z_]+)\.(.+)$/.exec(field) ?? []
   switch (table) {
     case 'queues':
       return t('config-row-queue', {name: nameIn(config, 'queue', key)})
@@ -69,6 +69,8 @@ function labelOf(field, config) {
       return t('config-row-capacity', {name: t(`config-channel-${key}`)})
     case 'names':
       return t('config-row-name', {language: languageName(key)})
+    case 'canned_replies':
+      return t('config-canned-row', {name: key})
     case 'weekly':
       return weekdayName(key)
     case 'special':

@@ -8,12 +8,14 @@ import {fieldPair, formSection, notifyInput, switchField, toOptions} from '../co
 import {durationMs} from '../config/values.js'
 import {listEditor} from '../list-editor.js'
 import {inputValue} from '../section.js'
+import {cannedRepliesSection} from './canned-replies.js'
 
 const CHANNELS = ['voice', 'callback', 'chat', 'email', 'message']
 const STRATEGIES = ['longest-idle', 'least-occupied', 'most-skilled', 'round-robin']
 const SECONDS_MAX = 400 * 86_400
 /** The feature level that added ring-all, the rule for queues without agents, and prompts. */
 const PBX_FEATURES_LEVEL = 5
+const CANNED_REPLIES_LEVEL = 5
 const PERIODIC = 'periodic_announcement'
 /** The prefix of the options that send contacts to another queue. */
 const TO_QUEUE = 'queue:'
@@ -153,6 +155,7 @@ export function queueForm(entry, config, prompts) {
     max: 100,
     required: true,
   })
+  const replies = cannedRepliesSection(queue, config)
   const content = [
     channelsField(queue.channels),
     fieldPair(percent, secondsField('target.within', queue.target.within)),
@@ -184,10 +187,11 @@ export function queueForm(entry, config, prompts) {
         ),
     ),
     hasPbxFeatures && promptsSection(queue, prompts),
+    config.feature_level >= CANNED_REPLIES_LEVEL && replies.element,
   ]
 
-  /** @param {HTMLFormElement} form */
-  function read(form) {
+  /** @param {HTMLFormElement} form @param {Map<string, string>} errors */
+  function read(form, errors) {
     const data = new FormData(form)
     const number = (/** @type {string} */ name) => Number(inputValue(form, name))
     const duration = (/** @type {string} */ name) => `${Math.round(number(name) * 1000)}ms`
@@ -219,6 +223,7 @@ export function queueForm(entry, config, prompts) {
       greeting: inputValue(form, 'greeting') || undefined,
       music: inputValue(form, 'music') || undefined,
       [PERIODIC]: prompt ? {prompt, interval: duration('interval')} : undefined,
+      canned_replies: replies.read(form, errors),
     }
   }
 
