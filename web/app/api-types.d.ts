@@ -225,6 +225,14 @@ export type AppliedChanges = {
   interrupted_by: string | null
 }
 
+/** A file attached to a message. */
+export type Attachment = {
+  /** The file name, as given by the sender. */
+  name: string
+  /** The size in bytes. */
+  size: number
+}
+
 /** The agents who receive an announcement. */
 export type Audience = {
   team: string
@@ -1367,6 +1375,14 @@ export type DashboardSnapshot = {
   time_zone: string
 }
 
+/** The final result of a reply's delivery. */
+export type DeliveryReport = {
+  contact: string
+  /** Why the reply cannot be delivered, for the agent: at most 200 bytes. Omit it on success. */
+  failure?: string | null
+  seq: number
+}
+
 /** The handled contacts of one queue, agent or site that have one disposition. */
 export type DispositionCount = {
   contacts: number
@@ -1494,6 +1510,12 @@ export type FlowStepReport = {
   outcomes: IvrOutcomes
   /** ID of the step. */
   step: string
+}
+
+/** A lease on an inbox. */
+export type InboxLease = {
+  /** The stored read position. */
+  cursor: string | null
 }
 
 /** An outage or a sustained service-level breach. */
@@ -1706,6 +1728,14 @@ export type KeyRevocation = {
   revision: string
 }
 
+/** A request for an inbox's lease. */
+export type LeaseRequest = {
+  /** A read position to store: at most 200 bytes. Accepted only from the current holder. */
+  cursor?: string | null
+  /** A string that is unique to this run of the adapter: at most 200 bytes. */
+  holder: string
+}
+
 /** Current service level of a queue. */
 export type LevelNow = {
   /** Start of the measured period, in ms since the Unix epoch. */
@@ -1722,6 +1752,50 @@ export type ListReport = {
   rows: number
   /** The number of rows that are left out. */
   unusable: number
+}
+
+/** A message of a chat, an e-mail thread or a messenger. */
+export type Message = {
+  /** The agent who wrote the message; null for other authors. */
+  agent: string | null
+  /** An RFC 3339 timestamp. */
+  at: string | null
+  attachments: Attachment[]
+  /** The kind of author. `system` marks automatic replies, and notices such as bounces. */
+  author: "customer" | "agent" | "system"
+  /** Channel of a contact. `callback` is a call back to the customer; `outgoing` is an outbound call made by an agent. */
+  channel: "voice" | "chat" | "email" | "message" | "callback" | "outgoing"
+  /** The idempotency key of an agent's message. */
+  client_id: string | null
+  contact: string
+  /** Null for incoming messages and in web chats. */
+  delivery: "pending" | "sent" | "failed" | null
+  /** Why the delivery failed. */
+  failure: string | null
+  /** Whether the original has an HTML version. */
+  has_html: boolean
+  /** Whether the original and its attachments can be requested from their source. */
+  has_original: boolean
+  /** The contact's queue at the time. */
+  queue: string
+  /** The address to which replies go. */
+  reply_to: string | null
+  /** The author's display name. Customers choose their own. */
+  sender_name: string | null
+  /** The message's number within the contact, from 1. */
+  seq: number
+  subject: string | null
+  /** Plain text. Escape it before inserting it into HTML. */
+  text: string
+  /** Whether the original's text is longer. */
+  truncated: boolean
+}
+
+/** The ID of a stored message. */
+export type MessageId = {
+  contact: string
+  /** The message's number within the contact, from 1. */
+  seq: number
 }
 
 /** An announcement to post. */
@@ -1826,6 +1900,20 @@ export type NewInvitation = {
   revision: string
 }
 
+/** A customer's message. */
+export type NewMessage = {
+  /** Custom data attached to the contact, at most 4,096 bytes in total. `from` and `customer` link it to the customer's earlier contacts. */
+  attributes?: {[key: string]: string}
+  /** The messenger's ID of the message, unique within the thread. A repeated ID adds nothing. */
+  id: string
+  /** The queue of a new contact. It must take the `message` channel. */
+  queue: string
+  /** Plain text, at most 16,384 bytes in UTF-8. */
+  text: string
+  /** The messenger's ID of the chat: printable ASCII without spaces. */
+  thread: string
+}
+
 /** A change of ownership. */
 export type NewOwner = {
   /** A kind of object, as in an edit. */
@@ -1866,6 +1954,42 @@ export type Offer = {
   screen_pop: ScreenPop
   /** Site at which the agent works. */
   site: string
+}
+
+/** An inbox's undelivered replies. */
+export type Outbox = {
+  /** The oldest replies, in the order in which they must be delivered. */
+  replies: OutboxReply[]
+  /** The number of all undelivered replies. */
+  total: number
+}
+
+/** A file attached to a reply that awaits delivery. */
+export type OutboxAttachment = {
+  /** The media type, as declared by the agent's browser. */
+  media_type: string | null
+  /** The file name, as given by the sender. */
+  name: string
+  /** The URL path from which the adapter downloads the file, before it reports the delivery. */
+  path: string
+  /** The size in bytes. */
+  size: number
+}
+
+/** A reply that awaits delivery. */
+export type OutboxReply = {
+  /** An RFC 3339 timestamp. */
+  at: string | null
+  attachments: OutboxAttachment[]
+  contact: string
+  /** The agent's display name. */
+  sender_name: string | null
+  /** The reply's number within the contact. */
+  seq: number
+  /** Plain text. May be empty if the reply has attachments. */
+  text: string
+  /** The thread to which the reply goes. */
+  thread: string
 }
 
 /** Outbound calls made by agents. Not included in `contacts`. */
@@ -2208,6 +2332,8 @@ export type ReportRow = {
   ready_ms: number
   /** Repeat contact counters; null unless `repeat_days` was requested. */
   repeats: RepeatCounters | null
+  /** Response times of chats, e-mails and messages. Omitted if no agent replied to any. */
+  responses?: ResponseTimes | null
   /** Total wait of the contacts that were not answered. Null before feature level 5. */
   unanswered_wait_ms: number | null
   /** Time that agents spent unreachable after losing their session. */
@@ -2218,6 +2344,22 @@ export type ReportRow = {
 export type RequestedCallback = {
   /** The callback's contact ID. */
   contact: string
+}
+
+/** The response times of chats, e-mails and messages, counted when their contacts close. */
+export type ResponseTimes = {
+  /** Total time from arrival to an agent's first reply. */
+  first_response_sum_ms: number
+  /** `first_response_sum_ms` / `responded`. */
+  mean_first_response_ms: number | null
+  /** `resolution_sum_ms` / `resolved`. */
+  mean_resolution_ms: number | null
+  /** Total time from arrival to the end of those conversations, without wrap-up. */
+  resolution_sum_ms: number
+  /** Number of conversations with a reply that were handled to their end. */
+  resolved: number
+  /** Number of conversations in which an agent replied. */
+  responded: number
 }
 
 /** The details of an offered contact with which a CRM finds and shows the customer. */
