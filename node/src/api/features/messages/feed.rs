@@ -13,7 +13,6 @@ use super::{
     FOLLOW_THREADS, HEARTBEAT_INTERVAL, MessagesService, check_current, check_inbox_access,
     lagging_error,
 };
-use crate::api::auth::core_methods::check_stream_access;
 use crate::api::reads::service::malformed;
 use crate::node::Node;
 use crate::replica::ConversationChanges;
@@ -63,7 +62,8 @@ impl<RT: AsyncRuntime> ThreadFeed<RT> {
     fn check(&self) -> Result<(), Status> {
         let state = self.node.state();
         check_current(&self.node)?;
-        check_stream_access(state, &self.caller, FOLLOW_THREADS)
+        FOLLOW_THREADS
+            .check_access(state.view().centre(), &self.caller)
             .map_err(Status::permission_denied)?;
         check_inbox_access(state.view().centre(), &self.caller, &self.inbox)
     }

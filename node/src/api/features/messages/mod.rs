@@ -60,7 +60,9 @@ const CONCURRENT_SEARCHES_MAX: usize = 2;
 /// Interval at which feeds and long polls check that this node is still current.
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
 const UNAVAILABLE_ON_ISLAND: &str = "messages are unavailable in island mode";
-const FOLLOW_THREADS: &str = "/quorumcall.api.v1.Messages/FollowThreads";
+const FOLLOW_THREADS: Method =
+    Method::new("/quorumcall.api.v1.Messages/FollowThreads", AnyOf(&[Gateway]), Irrelevant)
+        .read_only();
 
 pub(super) const METHODS: &[Method] = &[
     Method::new("/quorumcall.api.v1.Messages/Submit", AnyOf(&[Ingress, Agent, Gateway]), Commands)
@@ -76,7 +78,7 @@ pub(super) const METHODS: &[Method] = &[
         .read_only()
         .api_keys(ApiKeyUse::WithQuorum),
     Method::new("/quorumcall.api.v1.Messages/GetThread", AnyOf(&[Gateway]), Irrelevant).read_only(),
-    Method::new(FOLLOW_THREADS, AnyOf(&[Gateway]), Irrelevant).read_only(),
+    FOLLOW_THREADS,
     Method::new("/quorumcall.api.v1.Messages/GetOutbox", INGRESSES, Irrelevant)
         .api_keys(ApiKeyUse::WithQuorum),
     Method::new("/quorumcall.api.v1.Messages/UploadAttachment", AnyOf(&[Agent]), Irrelevant),
