@@ -43,6 +43,7 @@ const SUPERVISOR_PATHS: &[&str] = &[
     "floor/incidents",
     "floor/announcements",
     "contacts",
+    "messages",
     "reports",
     "campaigns",
     "do-not-call",
