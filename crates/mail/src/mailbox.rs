@@ -15,16 +15,14 @@ use crate::imap::ImapConnection;
 use crate::reader::MailReader;
 use crate::{original, smtp};
 
-/// The maximum number of concurrent downloads, and of concurrent submissions. Servers limit the
-/// connections of a user.
-const CONNECTIONS_MAX: usize = 2;
+/// The maximum number of concurrent downloads. Servers limit the connections of a user.
+const DOWNLOADS_MAX: usize = 2;
 
 /// One IMAP folder, and the SMTP server for its replies.
 pub struct Mailbox {
     account: Account,
     reader: Mutex<MailReader>,
     downloads: Semaphore,
-    submissions: Semaphore,
 }
 
 impl Mailbox {
@@ -33,8 +31,7 @@ impl Mailbox {
         Self {
             account: Account::new(config),
             reader: Mutex::default(),
-            downloads: Semaphore::new(CONNECTIONS_MAX),
-            submissions: Semaphore::new(CONNECTIONS_MAX),
+            downloads: Semaphore::new(DOWNLOADS_MAX),
         }
     }
 }
@@ -59,7 +56,6 @@ impl InboxSource for Mailbox {
     }
 
     async fn send(&self, reply: &OutgoingReply) -> Result<(), InboxError> {
-        let _permit = self.submissions.acquire().await;
         let mail = compose(&self.account.config, reply)?;
         if reply.is_automatic {
             Ok(smtp::send_automatic(&self.account, &mail).await?)

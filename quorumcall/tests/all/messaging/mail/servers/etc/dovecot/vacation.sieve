@@ -1,0 +1,2 @@
+require "vacation-seconds";
+vacation :seconds 0 "I am on holiday.";
