@@ -54,8 +54,8 @@ impl AdapterCentre {
         let example = GUIDE.split("```").find_map(|block| block.strip_prefix("toml"));
         let patient = "offer_timeout = \"10m\"\nwrap_up = \"10m\"\nchannels";
         let config = example.expect("an example").replace("channels", patient) + CONFIG;
-        let file = fixture.world.data_path("adapter.toml").display().to_string();
-        fs::write(&file, config).expect("writable");
+        let file = fixture.world.data_path("centre.toml").display().to_string();
+        fs::write(&file, fs::read_to_string(&file).expect("readable") + &config).expect("writable");
         fixture.world.must_run(&["apply", "-f", &file, "--yes", "--reason", "test"]);
         Self { fixture, responses: ResponseLog::default(), _permit }
     }
@@ -323,8 +323,8 @@ fn texts_reach_only_readers_in_scope() {
         stream_data(&mut auditor.send(&format!("GET /v1/events?since={start}"), "")).any(is_last)
     );
     while !is_last(deliveries.recv_timeout(TEST_TIMEOUT).expect("a delivery").event()) {}
-    let audit = auditor.get("/v1/admin/audit?principal=messengers-lead").to_string();
-    assert!(audit.contains(&contact), "{audit}");
+    let is_audited = |log: &Value| log.to_string().contains(&contact);
+    centre.fixture.wait_for_resource("admin/audit?principal=messengers-lead", is_audited);
     for path in ["/v1/admin/audit", &format!("/v1/contacts/{contact}/records")] {
         assert!(!auditor.get(path).to_string().contains("Confidential"), "{path}");
     }
@@ -355,8 +355,8 @@ fn check_writes_need_ownership(
         ("deliveries", json!({ "contact": agent.contact, "seq": 2 })),
         ("lease", json!({ "holder": "crm" })),
     ] {
-        let problem = crm.expect(409, &format!("POST /v1/inboxes/viber/{route}"), &body);
-        assert_eq!(problem["code"], "not-yours");
+        let problem = crm.expect(403, &format!("POST /v1/inboxes/viber/{route}"), &body);
+        assert_eq!(problem["values"]["owner"], "viber");
     }
     crm.expect(403, "GET /v1/inboxes/viber/outbox", &Value::Null);
 }

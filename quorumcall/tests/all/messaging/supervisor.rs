@@ -18,6 +18,7 @@ fn supervisor_reads_along_and_searches_within_scope() {
     let url = &centre.fixture.gateway.web_app_url;
     let page = centre.fixture.onboard("messengers-lead", &centre.fixture.gateway);
 
+    page.resize(1366, 768, 1);
     page.navigate(&format!("{url}/floor/agents/zoriana"));
     page.click("link", "Read along");
     page.click("button", "Maria");
@@ -44,7 +45,8 @@ fn supervisor_reads_along_and_searches_within_scope() {
     page.wait_for_script("document.querySelectorAll('.transcript mark').length === 2");
     page.screenshot("messages-search");
     assert_accessible(&page);
-    assert_eq!(page.errors(), [""; 0]);
+    // Before the sign-in, `/seat/me` responds with 401.
+    assert_eq!(page.errors().iter().find(|error| !error.contains("/seat/me")), None);
 
     page.navigate(&format!("{url}/messages?text=parcel&contact={hidden}"));
     page.wait_for_all(&["No messages to show"]);
