@@ -20,7 +20,7 @@ use acd::text::Label;
 use axum::Router;
 use axum::extract::{Request, State};
 use axum::http::header::{ACCESS_CONTROL_ALLOW_ORIGIN, CACHE_CONTROL, ORIGIN, VARY};
-use axum::http::{HeaderMap, StatusCode};
+use axum::http::{HeaderMap, HeaderName, StatusCode};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{Html, IntoResponse, Response};
 use axum::routing::{get, post};
@@ -87,6 +87,7 @@ async fn serve_widget(State(widget): State<Arc<Asset>>, request: HeaderMap) -> i
         (CACHE_CONTROL, SCRIPT_CACHING),
         (VARY, "accept-encoding"),
         (ACCESS_CONTROL_ALLOW_ORIGIN, "*"),
+        (HeaderName::from_static("cross-origin-resource-policy"), "cross-origin"),
     ];
     (headers, asset_response(&widget, "text/javascript; charset=utf-8", &request))
 }

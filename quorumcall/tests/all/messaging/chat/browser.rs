@@ -42,7 +42,9 @@ fn check_conversation(centre: &WebFixture, server: &ChatGateway, widget: &Widget
     widget.send(QUESTION);
     widget.wait_for_text("You are number 1 in the queue");
     widget.screenshot("chat-waiting");
-    let olha = centre.start_agent("olha", &server.gateway);
+    let olha = centre.onboard("olha", &server.gateway);
+    olha.find("heading", "Not ready");
+    olha.press("Alt+R");
     olha.click("button", "Answer");
     widget.wait_for_text("Olha is in the chat");
     reply(&olha, ANSWER);

@@ -11,8 +11,9 @@ use crate::world::{TEST_TIMEOUT, World, reserve_address, wait_for_listener};
 /// Returns the queues `shop` for chats and `shop-mail` for offline messages.
 pub fn queues(offer_timeout: &str) -> String {
     format!(
-        "[[queue]]\nid = 'shop'\nchannels = ['chat']\noffer_timeout = '{offer_timeout}'\n\
-         [[queue]]\nid = 'shop-mail'\nchannels = ['email']\noffer_timeout = '10m'\n"
+        "[[queue]]\nid = 'shop'\nname = 'Shop'\nchannels = ['chat']\n\
+         offer_timeout = '{offer_timeout}'\n\
+         [[queue]]\nid = 'shop-mail'\nname = 'Mail'\nchannels = ['email']\noffer_timeout = '10m'\n"
     )
 }
 
@@ -23,7 +24,8 @@ pub fn agent(name: &str, queue: &str) -> String {
 
 pub fn apply(world: &World, config: &[String]) {
     let file = world.data_path("chat.toml").display().to_string();
-    fs::write(&file, config.concat()).expect("writable");
+    let site = "[[site]]\nid = 'kyiv'\nname = 'Kyiv'\n";
+    fs::write(&file, config.concat() + site).expect("writable");
     world.must_run(&["apply", "-f", &file, "--yes", "--reason", "test"]);
 }
 
