@@ -154,16 +154,19 @@ fn canned_replies_are_managed_in_the_file_and_the_web_app() {
     fs::write(&file, CANNED_REPLIES.replace("hello", "\"a b\"")).expect("writable");
     assert_fails(&centre, &apply, "\"a b\" is not a valid canned reply id");
     fs::write(&file, CANNED_REPLIES).expect("writable");
-    assert_contains(&run(&centre, &apply), &["canned_replies.дякую", r"Дякуємо!\n"]);
+    let diff = format!("diff -f {file}");
+    assert_contains(&run(&centre, &diff), &["canned_replies.дякую", r"Дякуємо!\n"]);
+    run(&centre, &apply);
     let export = run(&centre, "config export");
     assert_contains(&export, &["[queue.canned_replies]\nhello = \"Hello {customer}\"\n"]);
     fs::write(&file, export).expect("writable");
-    assert_eq!(read_json(&centre, &format!("diff -f {file}"))["changes"], json!([]));
+    assert_eq!(read_json(&centre, &diff)["changes"], json!([]));
 
     run(&centre, "config owner web queue --yes");
     let page = centre.fixture.onboard("zoriana", &centre.fixture.gateway);
     page.resize(1366, 768, 1);
-    page.navigate(&format!("{}/admin/queues/messengers", centre.fixture.gateway.web_app_url));
+    page.navigate(&format!("{}/admin/queues", centre.fixture.gateway.web_app_url));
+    page.click("link", "Messengers");
     page.select_option("Copy the replies", "Premium");
     page.click("button", "Add reply");
     page.fill("textbox", "Shortcut 3", "hello");
