@@ -1,7 +1,7 @@
 /** A conversation's messages. The screen must load the `transcript` messages and styles. */
 import {get} from '../core/api.js'
 import {h, icon, patch, reconcile} from '../core/dom.js'
-import {formatDateTime, formatRecent} from '../core/format.js'
+import {dayOf, formatDateTime, formatRecent, timeZone} from '../core/format.js'
 import {t} from '../core/i18n.js'
 import {store} from '../core/store.js'
 import {attachmentsOf, openOriginal} from './transcript-original.js'
@@ -165,11 +165,12 @@ export class Transcript {
   /** @param {readonly Message[]} messages @param {RenderOptions} [options] */
   render(messages, options = {}) {
     const {customer, highlight, typing, event, onEdit} = options
+    const shared = [customer, highlight, Boolean(onEdit), timeZone(), dayOf(Date.now())]
     /** @param {Message} message */
     const create = ({author}) =>
       h('li', {class: ['message', author === 'agent' && 'message--own', author === 'system' && 'message--system']})
     reconcile(this.#list, messages, keyOf, create, (item, message) => {
-      const inputs = JSON.stringify([message.seq, message.delivery, customer, highlight, Boolean(onEdit)])
+      const inputs = JSON.stringify([message.seq, message.delivery, shared])
       if (this.#rendered.get(item) === inputs) return
       this.#rendered.set(item, inputs)
       item.dataset.status = statusOf(message)

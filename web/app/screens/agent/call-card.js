@@ -64,7 +64,7 @@ function controlsOf(interaction) {
       enabled,
     },
     !isVoicemail(contact) &&
-      (!conversation || isHeld) && {
+      (!interaction.conversationStatus || isHeld) && {
         id: 'hold',
         label: isHeld ? t('agent-resume') : t('agent-hold'),
         icon: 'hold',

@@ -134,6 +134,7 @@ export function customerPane(workspace, interaction) {
     (isUnverified(contact) || isAddressClaimed(contact)) && badge(t('agent-unverified'), 'bad'),
     count > 0 && badge(t('agent-repeat-contact'), 'warn'),
   ].filter(Boolean)
+  const consulted = workspace.session.state?.conversations?.find(status => status.contact === contact.consult_of)
   const reason = !interaction.isOffered && routingReason(screenPop?.why ?? '', contact.channel)
   return [
     h(
@@ -159,7 +160,7 @@ export function customerPane(workspace, interaction) {
           {class: 'facts'},
           ...facts.flatMap(([label, value]) => [h('dt', null, label), h('dd', null, h('bdi', null, value))]),
         ),
-      contact.consult_of && !isCall(contact) && transcriptLink(workspace, contact.consult_of, customerName(contact)),
+      consulted && transcriptLink(workspace, consulted.contact, customerName(contact)),
       ...crmControls(workspace, interaction),
       doNotCallButton(workspace, interaction),
     ),

@@ -75,8 +75,10 @@ export const addressOf = ({channel, attributes: {from, to, callback}}) =>
   (channel === 'outgoing' ? to : callback || from) ?? ''
 
 /** Distinguishes anonymous chat visitors by the end of their ids. @param {Record<string, string>} attributes */
-const anonymousName = ({inbox, customer}) =>
-  inbox && customer ? t('agent-visitor', {id: customer.slice(-4).toUpperCase()}) : t('agent-unknown-customer')
+function anonymousName({inbox, customer}) {
+  if (!inbox || !customer) return t('agent-unknown-customer')
+  return customer.startsWith('web-') ? t('agent-visitor', {id: customer.slice(-4).toUpperCase()}) : customer
+}
 
 /** Returns the customer's name, or else their number. @param {Pick<Contact, 'channel' | 'attributes'>} contact */
 export const customerName = contact =>

@@ -1,11 +1,11 @@
-/** The central column: every offer, and the selected interaction. Each panel lasts as long as its interaction. */
+/** The central column: the offers, and the selected interaction. Each panel lasts as long as its interaction. */
 import {toast} from '../../components/toast.js'
 import {h, patch} from '../../core/dom.js'
 import {t} from '../../core/i18n.js'
 import {callCard} from './call-card.js'
 import {dispositionCard} from './disposition-card.js'
 import {Keypad} from './keypad.js'
-import {isTalking, isVoicemail} from './model.js'
+import {isCall, isTalking, isVoicemail} from './model.js'
 import {NotesCard} from './notes-card.js'
 import {VoicemailCard} from './voicemail-card.js'
 
@@ -18,6 +18,16 @@ const EXPECTED_MS = 1_000
 
 /** Returns an element's distance from the top of the page, regardless of scrolling. @param {Element | null} element @returns {number} */
 const topOf = element => (element instanceof HTMLElement ? element.offsetTop + topOf(element.offsetParent) : 0)
+
+/**
+ * An open conversation leaves room for one offer: a call, or else the oldest. The list of interactions has the rest.
+ * @param {Workspace} workspace @param {import('./interaction.js').Interaction} interaction
+ */
+function isOfferShown({selected, interactions}, interaction) {
+  if (!selected?.conversation || selected.isOffered) return interaction.isOffered
+  const offers = interactions.filter(({isOffered}) => isOffered)
+  return interaction === (offers.find(({contact}) => isCall(contact)) ?? offers[0])
+}
 
 class Panel {
   /** @param {Workspace} workspace @param {import('./interaction.js').Interaction} interaction */
@@ -39,7 +49,7 @@ class Panel {
     const {workspace, interaction, element} = this
     const {isOffered} = interaction
     const isSelected = workspace.selected === interaction
-    element.hidden = !isSelected && !isOffered
+    element.hidden = !isSelected && !isOfferShown(workspace, interaction)
     element.classList.toggle('panel--selected', isSelected)
     element.classList.toggle('panel--offer', isOffered)
     this.tools.hidden = !isSelected || (isOffered && !interaction.isAnswering)

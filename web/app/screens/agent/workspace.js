@@ -18,6 +18,7 @@ import {AgentPhone} from './phone.js'
 import {notify, requestNotifications, ring, stopRinging} from './ring.js'
 
 const RETRY_MS = 1_000
+const SELECTION_KEY = 'quorumcall.selection'
 
 /** @param {{contact: string, token: number}} contact @param {string} notes */
 const sendNotes = (contact, notes) => act({do: 'notes', ...contact, notes})
@@ -33,7 +34,7 @@ export class Workspace {
   interactions = []
   /** The interaction that shortcuts and typed text go to. @type {Interaction | undefined} */
   selected
-  /** Whether `selected` has replaced a closed interaction, without the agent's choice. */
+  /** Whether `selected` is not the agent's choice, for example because it has replaced a closed interaction. */
   isSelectionInherited = false
   /** When the agent's last action started or finished, by `performance.now()`. */
   actedAt = -Infinity
@@ -70,6 +71,7 @@ export class Workspace {
     this.#isRenderDue = true
     queueMicrotask(() => {
       this.#isRenderDue = false
+      if (this.selected && !this.isSelectionInherited) sessionStorage.setItem(SELECTION_KEY, this.selected.key)
       for (const render of this.views) render()
     })
   }
@@ -195,13 +197,11 @@ export class Workspace {
       interaction.close()
       // A contact that was requeued during a disconnection may return, so its draft stays until it expires.
       const isOfferedAgain = contacts.some(({contact}) => contact === interaction.contact.contact)
-      if (isSameSession && !isOfferedAgain && !interaction.isOffered) interaction.conversation?.discardDraft()
+      if (!isSameSession || isOfferedAgain || interaction.isOffered) continue
+      if (interaction.conversation) interaction.conversation.discardDraft()
+      else new Draft(this.agent, interaction.contact.contact).remove()
     }
-    if (!this.selected?.isActive) {
-      this.isSelectionInherited = this.selected !== undefined
-      const contact = mostUrgent(contacts.filter(({state}) => state !== 'offered')) ?? contacts[0]
-      this.selected = this.interactions.find(interaction => interaction.contact === contact)
-    }
+    if (!this.selected?.isActive) this.#replaceSelection(contacts)
     if (session.state && (gone.length || !this.#hasSentLeftovers)) {
       expireDrafts(contacts.map(({contact}) => new Draft(this.agent, contact)))
       const unsent = forgetOthers(contacts)
@@ -213,6 +213,15 @@ export class Workspace {
     if (!offers.length) stopRinging()
     for (const offer of offers) if (!before.includes(offer)) this.#onOffer(offer)
     this.invalidate()
+  }
+
+  /** Restores the selection after a reload, or else selects the most urgent contact. @param {import('./model.js').Contact[]} contacts */
+  #replaceSelection(contacts) {
+    const savedKey = this.selected ? null : sessionStorage.getItem(SELECTION_KEY)
+    const restored = this.interactions.find(({key}) => key === savedKey)
+    const urgent = mostUrgent(contacts.filter(({state}) => state !== 'offered'))
+    this.isSelectionInherited = !restored && (this.selected ?? urgent) !== undefined
+    this.selected = restored ?? this.interactions.find(({contact}) => contact === (urgent ?? contacts[0]))
   }
 
   /** @param {Interaction} interaction */
