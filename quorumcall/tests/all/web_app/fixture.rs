@@ -472,7 +472,9 @@ impl WebFixture {
 
     fn resource(&self, what: &str) -> Value {
         let mut resource = self.get(what);
+        // These fields advance with unrelated activity.
         resource["as_of"] = Value::Null;
+        resource["last_event_id"] = Value::Null;
         resource
     }
 

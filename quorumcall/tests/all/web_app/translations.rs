@@ -6,6 +6,9 @@ use std::fs;
 use i18n::Language;
 use serde_json::Value;
 
+/// Message files that screens load without naming them in their routes.
+const SHARED_FILES: [&str; 4] = ["core", "softphone", "conversation", "transcript"];
+
 fn read(path: &str) -> String {
     let path = format!("{}/../web/{path}", env!("CARGO_MANIFEST_DIR"));
     fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"))
@@ -32,7 +35,7 @@ pub fn load(language: Language, path: &str) -> HashMap<String, String> {
     routes.sort_by_key(|route| route["path"] != screen);
     let files = routes.iter().flat_map(|route| {
         let names = route["messages"].as_array().expect("a list");
-        names.iter().filter_map(Value::as_str).chain(["core", "softphone"])
+        names.iter().filter_map(Value::as_str).chain(SHARED_FILES)
     });
     let mut translations = HashMap::new();
     for file in files {
