@@ -6,7 +6,6 @@ use mail_parser::MimeHeaders;
 use phone_lab::network::run_isolated;
 
 use super::{ACKNOWLEDGEMENT, MailCentre, PASSWORD};
-use crate::web_app::agent::answer;
 use crate::web_app::page::Page;
 use crate::world::text;
 
@@ -17,6 +16,15 @@ const ATTACH_FILE: &str = r"{
     picker.files = files.files
     picker.dispatchEvent(new Event('change'))
 }";
+
+/// Accepts the mail with `text`. Retries, because an action times out after 5 s on a busy machine.
+fn answer(agent: &Page<'_>, text: &str) {
+    agent.find("button", "Answer");
+    agent.poll_until_some(text, || {
+        agent.press("Alt+Enter");
+        agent.shows(text).then_some(())
+    });
+}
 
 fn reply(agent: &Page<'_>, text: &str) {
     agent.fill("textbox", "Reply", text);
@@ -30,8 +38,7 @@ fn reply_quotes_the_history_and_the_answer_joins_its_thread() {
         let gateway = centre.start_reader(&MailCentre::mailbox());
         let anna = centre.fixture.start_agent("anna", &gateway);
         centre.write("olena", "Order 7", "\nДе мій рахунок?");
-        answer(&anna);
-        anna.wait_for_all(&["Де мій рахунок?"]);
+        answer(&anna, "Де мій рахунок?");
         anna.evaluate(ATTACH_FILE);
         anna.wait_for_all(&["рахунок.csv", "1 kB"]);
 
@@ -81,8 +88,7 @@ fn auto_responders_and_bounces_cause_no_loop() {
         // Dovecot's vacation script answers for one customer, and Postfix bounces mail to the other.
         for (customer, response) in [("away", "I am on holiday."), ("gone", "could not")] {
             centre.write(customer, "Question", format!("\nA question from {customer}"));
-            answer(&agent);
-            agent.wait_for_all(&[&format!("A question from {customer}")]);
+            answer(&agent, &format!("A question from {customer}"));
             reply(&agent, "An answer");
             agent.wait_for_all(&[response]);
         }
@@ -151,8 +157,8 @@ fn html_and_svg_cannot_act_as_the_agent_or_load_remote_content() {
         assert_eq!(file.headers["content-type"], "application/octet-stream");
         assert_eq!(text(&file.bytes()), svg);
 
-        answer(&anna);
-        anna.wait_for_all(&["Our offer", "logo.svg"]);
+        answer(&anna, "Our offer");
+        anna.find("button", "logo.svg");
         anna.click("button", "Open original");
         anna.wait_for_script(
             "performance.getEntriesByType('resource').some(({name}) => name.endsWith('part=html'))",
