@@ -15,7 +15,7 @@ export const TEXT_LENGTH_MAX = '5000'
  */
 export function offlineForm(chat, onSent) {
   const name = h('input', {autocomplete: 'name', maxlength: '100'})
-  const email = h('input', {type: 'email', autocomplete: 'email', maxlength: '254', required: ''})
+  const email = h('input', {type: 'email', autocomplete: 'email', maxlength: '128', required: ''})
   const text = h('textarea', {rows: '4', maxlength: TEXT_LENGTH_MAX, required: ''})
   const submit = h('button', {class: 'primary'}, t('send'))
   const element = h(

@@ -3,9 +3,10 @@
 use std::convert::Infallible;
 
 use acd::ids::ThreadKey;
+use acd::limits::CUSTOMER_BYTES_MAX;
 use jiff::Timestamp;
 use messaging::{InboxError, InboxSink, IncomingMessage};
-use tracing::{debug, info, warn};
+use tracing::{info, warn};
 
 use crate::account::Account;
 use crate::acknowledgement::AcknowledgementLimiter;
@@ -49,7 +50,7 @@ impl MailReader {
                 match read.inspect_err(|_| self.failures = (uid, self.failure_count(uid) + 1))? {
                     Some(message) => sink.deliver(message, &cursor.to_string()).await?,
                     None => {
-                        debug!(inbox = %account.config.name, uid, "automatic or old mail skipped");
+                        info!(inbox = %account.config.name, uid, "automatic or old mail skipped");
                         sink.advance(&cursor.to_string()).await?;
                     }
                 }
@@ -101,6 +102,14 @@ impl MailReader {
                     && now - summary.arrived_at < DAY_SECS
                     && self.acknowledgements.try_claim(&customer, &message.id, now)
             });
+            if !(1..=CUSTOMER_BYTES_MAX).contains(&customer.len()) {
+                // Without a customer id, the mail could not be erased.
+                message.attributes.push(("customer", format!("mail-{}", mail.thread)));
+            }
+            // The sender of a bounce is not the customer.
+            if message.content.reply_to == customer && !message.content.sender_name.is_empty() {
+                message.attributes.push(("name", message.content.sender_name.clone()));
+            }
             message.attributes.extend((!customer.is_empty()).then_some(("from", customer)));
         }
         Ok(Some(message))

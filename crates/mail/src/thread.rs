@@ -63,7 +63,9 @@ pub(crate) fn thread_key(headers: &MailHeaders, fallback_root: &str) -> String {
 
 /// Returns a short hash that changes with the correspondent or the topic.
 pub(crate) fn correspondence_tag(address: &str, subject: &str) -> String {
-    digest(4, &[&address.to_lowercase(), &topic(subject)])
+    let (user, domain) = address.rsplit_once('@').unwrap_or((address, ""));
+    let domain = idna::domain_to_ascii(domain).unwrap_or_else(|_| domain.to_owned());
+    digest(4, &[&format!("{user}@{domain}").to_lowercase(), &topic(subject)])
 }
 
 /// Reduces a subject to what mail clients and filters preserve: its letters and digits, without

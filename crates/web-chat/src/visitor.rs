@@ -21,7 +21,8 @@ use crate::state::ChatState;
 
 /// The length of a visitor's token, and of a thread key, in hexadecimal digits.
 const KEY_DIGITS: usize = 32;
-const EMAIL_BYTES_MAX: usize = 254;
+/// A longer address could not be looked up or erased.
+const EMAIL_BYTES_MAX: usize = acd::limits::CUSTOMER_BYTES_MAX;
 const NAME_CHARS_MAX: usize = 100;
 const PATH_CHARS_MAX: usize = 300;
 const LANGUAGES: [&str; 3] = ["en", "uk", "ru"];
