@@ -42,7 +42,7 @@ impl TelegramBot {
         let TelegramConfig { name, greeting, acknowledgement, .. } = &self.api.config;
         let Some((chat, mut message)) = update::parse(name, update) else { return Ok(()) };
         if let Some(greeting) = greeting
-            && message.content.text == "/start"
+            && message.content.text.split(' ').next() == Some("/start")
         {
             // Retrying a greeting would delay other customers' messages.
             if let Err(error) = self.api.send_message(chat, greeting).await {
