@@ -111,7 +111,9 @@ pub fn validate_listener(
             ));
         }
         _ => {
-            return Err(format!("`{section}.certificate` and `{section}.key` must be set together"));
+            return Err(format!(
+                "`{section}.certificate` and `{section}.key` must be set together"
+            ));
         }
     };
     Ok((listen, tls, trusted_proxies))
