@@ -2,6 +2,7 @@
 
 demo-chat-link = Chat as a customer: { $address }
 gateway-check-chat-down = nothing is listening. Start the gateway, or look for the cause in its log.
+gateway-check-offline-mailbox-missing = this file has no such mailbox; replies to offline messages are sent only if another gateway has it
 gateway-check-chat-ok = the port accepts connections
 gateway-check-inbox-ok = signed in as { $address }
 gateway-check-queue-ok = accepts the channel { $channel }

@@ -23,7 +23,14 @@ pub(super) async fn check(config: &ServicesConfig) -> Vec<Finding> {
         };
         findings.push(Finding::new("chat", chat.listen, result));
     }
-    for inbox in config.channels.inboxes().check().await {
+    let inboxes = config.channels.inboxes().check().await;
+    if let Some(offline) = config.channels.chat.as_ref().and_then(|chat| chat.offline.as_ref())
+        && !inboxes.iter().any(|inbox| inbox.is_mailbox && inbox.name == offline.mailbox)
+    {
+        let result = (Status::Warning, tr!("gateway-check-offline-mailbox-missing"));
+        findings.push(Finding::new("mailbox", &offline.mailbox, result));
+    }
+    for inbox in inboxes {
         let result = match inbox.result {
             Ok(address) => (Status::Ok, tr!("gateway-check-inbox-ok", address)),
             Err(error) => (Status::Failed, localise_or_quote(&error.to_string()).to_string()),
