@@ -16,7 +16,7 @@ use tonic::Code;
 use super::centre::*;
 use crate::common::*;
 
-const SERVICES: [&str; 30] = [
+const SERVICES: [&str; 32] = [
     "grpc.health.v1.Health",
     "grpc.reflection.v1.ServerReflection",
     "quorumcall.api.v1.Administration",
