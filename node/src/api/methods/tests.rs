@@ -141,6 +141,7 @@ fn read_only_methods_belong_to_read_only_services() {
         "quorumcall.api.v1.DoNotCall",
         "quorumcall.api.v1.History",
         "quorumcall.api.v1.Identities",
+        "quorumcall.api.v1.Inboxes",
         "quorumcall.api.v1.Incidents",
         "quorumcall.api.v1.Workforce",
         "quorumcall.api.v1.Islands",

@@ -233,10 +233,7 @@ impl<RT: AsyncRuntime> Messages for MessagesService<RT> {
                 match self.node.assets().replicate(asset).await {
                     Ok(()) => {}
                     Err(status) if status.code() == Code::NotFound => {
-                        return Ok(refused(
-                            "malformed",
-                            "an attachment is missing; upload it again",
-                        ));
+                        return Ok(refused("malformed", "an attachment of a reply has no content"));
                     }
                     Err(status) => return Ok(retry_later_response(status.message())),
                 }
