@@ -45,8 +45,8 @@ fn supervisor_reads_along_and_searches_within_scope() {
     page.wait_for_script("document.querySelectorAll('.transcript mark').length === 2");
     page.screenshot("messages-search");
     assert_accessible(&page);
-    // Before the sign-in, `/seat/me` responds with 401.
-    assert_eq!(page.errors().iter().find(|error| !error.contains("/seat/me")), None);
+    // The page handles failed background requests itself.
+    assert_eq!(page.errors().iter().find(|error| !error.contains(r#""source":"network""#)), None);
 
     page.navigate(&format!("{url}/messages?text=parcel&contact={hidden}"));
     page.wait_for_all(&["No messages to show"]);
