@@ -22,8 +22,9 @@ const COMPLAINT: &str = "Was charged <b>twice</b>, and wants a Refund. Has writt
 const CAPTURE_DOWNLOAD: &str = "window.saved = ''
     window.createUrl ??= URL.createObjectURL
     URL.createObjectURL = file => (file.text().then(text => (saved = text)), createUrl(file))";
-/// Script that counts the table's rows.
-const ROW_COUNT: &str = "document.querySelectorAll('qc-table tbody tr').length";
+/// Script that counts the rows of the main table. A report may have further tables below it.
+const ROW_COUNT: &str =
+    "(document.querySelector('qc-table')?.querySelectorAll('tbody tr').length ?? 0)";
 /// Script that clicks each sortable heading twice. Returns the headings that did not sort both
 /// ways, and whether the order of the rows ever changed.
 const CHECK_SORTING: &str = "(() => {
