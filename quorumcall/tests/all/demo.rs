@@ -267,6 +267,10 @@ fn generated_history_is_labelled_reported_and_planned() {
     let hour = part.last().expect("the last hour");
     let same_hour = day.iter().find(|row| row["from_ms"] == hour["from_ms"]).expect("that hour");
     assert_eq!(hour["before"]["contacts"], same_hour["before"]["contacts"]);
+    let surveys = run(&["report", "surveys", "--from", "3d"]);
+    assert!(surveys.lines().any(|line| line.contains("sales") && line.contains('±')), "{surveys}");
+    // The calibration is opened last, after the recordings, sampled reviews and transcripts.
+    operator.watch_until(&["review", "list"], |json| json.to_string().contains("calibration"));
     let (_, rest) = printed.split_once("Chat as a customer: ").expect("a link");
     let sample_page = rest.lines().next().expect("a URL");
     web_app::demo::browse_history(&directory, web_app_address(&printed), sample_page);
