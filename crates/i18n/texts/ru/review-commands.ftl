@@ -29,12 +29,12 @@ review-kind-phrase = фраза
 review-kind-sampled = выборка
 review-not-applicable = н/п
 review-report-overall = Оценок в выборке: { $count }. Средний балл: { $mean }. Погрешность (доверительная вероятность 95%): { $margin }.
-review-status-cancelled = отменена
-review-status-disputed = оспорена
-review-status-expired = просрочена
+review-status-cancelled = отменено
+review-status-disputed = оспорено
+review-status-expired = просрочено
 review-status-final = окончательная
 review-status-pending = ожидает
-review-status-scored = выставлена
+review-status-scored = оценено
 review-too-few-contacts = мало обращений
 
 ## Labels, which are looked up by their English text.
