@@ -89,7 +89,7 @@ function breakdowns({items, weeks}, cards) {
     return [h('span', {class: 'lines quality__name'}, item.name, cardName), ...meanCells(item.score)]
   })
   const weekRows = weeks.map(week => {
-    const from = week.from.slice(0, 10)
+    const from = String(week.from).slice(0, 10)
     return [formatRange({from, to: addDays(from, 7)}), ...meanCells(week.score)]
   })
   return h(

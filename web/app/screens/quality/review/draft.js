@@ -4,7 +4,7 @@ import {Draft} from '../../../core/drafts.js'
 export class ReviewDraft {
   #stored
 
-  /** @param {string} reviewer @param {{id: number, opened_at: string}} review */
+  /** @param {string} reviewer @param {import('../model.js').Review} review */
   constructor(reviewer, {id, opened_at}) {
     // Ids can repeat after a restore from a backup.
     this.#stored = new Draft(reviewer, `review ${id} ${opened_at}`)
