@@ -69,9 +69,10 @@ fn add_step(centre: &WebFixture) {
 #[test]
 fn answers_survive_reload_transfer_and_site_loss() {
     let _turn = ClusterPermit::acquire_loaded();
-    let mut centre = WebFixture::with_three_sites("scripts");
+    let mut centre = WebFixture::isolated("scripts");
     apply_example(&centre);
     add_step(&centre);
+    centre.world.grow_to_three();
     let address = reserve_address();
     let lviv = start_gateway(&centre.world, "lviv", &address, &address);
 
@@ -99,7 +100,9 @@ fn answers_survive_reload_transfer_and_site_loss() {
     drop((anna, lviv));
 
     centre.world.kill("lviv");
-    let ihor = centre.start_agent("ihor", &centre.gateway);
+    let ihor = centre.onboard("ihor", &centre.gateway);
+    ihor.find("heading", "Not ready");
+    ihor.click("button", "Go available");
     answer(&ihor);
     ihor.wait_for_all(&["On which day will you pay 120.50?"]);
     ihor.evaluate("document.querySelector('[type=date]').value = '2027-02-05'");
