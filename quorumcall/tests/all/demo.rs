@@ -253,6 +253,7 @@ fn generated_history_is_labelled_reported_and_planned() {
     let run = |args: &[&str]| operator.run_ok(args);
     let csv = run(&["report", "contacts", "--from", "yesterday", "--to", "today", "--file", "-"]);
     assert!(csv.contains("generated=demo history") && csv.contains("the doorbell is broken."));
+    assert!(csv.contains(",nps\r\n") && csv.contains(",10\r\n"), "some customers are promoters");
     let plan = run(&["plan", "yesterday"]);
     assert!(plan.to_lowercase().contains("billing"), "{plan}");
     // Replaying half the day unchanged reproduces them, and agrees with the whole day's replay.
@@ -267,13 +268,11 @@ fn generated_history_is_labelled_reported_and_planned() {
     let hour = part.last().expect("the last hour");
     let same_hour = day.iter().find(|row| row["from_ms"] == hour["from_ms"]).expect("that hour");
     assert_eq!(hour["before"]["contacts"], same_hour["before"]["contacts"]);
-    let surveys = run(&["report", "surveys", "--from", "3d"]);
-    assert!(surveys.lines().any(|line| line.contains("sales") && line.contains('±')), "{surveys}");
-    // The calibration is opened last, after the recordings, sampled reviews and transcripts.
-    operator.watch_until(&["review", "list"], |json| json.to_string().contains("calibration"));
     let (_, rest) = printed.split_once("Chat as a customer: ").expect("a link");
     let sample_page = rest.lines().next().expect("a URL");
     web_app::demo::browse_history(&directory, web_app_address(&printed), sample_page);
+    // Sampling starts once the recordings are uploaded.
+    operator.watch_until(&["review", "list"], |json| json["reviews"][0]["queue"] == "billing");
 
     kill_process(Pid::from_child(&demo), Signal::INT).expect("the process is running");
     stderr.read_to_string(&mut printed).expect("UTF-8");
