@@ -11,11 +11,10 @@ function startPlayback({mock}) {
   learn(['https://kyiv.example', 'https://lviv.example'])
   const audio = {
     removeAttribute: name => delete audio[name],
-    load: () => Object.assign(audio, {readyState: 0, currentTime: 0, paused: true}),
+    load: () => Object.assign(audio, {currentTime: 0, paused: true}),
     play: async () => Object.assign(audio, {paused: false}),
     pause: () => Object.assign(audio, {paused: true}),
     receiveData() {
-      audio.readyState = 4
       audio.onloadedmetadata()
       audio.onplaying()
     },

@@ -9,6 +9,7 @@ export class Playback {
   state = 'paused'
   #path = ''
   #gateway = ''
+  #isLoaded = false
   /** The gateways to try if the current one fails. @type {string[]} */
   #fallbacks = []
   /** The position while no audio is loaded. */
@@ -22,7 +23,8 @@ export class Playback {
     this.audio = audio
     this.onChange = onChange
     audio.crossOrigin = 'use-credentials'
-    audio.onloadedmetadata = () => this.seek(this.#startMs)
+    audio.preload = 'auto'
+    audio.onloadedmetadata = () => this.#onLoaded()
     audio.ontimeupdate = onChange
     audio.onplaying = () => audio.paused || this.#enter('playing')
     audio.onwaiting = () => audio.paused || this.#enter('buffering')
@@ -35,7 +37,7 @@ export class Playback {
   }
 
   get positionMs() {
-    return this.audio.readyState ? Math.round(this.audio.currentTime * 1000) : this.#startMs
+    return this.#isLoaded ? Math.round(this.audio.currentTime * 1000) : this.#startMs
   }
 
   /** Selects a file. Nothing is requested, and so nothing audited, until `play`. @param {string} path */
@@ -46,9 +48,9 @@ export class Playback {
   }
 
   play() {
-    this.#fallbacks = gateways().filter(gateway => gateway !== this.#gateway || !this.audio.readyState)
+    this.#fallbacks = gateways().filter(gateway => gateway !== this.#gateway || !this.#isLoaded)
     this.#stallTimeoutMs = STALL_TIMEOUT_MS
-    if (this.audio.readyState) this.#resume()
+    if (this.#isLoaded) this.#resume()
     else this.#failOver()
   }
 
@@ -66,7 +68,7 @@ export class Playback {
   /** @param {number} ms */
   seek(ms) {
     this.#startMs = ms
-    if (this.audio.readyState) this.audio.currentTime = ms / 1000
+    if (this.#isLoaded) this.audio.currentTime = ms / 1000
     this.onChange()
   }
 
@@ -77,6 +79,7 @@ export class Playback {
 
   #unload() {
     this.#startMs = this.positionMs
+    this.#isLoaded = false
     this.audio.removeAttribute('src')
     this.audio.load()
   }
@@ -87,7 +90,14 @@ export class Playback {
     if (!gateway) return this.#enter('failed')
     this.#gateway = gateway
     this.audio.src = gateway + this.#path
-    this.#resume()
+    this.#enter('buffering')
+  }
+
+  /** Playback starts only after the seek, or a busy page would play the start of the file first. */
+  #onLoaded() {
+    this.#isLoaded = true
+    this.seek(this.#startMs)
+    if (this.isActive) this.#resume()
   }
 
   /** The gateway or the link may only be slow, so the gateway remains a fallback, and the timeout grows. */
