@@ -15,7 +15,6 @@ use super::stored::{Stored, malformed, missing_oneof, stored_words};
 use crate::config::in_range;
 use crate::event::{AgentEvent, Alarm, ContactEvent, Event, ObjectKind, OverflowCause};
 use crate::features::ivr::FlowId;
-use crate::features::scripts::ScriptId;
 use crate::ids::{
     AgentId, AlarmId, CalendarId, ChoiceId, ContactId, DrillId, NodeId, PrincipalId, QueueId,
     Revision, Seq, SiteId, SkillId, WebhookId,
@@ -256,7 +255,6 @@ fn object_id(kind: ObjectKind, id: String) -> Result<String, Rejection> {
         ObjectKind::Break | ObjectKind::Disposition => ChoiceId::new(&id).map(drop),
         ObjectKind::Webhook => WebhookId::new(&id).map(drop),
         ObjectKind::Flow => FlowId::new(&id).map(drop),
-        ObjectKind::Script => ScriptId::new(&id).map(drop),
         ObjectKind::Settings if id == "settings" => Ok(()),
         ObjectKind::Settings => Err(malformed("ConfigChanged.id is not that of settings".into())),
     }?;
@@ -355,7 +353,7 @@ stored_events! {
             Spilled, Held, Retrieved, Resumed, Adopted, UnverifiedCaller, AttributesChanged,
             Annotated
         }
-        boxed { Closed, Reviewed }
+        boxed { Closed }
         value {
             Queued { queue } as Queued(queued),
             Scheduled { until => any_time } as ScheduledUntilMs(scheduled_until_ms),
@@ -369,7 +367,6 @@ stored_events! {
             SubjectSet { disposition } as SubjectSet(subject_set),
             RecordingSet { reference } as RecordingSet(recording_set),
             CsatReceived { score => score_in_range } as CsatReceived(csat_received),
-            NpsReceived { score => nps_in_range } as NpsReceived(nps_received),
             ConferenceStarted { consult } as ConferenceStarted(conference_started),
             Muted { muted } as Muted(muted),
             RecordingAsked { on } as RecordingAsked(recording_request),
@@ -402,10 +399,6 @@ fn score_in_range(score: u32) -> Result<u8, Rejection> {
     in_range("ContactEvent.csat_received", score, 0, 100)
 }
 
-fn nps_in_range(score: u32) -> Result<u8, Rejection> {
-    in_range("ContactEvent.nps_received", score, 0, 10)
-}
-
 stored_events! {
     AgentEvent in agent_event {
         nothing { LoggedOut, Unreachable, Offline, Ready, MoveEnded }
@@ -427,7 +420,7 @@ stored_events! {
 stored_words! {
     ObjectKind {
         Queue, Agent, Site, Skill, Calendar, Principal, Settings, Break, Disposition, Webhook,
-        Flow, Script
+        Flow
     }
     OverflowCause { Closed, Full, WaitedTooLong, Moved, Deleted, Drained, SiteLost }
 }

@@ -104,7 +104,6 @@ impl TestRng {
             about: Attributes::new(&self.attributes()).unwrap(),
             passages: None,
             conversation: None,
-            script: None,
         }
     }
 

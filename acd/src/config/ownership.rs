@@ -23,13 +23,11 @@ pub enum EditableKind {
     Principal,
     /// IVR flows.
     Flow,
-    /// Agent scripts.
-    Script,
 }
 
 impl EditableKind {
     /// All kinds, in ascending order.
-    pub const ALL: [Self; 9] = [
+    pub const ALL: [Self; 8] = [
         Self::Skill,
         Self::Calendar,
         Self::Queue,
@@ -38,6 +36,5 @@ impl EditableKind {
         Self::Disposition,
         Self::Principal,
         Self::Flow,
-        Self::Script,
     ];
 }

@@ -26,6 +26,4 @@ pub enum ObjectKind {
     Webhook = 9,
     /// An IVR flow.
     Flow = 10,
-    /// An agent script.
-    Script = 11,
 }

@@ -137,7 +137,6 @@ fn record(n: u64) -> LoggedRecord {
         targets: vec![target; 2],
         about: Attributes::default(),
         conversation: None,
-        script: None,
         passages: None,
     };
     LoggedRecord {

@@ -8,7 +8,6 @@ use std::sync::atomic::{AtomicBool, AtomicU64};
 pub struct ConnectorStatus {
     is_connected: AtomicBool,
     calls: AtomicU64,
-    pending_uploads: AtomicU64,
 }
 
 impl ConnectorStatus {
@@ -22,19 +21,13 @@ impl ConnectorStatus {
         self.calls.load(Relaxed)
     }
 
-    /// Returns the number of finished recording parts that await upload.
-    pub fn pending_uploads(&self) -> u64 {
-        self.pending_uploads.load(Relaxed)
-    }
-
     /// Records that the connector has stopped.
     pub fn reset(&self) {
-        self.publish(false, 0, 0);
+        self.publish(false, 0);
     }
 
-    pub(crate) fn publish(&self, is_connected: bool, calls: usize, pending_uploads: usize) {
+    pub(crate) fn publish(&self, is_connected: bool, calls: usize) {
         self.is_connected.store(is_connected, Relaxed);
         self.calls.store(calls as u64, Relaxed);
-        self.pending_uploads.store(pending_uploads as u64, Relaxed);
     }
 }

@@ -11,9 +11,7 @@ mod health;
 mod identities;
 mod islands;
 mod ivr;
-mod quality;
 mod reads;
-mod scripts;
 mod server;
 
 use std::net::SocketAddr;

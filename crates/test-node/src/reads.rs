@@ -230,7 +230,6 @@ impl Reads for TestService {
             rows,
             incomplete,
             dispositions: None,
-            surveys: None,
         }))
     }
 

@@ -21,7 +21,6 @@ mod routes;
 mod script;
 mod server;
 mod state;
-mod survey;
 mod threads;
 mod visitor;
 

@@ -25,7 +25,6 @@ mod histogram;
 mod peers;
 mod raft;
 mod readiness;
-mod recordings;
 mod sources;
 mod traffic;
 

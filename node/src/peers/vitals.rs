@@ -12,7 +12,6 @@ use storage::records::{Period, RecordStore};
 use super::disk_space::DiskSpaceCache;
 use super::rollback::{RollbackState, RollbackTracker};
 use crate::environment::{Disk, DiskSpace};
-use crate::holder_status::HolderStatus;
 use crate::identity::{Credentials, HttpsReports};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -61,8 +60,6 @@ pub struct OwnVitals {
     pub https_reports: HttpsReports,
     pub records: Arc<RecordStore>,
     pub assets: Arc<AssetStore>,
-    /// Present if this node holds call recordings.
-    pub holder: Option<Arc<HolderStatus>>,
     rollback: RollbackTracker,
 }
 
@@ -73,7 +70,6 @@ impl OwnVitals {
         credentials: Credentials,
         records: Arc<RecordStore>,
         assets: Arc<AssetStore>,
-        holder: Option<Arc<HolderStatus>>,
         rollback: RollbackTracker,
     ) -> Self {
         // Disk errors are reported elsewhere.
@@ -84,7 +80,6 @@ impl OwnVitals {
             https_reports: HttpsReports::default(),
             records,
             assets,
-            holder,
             rollback,
         }
     }

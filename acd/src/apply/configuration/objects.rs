@@ -154,7 +154,6 @@ impl Centre {
             ConfigCommand::PutWebhook { .. }
             | ConfigCommand::DeleteWebhook { .. }
             | ConfigCommand::ReportWebhook { .. }
-            | ConfigCommand::DeleteScript { .. }
             | ConfigCommand::DeleteFlow { .. } => dispatch::misrouted(),
         }
     }

@@ -57,7 +57,6 @@ pub(crate) fn contact_records() -> Vec<ContactRecord> {
         targets: vec![],
         about: Attributes::default(),
         conversation: None,
-        script: None,
     };
     let target =
         |ms| ServiceTarget { percent: 80, within: Millis(ms), short_abandon: Millis::ZERO };

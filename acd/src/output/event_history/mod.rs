@@ -175,8 +175,7 @@ impl HistoryEvent {
             E::RecordingSet { .. } | E::CsatReceived { .. } | E::Ring { .. } => return None,
             E::Overheard { .. } | E::RecordingPlayed { .. } | E::NotesSet { .. } => return None,
             E::RecordingAsked { .. } | E::ListenerCalled { .. } => return None,
-            E::Reviewed(_) => return None,
-            E::UnverifiedCaller | E::RingAgain { .. } | E::NpsReceived { .. } => return None,
+            E::UnverifiedCaller | E::RingAgain { .. } => return None,
         })
     }
 

@@ -16,9 +16,6 @@ mod ivr;
 mod level_5;
 pub(crate) mod messages;
 mod prompts;
-mod quality;
-mod recordings;
-mod scripts;
 mod voicemail;
 mod workforce;
 
@@ -58,6 +55,5 @@ features!(
     inboxes(Conversation),
     incidents(Incident),
     prompts(Prompt),
-    quality(Quality),
     workforce(Workforce)
 );

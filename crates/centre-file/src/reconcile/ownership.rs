@@ -37,7 +37,6 @@ impl From<EditableKind> for ObjectKind {
             EditableKind::Break => Self::Break,
             EditableKind::Disposition => Self::Disposition,
             EditableKind::Principal => Self::Principal,
-            EditableKind::Script => Self::Script,
             EditableKind::Flow => Self::Flow,
         }
     }
@@ -126,7 +125,6 @@ pub(super) fn without_kinds(file: &CentreFile, kinds: &BTreeSet<ObjectKind>) -> 
             EditableKind::Break => file.breaks.clear(),
             EditableKind::Disposition => file.dispositions.clear(),
             EditableKind::Principal => file.principals.clear(),
-            EditableKind::Script => file.scripts.clear(),
             EditableKind::Flow => file.flows.clear(),
         }
     }

@@ -7,5 +7,3 @@ mod flows;
 mod opening_hours;
 mod people;
 mod pooling;
-mod quality;
-mod scripts;

@@ -21,7 +21,6 @@ use serde::Deserialize;
 use settings::{Overlay, OverlayError};
 use softphone::SoftphoneToml;
 use telephony::{AriLogin, ConnectorConfig, PhoneRoutes, RecordingsConfig, WaitingConfig};
-use transcription::{TranscriptionConfig, TranscriptionToml};
 use upstream::numbers::{NumberPlan, is_keypad_number};
 use upstream::outbound::Secret;
 use web_chat::ChatToml;
@@ -37,8 +36,8 @@ const VARIABLE_PREFIX: &str = "QUORUMCALL_GATEWAY";
 /// The maximum size in bytes of `gateway.toml`, and of each password file that it refers to.
 const FILE_BYTES_MAX: u64 = 1 << 20;
 
-/// The services of a site's gateway: any of an Asterisk connector, the HTTP API, written
-/// channels and transcription.
+/// The services of a site's gateway: any of an Asterisk connector, the HTTP API and written
+/// channels.
 #[derive(Clone)]
 pub struct ServicesConfig {
     /// The path of the identity file that authenticates the gateway to the cluster. Its principal
@@ -55,8 +54,6 @@ pub struct ServicesConfig {
     pub http: Option<HttpConfig>,
     /// The chat widget, mailboxes and bots.
     pub channels: ChannelsConfig,
-    /// The transcription service, or `None` if this gateway does not transcribe.
-    pub transcription: Option<TranscriptionConfig>,
     /// The plain-HTTP address for metrics and probes, or `None` if it is disabled.
     pub metrics: Option<SocketAddr>,
     /// The sites and queues named in `gateway.toml`. The gateway checks that they exist in the
@@ -108,7 +105,6 @@ struct GatewayToml {
     mailbox: Vec<MailboxToml>,
     #[serde(default)]
     telegram: Vec<TelegramToml>,
-    transcription: Option<TranscriptionToml>,
     #[serde(default)]
     numbers: NumberPlan,
     #[serde(default)]
@@ -198,7 +194,6 @@ struct RecordingsToml {
     copy_to: Option<PathBuf>,
     record_key: String,
     pause_key: String,
-    stereo: bool,
 }
 
 impl Default for RecordingsToml {
@@ -208,22 +203,20 @@ impl Default for RecordingsToml {
             copy_to: None,
             record_key: "*2".to_owned(),
             pause_key: "*3".to_owned(),
-            stereo: false,
         }
     }
 }
 
 impl RecordingsToml {
     fn validate(self, dir: &Path) -> Result<RecordingsConfig, String> {
-        let Self { folder: own, copy_to, record_key, pause_key, stereo } = self;
+        let Self { folder: own, copy_to, record_key, pause_key } = self;
         for (name, keys) in [("record_key", &record_key), ("pause_key", &pause_key)] {
             if keys.len() > 4 || !keys.chars().all(is_dtmf_digit) {
                 return Err(format!("`recordings.{name}` must be up to 4 DTMF keys: 0-9, * or #"));
             }
         }
         let copy_to = copy_to.map(|copies| dir.join(copies));
-        let (folder, upload_journal) = (dir.join(own), None);
-        Ok(RecordingsConfig { folder, copy_to, record_key, pause_key, stereo, upload_journal })
+        Ok(RecordingsConfig { folder: dir.join(own), copy_to, record_key, pause_key })
     }
 }
 
@@ -298,8 +291,6 @@ impl ServicesConfig {
         let (mailboxes, bots) = (take(&mut written.mailbox), take(&mut written.telegram));
         let channels = ChannelsConfig::validate(written.chat.take(), mailboxes, bots, dir);
         let channels = channels.map_err(invalid)?;
-        let transcription = written.transcription.take().map(|table| table.validate(dir));
-        let transcription = transcription.transpose().map_err(invalid)?;
         let references = written.references(&channels).map_err(invalid)?;
         let pages = written.pages.take();
         if pages.is_some() && written.http.is_none() {
@@ -337,9 +328,9 @@ impl ServicesConfig {
         });
         let (identity, source) = (dir.join(&written.identity), written.source);
         let connector = match written.asterisk.take() {
-            None if http.is_none() && channels.is_empty() && transcription.is_none() => {
+            None if http.is_none() && channels.is_empty() => {
                 let what = "at least one of [asterisk] (telephony), [http] (HTTP API), [chat], \
-                            [[mailbox]], [[telegram]] and [transcription] is required";
+                            [[mailbox]] and [[telegram]] is required";
                 return Err(invalid(what.to_owned()));
             }
             None => None,
@@ -373,17 +364,7 @@ impl ServicesConfig {
                 })
             }
         };
-        Ok(Self {
-            identity,
-            source,
-            site,
-            connector,
-            http,
-            channels,
-            transcription,
-            metrics,
-            references,
-        })
+        Ok(Self { identity, source, site, connector, http, channels, metrics, references })
     }
 }
 

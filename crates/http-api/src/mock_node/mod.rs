@@ -444,8 +444,7 @@ impl MockNode {
             }
             "Reads/GetReport" => {
                 let dispositions = Some(api::DispositionReport::default());
-                let surveys = Some(api::SurveyReport::default());
-                reply(&api::GetReportResponse { dispositions, surveys, ..Default::default() })
+                reply(&api::GetReportResponse { dispositions, ..Default::default() })
             }
             "Desktop/Session" => self.open_session(messages),
             "Watches/Watch" => {

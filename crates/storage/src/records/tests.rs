@@ -4,7 +4,6 @@ mod expiring;
 mod history_chunks;
 mod indexing;
 mod messages;
-mod reviews;
 
 use std::fs;
 use std::path::PathBuf;
@@ -112,9 +111,7 @@ fn matches_scan(store: &RecordStore, records: &[LoggedRecord]) -> bool {
             | Record::Amendment(_)
             | Record::Agent(_)
             | Record::Tally(_)
-            | Record::Message(_)
-            | Record::Review(_)
-            | Record::ReviewComments(_) => true,
+            | Record::Message(_) => true,
         })
 }
 

@@ -5,4 +5,3 @@
 mod durability;
 mod errors;
 mod log_suite;
-mod recordings;

@@ -390,17 +390,12 @@ impl Request {
             .with("ifExists", "fail")
     }
 
-    /// Builds a request that records `channel` to the file `name` until the channel ends.
-    pub fn record_channel(channel: &str, name: &str) -> Self {
+    /// Builds a request that records `channel` to the file `name` until its party presses `#`.
+    pub fn record_until_hash(channel: &str, name: &str, duration_max: Duration) -> Self {
         Self::new("POST", format!("channels/{}/record", encode_segment(channel)))
             .with("name", name)
             .with("format", "wav")
             .with("ifExists", "overwrite")
-    }
-
-    /// Builds a request that records `channel` to the file `name` until its party presses `#`.
-    pub fn record_until_hash(channel: &str, name: &str, duration_max: Duration) -> Self {
-        Self::record_channel(channel, name)
             .with("terminateOn", "#")
             .with("maxDurationSeconds", duration_max.as_secs().to_string())
     }
@@ -411,10 +406,6 @@ impl Request {
     }
 
     /// Builds a request that pauses or resumes the live recording `name`, by muting or unmuting it.
-    ///
-    /// Only resuming is idempotent. A second pause unmutes the recording, because Asterisk compares
-    /// a signed one-bit field with 1 (`toggle_recording_mute` in `res_stasis_recording.c`). If the
-    /// state is unknown, resume before pausing.
     pub fn pause_recording(name: &str, is_paused: bool) -> Self {
         let method = if is_paused { "POST" } else { "DELETE" };
         Self::new(method, format!("recordings/live/{}/mute", encode_segment(name)))
@@ -432,18 +423,12 @@ impl Request {
     /// Builds a request that creates the snoop channel `snoop`, which receives the audio of
     /// `channel`. If `whispers` is set, `channel` also hears the snoop channel.
     pub fn snoop(channel: &str, snoop: &str, application: &str, whispers: bool) -> Self {
-        Self::spy(channel, snoop, application, "both")
-            .with("whisper", if whispers { "out" } else { "none" })
-    }
-
-    /// Builds a request that creates the snoop channel `snoop`, which receives what the party on
-    /// `channel` says (direction `in`), hears (`out`), or `both`.
-    pub fn spy(channel: &str, snoop: &str, application: &str, direction: &str) -> Self {
         Self::new(
             "POST",
             format!("channels/{}/snoop/{}", encode_segment(channel), encode_segment(snoop)),
         )
-        .with("spy", direction)
+        .with("spy", "both")
+        .with("whisper", if whispers { "out" } else { "none" })
         .with("app", application)
         .with("appArgs", "snoop")
     }

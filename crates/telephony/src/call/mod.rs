@@ -44,7 +44,6 @@ mod reconcile;
 mod recording;
 mod resume;
 mod ring_all;
-mod stereo;
 mod verdict;
 
 #[cfg(test)]
@@ -210,7 +209,6 @@ pub struct Call {
     /// The legs of the supervisors who are monitoring the call.
     monitors: Vec<Monitor>,
     recording: Recording,
-    stereo: Option<stereo::StereoCapture>,
     prompts: PromptState,
     /// The last known state of the call's channels and bridges in Asterisk.
     pbx: PbxState,
@@ -245,7 +243,6 @@ impl Call {
             replacements: Replacements::default(),
             monitors: Vec::new(),
             recording: Recording::default(),
-            stereo: None,
             prompts: PromptState::default(),
             pbx: PbxState::default(),
             deferred: Vec::new(),

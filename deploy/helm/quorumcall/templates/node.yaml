@@ -3,7 +3,6 @@
 {{- fail "the release name must start with a letter, and have at most 38 letters, digits and hyphens" }}
 {{- end }}
 {{- $component := list . "node" }}
-{{- $recordings := .Values.node.recordings | default dict }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -45,10 +44,6 @@ spec:
               value: /etc/quorumcall/join/token
             - name: QUORUMCALL_NODE__METRICS__LISTEN
               value: 0.0.0.0:9464
-            {{- if $recordings.size }}
-            - name: QUORUMCALL_NODE__RECORDINGS_DIR
-              value: /var/lib/quorumcall-recordings
-            {{- end }}
             {{- if .Values.bootstrap.until }}
             - name: QUORUMCALL_NODE_BOOTSTRAP_NODE
               value: {{ include "quorumcall.firstAddress" . }}
@@ -69,9 +64,6 @@ spec:
           {{- include "quorumcall.probes" . | nindent 10 }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/quorumcall}
-            {{- if $recordings.size }}
-            - {name: recordings, mountPath: /var/lib/quorumcall-recordings}
-            {{- end }}
             - {name: token, mountPath: /etc/quorumcall/join, readOnly: true}
             - {name: tmp, mountPath: /tmp}
       volumes:
@@ -93,15 +85,3 @@ spec:
         resources:
           requests:
             storage: {{ quote .Values.node.storage.size }}
-    {{- if $recordings.size }}
-    - metadata:
-        name: recordings
-      spec:
-        accessModes: [ReadWriteOnce]
-        {{- with $recordings.className }}
-        storageClassName: {{ quote . }}
-        {{- end }}
-        resources:
-          requests:
-            storage: {{ quote $recordings.size }}
-    {{- end }}

@@ -19,9 +19,6 @@ mod ivr;
 mod messages;
 mod outbound;
 mod prompts;
-mod quality;
-mod recordings;
-mod scripts;
 mod sign_in;
 mod voicemail;
 mod workforce;
@@ -75,9 +72,6 @@ features!(
     ivr,
     messages,
     prompts,
-    quality,
-    recordings,
-    scripts,
     sign_in,
     voicemail,
     workforce

@@ -17,7 +17,6 @@ export const SUBJECTS = {
   states: {kind: 'agent', filters: ['team', 'agent']},
   sites: {kind: 'site', filters: ['site', 'channel']},
   dispositions: {kind: 'queue', filters: ['queue', 'team', 'agent']},
-  surveys: {kind: 'queue', filters: ['queue', 'team', 'agent', 'channel']},
   ivr: {kind: 'queue', filters: []},
 }
 /** The values of `counted_as` that select agent states instead of contacts. */
@@ -49,9 +48,8 @@ export class Report {
     const {kind, filters} = SUBJECTS[this.subject]
     /** @type {Filters} */
     this.filters = Object.fromEntries(filters.flatMap(name => (query.get(name) ? [[name, query.get(name)]] : [])))
-    // Dispositions and surveys are counted by queue or by agent, but not by both.
-    const isByAgent = this.subject === 'surveys' && query.get('group') === 'agent'
-    this.kind = this.filters.team || this.filters.agent || isByAgent ? 'agent' : kind
+    // Dispositions are counted by queue or by agent, but not by both.
+    this.kind = this.filters.team || this.filters.agent ? 'agent' : kind
     if (this.kind === 'agent') delete this.filters.queue
   }
 
@@ -91,11 +89,6 @@ export class Report {
   /** @returns {Promise<import('../../api-types.js').DispositionCount[]>} */
   readDispositions() {
     return this.#read('/v1/reports/dispositions', {group: this.kind})
-  }
-
-  /** @param {string} [by] @returns {Promise<import('../../api-types.js').SurveyRow[]>} */
-  readSurveys(by) {
-    return this.#read('/v1/reports/surveys', {group: this.kind, channel: this.filters.channel, by})
   }
 
   /**

@@ -4,10 +4,8 @@ mod contacts;
 mod continuity;
 mod ivr;
 mod mail;
-mod quality;
 mod row;
 mod stats;
-mod surveys;
 
 use std::io::Write;
 
@@ -18,9 +16,7 @@ use self::contacts::ContactsArgs;
 use self::continuity::ContinuityArgs;
 use self::ivr::IvrReportArgs;
 use self::mail::MailArgs;
-use self::quality::QualityReportArgs;
 use self::stats::{QueuesArgs, StatsArgs};
-use self::surveys::SurveysArgs;
 use crate::failure::{CommandOutput, Failure};
 use crate::noun::{Effect, Noun};
 use crate::options::Options;
@@ -41,10 +37,6 @@ pub enum ReportVerb {
     Contacts(ContactsArgs),
     /// Report containment by IVR flow, and choices and hang-ups by step.
     Ivr(IvrReportArgs),
-    /// Report mean review scores, with their margins of error.
-    Quality(QualityReportArgs),
-    /// Report customer satisfaction (CSAT) and Net Promoter Score (NPS).
-    Surveys(SurveysArgs),
     /// Report outages, drills, affected contacts, backups and open risks for an audit.
     Continuity(ContinuityArgs),
     /// Send report files by e-mail.
@@ -67,8 +59,6 @@ impl Noun for ReportVerb {
             Self::Contacts(args) => &args.file,
             Self::Continuity(args) => return args.file_on_disk().is_some(),
             Self::Ivr(args) => &args.file,
-            Self::Quality(args) => &args.file,
-            Self::Surveys(args) => &args.file,
             Self::Mail(_) => return true,
         };
         file.is_on_disk()
@@ -95,10 +85,6 @@ impl Noun for ReportVerb {
                 return continuity::run(options, args).map(CommandOutput::from);
             }
             Self::Ivr(args) => return ivr::run(options, args, terminal).map(CommandOutput::from),
-            Self::Surveys(args) => {
-                return surveys::run(options, args, terminal).map(CommandOutput::from);
-            }
-            Self::Quality(args) => return quality::run(options, args, terminal).map(CommandOutput::from),
             Self::Mail(args) => return mail::run(args).map(CommandOutput::from),
         };
         stats::run(options, subject, args, repeats, terminal).map(CommandOutput::from)

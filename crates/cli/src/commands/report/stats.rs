@@ -107,7 +107,6 @@ pub(super) fn run(
         earlier_days: args.compare,
         repeat_days,
         dispositions: false,
-        surveys: false,
     };
     let answer = conversation.read(request)?;
     let report = StatsReport {

@@ -16,7 +16,6 @@ mod recording;
 mod restart;
 mod ring_all;
 mod softphones;
-mod stereo;
 mod transfers;
 
 use acd::ids::{Seq, SiteId};
@@ -200,7 +199,7 @@ impl Scenario {
                     CallAction::OwnChannel(_)
                     | CallAction::RouteContactEvents(_)
                     | CallAction::LookUpRecording(_)
-                    | CallAction::Recording(..) => {
+                    | CallAction::RecordingEnded(_) => {
                         return None;
                     }
                     other => format!("{other:?}").to_lowercase(),

@@ -2,7 +2,6 @@
 
 import {language, t} from '../../../core/i18n.js'
 import {describeFlowField} from '../flows/labels.js'
-import {describeScriptField} from '../scripts/labels.js'
 import {nameIn} from './model.js'
 import {formatDay, formatDurationText, formatHours, weekdayName} from './values.js'
 
@@ -139,9 +138,6 @@ function describeValue(field, toml, config) {
   }
 }
 
-/** The kinds whose fields have names of their own. @type {Record<string, typeof describeFlowField>} */
-const FIELD_DESCRIBERS = {flow: describeFlowField, script: describeScriptField}
-
 /**
  * Describes changed fields, whose values are as in centre.toml.
  * @param {string} kind The kind of the changed object.
@@ -154,10 +150,10 @@ export function changeRows(kind, fields, config) {
     const isDay = kind === 'calendar' && field.startsWith('weekly.')
     const isAssignment = kind === 'agent' && /^(queues|skills)\./.test(field)
     const absent = isDay ? formatHours() : isAssignment ? t('config-not-assigned') : null
-    const ofKind = FIELD_DESCRIBERS[kind]?.(field, config)
+    const ofFlow = kind === 'flow' ? describeFlowField(field, config) : undefined
     const describe = (/** @type {string | null | undefined} */ toml) =>
-      toml ? (ofKind?.describe(parseValue(toml)) ?? describeValue(field, toml, config)) : absent
+      toml ? (ofFlow?.describe(parseValue(toml)) ?? describeValue(field, toml, config)) : absent
     const change = !before ? 'added' : !after ? 'removed' : 'changed'
-    return {label: ofKind?.label ?? labelOf(field, config), before: describe(before), after: describe(after), change}
+    return {label: ofFlow?.label ?? labelOf(field, config), before: describe(before), after: describe(after), change}
   })
 }

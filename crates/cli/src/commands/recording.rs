@@ -1,18 +1,29 @@
-//! `quorumcall recording play`.
+//! `quorumcall recording`.
+
+use std::io::Write;
 
 use acd::config::PhoneName;
 use acd::ids::{ContactId, SiteId};
 use acd::text::Label;
-use clap::Args;
+use clap::{Args, Subcommand};
 use i18n::tr;
 use serde::Serialize;
 
 use crate::change::flow::SentCommand;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
+use crate::noun::{Effect, Noun};
 use crate::options::Options;
 use crate::options::values::{parse_contact, parse_phone, parse_reason, parse_site};
 use crate::output::{Printable, print};
+use crate::terminal::Terminal;
+
+/// Recording subcommands.
+#[derive(Debug, Subcommand)]
+pub enum RecordingVerb {
+    /// Play a contact's recording on a phone.
+    Play(RecordingPlayArgs),
+}
 
 /// Arguments of `quorumcall recording play`.
 #[derive(Debug, Args)]
@@ -51,9 +62,20 @@ impl Printable for PlaybackResult {
     }
 }
 
-pub(super) fn run(options: &Options, connection: &ClusterConnection, args: &RecordingPlayArgs) -> Result<CommandOutput, Failure> {
-let RecordingPlayArgs { contact, phone, site, reason } = args;
-        let sent = SentCommand::send_with(connection, |client, request| async move {
+impl Noun for RecordingVerb {
+    fn effect(&self) -> Effect {
+        Effect::Change
+    }
+
+    fn run(
+        &self,
+        options: &Options,
+        _terminal: &mut dyn Terminal,
+        _out: &mut dyn Write,
+    ) -> Result<CommandOutput, Failure> {
+        let Self::Play(RecordingPlayArgs { contact, phone, site, reason }) = self;
+        let conversation = ClusterConnection::open(options)?;
+        let sent = SentCommand::send_with(&conversation, |client, request| async move {
             client.play_recording(contact, phone, site.as_ref(), request, reason.as_str()).await
         })?;
         sent.committed(tr!("phone-ring-outcome-unknown"), "quorumcall audit list")?;
@@ -63,6 +85,7 @@ let RecordingPlayArgs { contact, phone, site, reason } = args;
             site: site.as_ref().map(SiteId::to_string),
         };
         print(&played, options.output).map(CommandOutput::from)
+    }
 }
 
 #[cfg(test)]
