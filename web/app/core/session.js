@@ -31,11 +31,15 @@ function takeFromFragment(name) {
   return value
 }
 
-/** @param {User} user */
-function adopt(user) {
+/** @param {User} user @param {number} [roundTripMs] The maximum age of the response. */
+function adopt(user, roundTripMs = 0) {
   learn(user.gateways)
   if (user.renewed) stay()
-  if (user.now) clock = {at: Date.parse(user.now), elapsed: stopwatch()}
+  if (user.now) {
+    // A delayed response must not set the clock back, or changes would expire early.
+    const sentAt = Date.parse(user.now)
+    clock = {at: Math.max(sentAt, Math.min(gatewayTime(), sentAt + roundTripMs)), elapsed: stopwatch()}
+  }
   if (user.time_zone != null) setTimeZone(user.time_zone)
   // The agent workspace reports island mode sooner, so only a change overrides its value.
   if (Boolean(user.island) !== isIsland) store.set({island: user.island ? user.site : null})
@@ -84,8 +88,9 @@ export async function startSession() {
 /** Reads the user again. Reloads if the session has ended, so that the next person sees none of its data. */
 export async function refreshUser() {
   try {
+    const elapsed = stopwatch()
     const user = await ask('GET', placeOf('/seat/me'))
-    if (user.person === store.state.user?.person) adopt(user)
+    if (user.person === store.state.user?.person) adopt(user, elapsed())
     else end()
   } catch (error) {
     // Screens report connection failures.
