@@ -1,6 +1,6 @@
 /** Today's intervals, last week's figures and the forecast. They change slowly, so they are polled. */
 import {get} from '../../../core/api.js'
-import {hasRole, Store, store} from '../../../core/store.js'
+import {Store} from '../../../core/store.js'
 import {RETRY, repeat} from '../repeat.js'
 
 /**
@@ -31,11 +31,10 @@ export function watchHistory(subject, signal) {
   const readForecast = () =>
     get('/v1/staffing-plan', {}, {slow: true}).then(
       plan => history.set({forecast: plan.history_days ? plan.rows : []}),
-      // Scoped viewers and operators have no forecast, and the chart is complete without one.
+      // Scoped users have no forecast, and the chart is complete without one.
       ({status}) => (status >= 500 || status === 429) && RETRY,
     )
   repeat(readReports, REPORT_INTERVAL_MS, signal)
-  const isScopedSupervisor = store.state.user?.supervises && !hasRole('admin')
-  if (subject === 'queues' && !isScopedSupervisor) repeat(readForecast, FORECAST_INTERVAL_MS, signal)
+  if (subject === 'queues') repeat(readForecast, FORECAST_INTERVAL_MS, signal)
   return history
 }
