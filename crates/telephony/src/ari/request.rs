@@ -406,6 +406,10 @@ impl Request {
     }
 
     /// Builds a request that pauses or resumes the live recording `name`, by muting or unmuting it.
+    ///
+    /// Only resuming is idempotent. A second pause unmutes the recording, because Asterisk compares
+    /// a signed one-bit field with 1 (`toggle_recording_mute` in `res_stasis_recording.c`). If the
+    /// state is unknown, resume before pausing.
     pub fn pause_recording(name: &str, is_paused: bool) -> Self {
         let method = if is_paused { "POST" } else { "DELETE" };
         Self::new(method, format!("recordings/live/{}/mute", encode_segment(name)))

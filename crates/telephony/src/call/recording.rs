@@ -263,8 +263,11 @@ impl Call {
             part.recorder = RecorderState::Running;
         }
         match self.recording_name().filter(|_| self.recording.is_paused) {
-            // The agent paused before the recording had started.
-            Some(name) => self.request(Request::pause_recording(&name, true)),
+            // The agent's pause may have preceded the recording's start, or may have been lost.
+            Some(name) => {
+                self.request(Request::pause_recording(&name, false));
+                self.request(Request::pause_recording(&name, true));
+            }
             None => self.beep(true),
         }
     }
@@ -358,8 +361,8 @@ impl Call {
 
     fn pause_recording(&mut self) {
         self.recording.beeps.is_requested = true;
-        self.recording.is_paused = true;
-        if let Some(name) = self.recording_name() {
+        let was_paused = std::mem::replace(&mut self.recording.is_paused, true);
+        if let Some(name) = self.recording_name().filter(|_| !was_paused) {
             self.request(Request::pause_recording(&name, true));
         }
         self.save_recording_state();

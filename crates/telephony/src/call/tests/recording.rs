@@ -57,6 +57,24 @@ fn agent_controls_recording_from_workspace() {
 }
 
 #[test]
+fn paused_recording_is_never_muted_twice_in_a_row() {
+    let mut scenario = Scenario::talking();
+    scenario.apply_event(Happened::RecordingAsked(true));
+    let part = scenario.take_new_part().expect("the call is connected");
+    scenario.call.on_recording_decision(part, Some("2026-12-21/pbx1-1.0".to_owned()));
+    scenario.call.on_response(RequestPurpose::Recording, 201);
+    scenario.take_actions();
+    scenario.apply_event(Happened::RecordingAsked(false));
+    scenario.take_actions();
+
+    scenario.apply_event(Happened::RecordingAsked(false));
+    assert_eq!(scenario.take_actions(), ["POST variable", "beep"]);
+    // After a reconnection, Asterisk reports that the recording is already running.
+    scenario.call.on_response(RequestPurpose::Recording, 409);
+    assert_eq!(scenario.take_actions(), ["DELETE mute", "POST mute", "tell set-recording"]);
+}
+
+#[test]
 fn denied_recording_beeps_only_if_agent_requested_it() {
     let mut scenario = Scenario::talking();
     let part = |scenario: &mut Scenario, keys| {
