@@ -220,6 +220,7 @@ pub mod limits {
 pub mod record {
     pub use crate::output::message_record::*;
     pub use crate::output::record::*;
+    pub use crate::output::review_record::*;
     pub use crate::state::records::of_entry;
     pub use crate::values::message_content::MessageContent;
 }

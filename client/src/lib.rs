@@ -49,7 +49,7 @@
 //! | `connection` | [`Client`], identities, mutual TLS, [`ssh_login`], retries and failover |
 //! | `secrets` | API keys, session secrets, invitations |
 //! | `sections` | the features' parts of an agent's session: [`Sections`] |
-//! | `json` | [`live`], [`counters`], [`quality`], [`responses`], [`record`], [`incident`], [`ivr`], [`rebalancing`], [`labels`] |
+//! | `json` | [`live`], [`counters`], [`quality`], [`responses`], [`scores`], [`surveys`], [`record`], [`incident`], [`ivr`], [`rebalancing`], [`labels`] |
 
 #![warn(missing_docs)]
 
@@ -82,7 +82,9 @@ pub use connection::outcome::Committed;
 pub use connection::response_freshness::{CURRENT_MS_MAX, Fresh, is_current};
 pub use connection::tls::{CertificateExpired, certificate_expiry_ms};
 pub use connection::{ACT_BYTES, Client, answer_bytes_max, new_request, reads};
-pub use json::{counters, incident, ivr, labels, live, quality, rebalancing, record, responses};
+pub use json::{
+    counters, incident, ivr, labels, live, quality, rebalancing, record, responses, scores, surveys,
+};
 pub use proto::ATTACHMENT_BYTES_MAX;
 pub use secrets::api_key::ApiKey;
 pub use secrets::bearer::{Bearer, SessionSecret};

@@ -179,3 +179,13 @@ groups:
           description: >-
             Search the log for `reply delivery deferred`. Replies are retried for 24 hours.
           runbook: docs/gateway-metrics.md#alerts
+
+      - alert: QuorumcallGatewayTranscriptionFailing
+        expr: rate(quorumcall_gateway_transcriptions_total{result="deferred"}[30m]) > 0
+        for: 45m
+        labels: { severity: ticket }
+        annotations:
+          summary: "Gateway {{ $labels.instance }} keeps failing to transcribe recordings"
+          description: >-
+            Run `quorumcall gateway check`, and search the log for `transcription deferred`.
+          runbook: docs/gateway-metrics.md#alerts

@@ -206,3 +206,16 @@ tests:
         eval_time: 45m
         exp_samples:
           - { labels: '{alertname="QuorumcallGatewayRepliesDelayed",alertstate="firing"}', value: 1 }
+
+  - name: transcription fails once in Lviv and persistently in Kyiv
+    interval: 1m
+    input_series:
+      - { series: 'up{job="quorumcall",instance="kyiv-1"}', values: "1x60" }
+      - { series: 'quorumcall_gateway_transcriptions_total{job="quorumcall-gateway",instance="kyiv",result="deferred"}', values: "0x9 1+1x50" }
+      - { series: 'quorumcall_gateway_transcriptions_total{job="quorumcall-gateway",instance="lviv",result="deferred"}', values: "0x9 1x50" }
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m }
+      - expr: 'count by (alertname, alertstate) (ALERTS)'
+        eval_time: 58m
+        exp_samples:
+          - { labels: '{alertname="QuorumcallGatewayTranscriptionFailing",alertstate="firing"}', value: 1 }

@@ -406,6 +406,26 @@ groups:
             Contact records usually cause the growth: set keep in centre.toml, or use a larger disk.
           runbook: docs/operations.md#disk-full
 
+      - alert: QuorumcallRecordingsFull
+        expr: quorumcall_recordings_available_bytes < 1e9 and quorumcall_recordings_holder == 1
+        for: 30m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} has less than 1 GB left for recordings"
+          description: >-
+            The recordings volume is nearly full, or its directory cannot be opened.
+          runbook: docs/operations.md#recording-store
+
+      - alert: QuorumcallRecordingsNotCopied
+        expr: quorumcall_recordings_missing_parts > 0
+        for: 1h
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} lacks recordings that other holders have"
+          description: >-
+            This is expected while a new holder catches up. Otherwise, check its log, its volume and its links.
+          runbook: docs/operations.md#recording-store
+
       # A node takes a snapshot and compacts its log after 64 MiB. This fires if the log grows by twice that in
       # an hour or a day without a snapshot. If you raise snapshot_after_bytes, raise this threshold too.
       - alert: QuorumcallLogNotCompacted

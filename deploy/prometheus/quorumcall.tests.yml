@@ -303,3 +303,22 @@ tests:
           - { labels: '{alertname="QuorumcallCredentialExpiresIn7Days",principal="web"}', value: 1 }
           - { labels: '{alertname="QuorumcallCredentialExpiresIn25Days",principal="web"}', value: 1 }
           - { labels: '{alertname="QuorumcallCredentialExpiresIn25Days",principal="crm"}', value: 2 }
+
+  # Kyiv's recordings volume is full, Lviv's has space, and Dnipro holds no recordings.
+  - name: only a holder without space alerts about recordings
+    interval: 1m
+    input_series:
+      - { series: 'quorumcall_recordings_holder{instance="kyiv-1"}', values: "1x70" }
+      - { series: 'quorumcall_recordings_holder{instance="lviv-1"}', values: "1x70" }
+      - { series: 'quorumcall_recordings_holder{instance="dnipro-1"}', values: "0x70" }
+      - { series: 'quorumcall_recordings_available_bytes{instance="kyiv-1"}', values: "0x70" }
+      - { series: 'quorumcall_recordings_available_bytes{instance="lviv-1"}', values: "5000000000x70" }
+      - { series: 'quorumcall_recordings_available_bytes{instance="dnipro-1"}', values: "0x70" }
+      - { series: 'quorumcall_recordings_missing_parts{instance="kyiv-1"}', values: "1+5x70" }
+      - { series: 'quorumcall_recordings_missing_parts{instance="lviv-1"}', values: "0x60 3x9" }
+    promql_expr_test:
+      - expr: 'count by (alertname, instance) (ALERTS{alertname=~"QuorumcallRecordings.*",alertstate="firing"})'
+        eval_time: 65m
+        exp_samples:
+          - { labels: '{alertname="QuorumcallRecordingsFull",instance="kyiv-1"}', value: 1 }
+          - { labels: '{alertname="QuorumcallRecordingsNotCopied",instance="kyiv-1"}', value: 1 }

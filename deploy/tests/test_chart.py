@@ -24,6 +24,7 @@ EVERYTHING: Json = REQUIRED | {
         "domain": "nodes.example",
         "service": SERVICE,
         "storage": {"className": "ssd"},
+        "recordings": {"size": "1Ti", "className": "hdd"},
         **POD_OPTIONS,
     },
     "gateway": {
@@ -59,8 +60,9 @@ class ChartTest(unittest.TestCase):
         self.assertEqual(len(workloads), 6)
         for workload in workloads:
             spec = workload["spec"].get("jobTemplate", workload)["spec"]["template"]["spec"]
-            if workload["kind"] == "StatefulSet":
-                spec["volumes"].append({"name": "data", "persistentVolumeClaim": {"claimName": "data"}})
+            for claim in workload["spec"].get("volumeClaimTemplates", []):
+                name = claim["metadata"]["name"]
+                spec["volumes"].append({"name": name, "persistentVolumeClaim": {"claimName": name}})
             pod = {"metadata": {"name": "pod"}, "spec": spec}
             api.request("POST", "pods?dryRun=All", pod)
             # Proves that the level is enforced.

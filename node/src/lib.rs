@@ -23,7 +23,8 @@
 //! ```
 //!
 //! Any module may use `explain` (user-facing errors), `dir`, `panics`, `runtime` (the production
-//! tokio runtime), `shutdown`, `stopwatch` and `metric_types` (counters and histograms).
+//! tokio runtime), `shutdown`, `stopwatch`, `holder_status` and `metric_types` (counters and
+//! histograms).
 
 pub mod api;
 mod assemble;
@@ -37,6 +38,7 @@ pub mod dir;
 pub mod drill;
 pub mod environment;
 pub mod explain;
+pub mod holder_status;
 pub mod identity;
 pub mod island;
 pub mod joining;

@@ -7,6 +7,7 @@ pub mod erased;
 pub mod files;
 pub mod older;
 pub mod passphrase;
+mod quality;
 mod secrets;
 mod softphone;
 pub mod text_file;

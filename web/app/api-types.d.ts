@@ -161,6 +161,24 @@ export type AgentOfflineEvent = {
   type: "quorumcall.agent.offline"
 }
 
+/** One agent's sampled reviews. */
+export type AgentQuality = {
+  /** ID of the agent. */
+  agent: string
+  /** Reviews in which a critical item has 0 points. */
+  critical_failures: number
+  /** Reviews with a dispute. */
+  disputed: number
+  /** Reviews that await a reviewer. */
+  pending: number
+  /** The scores after corrections. */
+  score: MeanScore
+  /** Reviews that were cancelled or expired. */
+  skipped: number
+  /** Whether the agent had too few contacts to fill a period's sample. */
+  too_few_contacts: boolean
+}
+
 /** An agent became ready for contacts. */
 export type AgentReadyEvent = {
   data: {[key: string]: any}
@@ -297,6 +315,16 @@ export type CallQuality = {
   lost: number
   /** Number of RTP packets expected, including lost ones. */
   packets: number
+}
+
+/** The text of a recording's part. */
+export type CallTranscript = {
+  /** Whether the audio could not be transcribed. */
+  failed: boolean
+  /** Language code; null if unknown. */
+  language: string | null
+  /** In order of time. Empty if nobody spoke. */
+  segments: TranscriptSegment[]
 }
 
 /** An outbound campaign with its progress. */
@@ -460,6 +488,8 @@ export type ClosedContact = {
     disposition?: string
     /** Notes added later by an agent. */
     notes?: string
+    /** The customer's answer to the Net Promoter Score (NPS) question, from 0 to 10. */
+    nps?: number
     /** External number to which an agent transferred the customer. */
     passed_out?: string
     /** Location of the recording, as reported later by the ingress. */
@@ -511,6 +541,8 @@ export type ClosedContact = {
   recording: string | null
   /** Whether the customer's issue was resolved. */
   resolved: boolean | null
+  /** Answers to the agent script. Omitted if no script was started. */
+  script?: ScriptResult | null
   /** Site that carried the contact's media. */
   site: string
   /** Talk time, excluding hold. */
@@ -576,7 +608,7 @@ export type ConfigEdit = {
   /** The object's whole table in `centre.toml`, or null to remove the object. */
   entry: {[key: string]: any} | null
   id: string
-  /** `skill`, `calendar`, `queue`, `agent`, `break`, `disposition` or `principal`. */
+  /** `skill`, `calendar`, `queue`, `flow`, `script`, `agent`, `break`, `disposition` or `principal`. */
   kind: string
   /** The revision on which the edit is based, or 0 for a new object. */
   revision: number
@@ -642,6 +674,7 @@ export type Configuration = {
   principals: ConfigObject[]
   /** Unlike other entries, these include default values. */
   queues: ConfigObject[]
+  scripts: ConfigObject[]
   sites: ConfigObject[]
   skills: ConfigObject[]
   /** The time zone of reporting days, if one is set. */
@@ -664,6 +697,8 @@ export type Contact = {
     disposition?: string
     /** Notes added later by an agent. */
     notes?: string
+    /** The customer's answer to the Net Promoter Score (NPS) question, from 0 to 10. */
+    nps?: number
     /** External number to which an agent transferred the customer. */
     passed_out?: string
     /** Location of the recording, as reported later by the ingress. */
@@ -708,6 +743,8 @@ export type Contact = {
   recording?: string | null
   /** Whether the customer's issue was resolved. */
   resolved?: boolean | null
+  /** Answers to the agent script. Omitted if no script was started. */
+  script?: ScriptResult | null
   /** Site that carries the contact's media. */
   site?: string
   /** Contact state: queued, offered, accepted, connected, held, wrap-up, scheduled, stranded or closed. */
@@ -944,6 +981,25 @@ export type ContactHeldEvent = {
   type: "quorumcall.contact.held"
 }
 
+/** The customer answered the Net Promoter Score (NPS) question, possibly after the contact closed. */
+export type ContactNpsReceivedEvent = {
+  data: {
+    /** The answer, from 0 to 10. */
+    nps: number
+  }
+  datacontenttype: string
+  /** Event ID, identical across gateways and redeliveries. */
+  id: string
+  /** The cluster that emitted the event. */
+  source: string
+  specversion: string
+  /** ID of the contact, agent or webhook. */
+  subject: string
+  /** Time of the event. Absent from `stream` events. */
+  time?: string | null
+  type: "quorumcall.contact.nps-received"
+}
+
 /** An offer ended without a conversation. */
 export type ContactOfferEndedEvent = {
   data: {
@@ -1096,6 +1152,54 @@ export type ContactRetrievedEvent = {
   type: "quorumcall.contact.retrieved"
 }
 
+/** The reviewed agent disputed an item. */
+export type ContactReviewDisputedEvent = {
+  data: ReviewEvent
+  datacontenttype: string
+  /** Event ID, identical across gateways and redeliveries. */
+  id: string
+  /** The cluster that emitted the event. */
+  source: string
+  specversion: string
+  /** ID of the contact, agent or webhook. */
+  subject: string
+  /** Time of the event. Absent from `stream` events. */
+  time?: string | null
+  type: "quorumcall.contact.review-disputed"
+}
+
+/** A supervisor decided a dispute, which may have raised the score. */
+export type ContactReviewResolvedEvent = {
+  data: ReviewEvent
+  datacontenttype: string
+  /** Event ID, identical across gateways and redeliveries. */
+  id: string
+  /** The cluster that emitted the event. */
+  source: string
+  specversion: string
+  /** ID of the contact, agent or webhook. */
+  subject: string
+  /** Time of the event. Absent from `stream` events. */
+  time?: string | null
+  type: "quorumcall.contact.review-resolved"
+}
+
+/** A supervisor scored an agent's part in a contact. Calibrations emit no events. */
+export type ContactReviewScoredEvent = {
+  data: ReviewEvent
+  datacontenttype: string
+  /** Event ID, identical across gateways and redeliveries. */
+  id: string
+  /** The cluster that emitted the event. */
+  source: string
+  specversion: string
+  /** ID of the contact, agent or webhook. */
+  subject: string
+  /** Time of the event. Absent from `stream` events. */
+  time?: string | null
+  type: "quorumcall.contact.review-scored"
+}
+
 /** An agent transferred a contact. */
 export type ContactTransferredEvent = {
   data: {
@@ -1213,6 +1317,20 @@ export type CreatedInvitation = {
   expires_at: string | null
   /** The link, relative to the web app's address. It is shown only once; null on a retry. */
   link: string | null
+}
+
+/** A summary of customer satisfaction scores. */
+export type CsatResult = {
+  /** The margin of error of `score`, at 95% confidence. */
+  margin: number | null
+  /** Number of contacts with a score. */
+  responses: number
+  /** The mean, from 0 to 100; null without responses. */
+  score: number | null
+  /** Sum of the scores, for combining rows. */
+  sum: number
+  /** Sum of the scores' squares, for combining rows. */
+  sum_of_squares: number
 }
 
 /** An agent on the dashboard. */
@@ -1394,6 +1512,15 @@ export type DispositionCount = {
   resolved: number
 }
 
+/** The decision of a dispute. */
+export type DisputeDecision = {
+  /** At most 2,000 bytes. */
+  comment?: string | null
+  item: string
+  /** The corrected points, which must exceed the original points. Null rejects the dispute. */
+  points?: number | null
+}
+
 /** Who changed the do-not-call list, when and why. */
 export type DoNotCallChange = {
   /** An RFC 3339 timestamp. */
@@ -1486,7 +1613,7 @@ export type ErasureQuery = {
 }
 
 /** An event of a stream or a webhook. Later releases may add types and fields. */
-export type Event = ContactEnqueuedEvent | ContactQueuedEvent | ContactOfferedEvent | ContactOfferEndedEvent | ContactAcceptedEvent | ContactConnectedEvent | ContactHeldEvent | ContactRetrievedEvent | ContactTransferredEvent | ContactOverflowedEvent | ContactPriorityChangedEvent | ContactAttributesChangedEvent | ContactAnnotatedEvent | ContactBecameCallbackEvent | ContactWrapUpStartedEvent | ContactDispositionSetEvent | ContactRecordingSetEvent | ContactCsatReceivedEvent | ContactClosedEvent | AgentLoggedInEvent | AgentReadyEvent | AgentNotReadyEvent | AgentUnreachableEvent | AgentOfflineEvent | AgentLoggedOutEvent | StreamCheckpointEvent | StreamEventsMissedEvent | WebhookTestEvent | WebhookEventsMissedEvent
+export type Event = ContactEnqueuedEvent | ContactQueuedEvent | ContactOfferedEvent | ContactOfferEndedEvent | ContactAcceptedEvent | ContactConnectedEvent | ContactHeldEvent | ContactRetrievedEvent | ContactTransferredEvent | ContactOverflowedEvent | ContactPriorityChangedEvent | ContactAttributesChangedEvent | ContactAnnotatedEvent | ContactBecameCallbackEvent | ContactWrapUpStartedEvent | ContactDispositionSetEvent | ContactRecordingSetEvent | ContactCsatReceivedEvent | ContactNpsReceivedEvent | ContactClosedEvent | ContactReviewScoredEvent | ContactReviewDisputedEvent | ContactReviewResolvedEvent | AgentLoggedInEvent | AgentReadyEvent | AgentNotReadyEvent | AgentUnreachableEvent | AgentOfflineEvent | AgentLoggedOutEvent | StreamCheckpointEvent | StreamEventsMissedEvent | WebhookTestEvent | WebhookEventsMissedEvent
 
 /** The sessions of one IVR flow. */
 export type FlowReport = {
@@ -1701,6 +1828,27 @@ export type InputError = {
   row: number | null
 }
 
+/** How far a calibration's reviewers agree on an item. */
+export type ItemAgreement = {
+  /** Number of reviewers who gave the most common answer. */
+  agreeing: number
+  item: string
+  /** Number of reviewers. */
+  total: number
+}
+
+/** The results of one item of a score card. */
+export type ItemQuality = {
+  /** ID of the score card. */
+  card: string
+  /** ID of the item. */
+  item: string
+  /** The item's name in the latest revision used. */
+  name: string
+  /** Percentages of the item's maximum points, excluding "not applicable". */
+  score: MeanScore
+}
+
 /** Numbers of IVR sessions by outcome. */
 export type IvrOutcomes = {
   /** The caller hung up without having been served. */
@@ -1752,6 +1900,16 @@ export type ListReport = {
   rows: number
   /** The number of rows that are left out. */
   unusable: number
+}
+
+/** A mean of percentages, with its margin of error. */
+export type MeanScore = {
+  /** Number of values. */
+  count: number
+  /** Half the width of the 95% confidence interval; null with fewer than two values. */
+  margin: number | null
+  /** From 0 to 100; null without values. */
+  mean: number | null
 }
 
 /** A message of a chat, an e-mail thread or a messenger. */
@@ -1874,6 +2032,14 @@ export type NewContact = {
   skills?: string[] | {[key: string]: number}
 }
 
+/** An agent's dispute of one item. */
+export type NewDispute = {
+  /** At most 2,000 bytes. */
+  comment?: string | null
+  /** An item that has less than its maximum points. */
+  item: string
+}
+
 /** A customer to erase. */
 export type NewErasure = {
   /** Phone number with its country code, or the customer ID that the ingress assigned. */
@@ -1882,6 +2048,14 @@ export type NewErasure = {
   reason: string
   /** The `revision` of the plan. */
   revision: number
+}
+
+/** A reviewer's answers and comments. */
+export type NewEvaluation = {
+  /** One answer for each item of the review's card. */
+  answers: ReviewAnswer[]
+  /** At most 50, with 16,000 bytes of text in total. */
+  comments?: NewReviewComment[]
 }
 
 /** A note to append. */
@@ -1924,6 +2098,31 @@ export type NewOwner = {
   reason?: string | null
 }
 
+/** A hand-picked review or a calibration. Neither counts in means. */
+export type NewReview = {
+  /** The agent to review. Defaults to the last agent who answered. */
+  agent?: string | null
+  /** Whether several reviewers score the contact independently. */
+  calibration?: boolean
+  /** ID of the score card. Defaults to the card of the queue's policy. */
+  card?: string | null
+  /** A closed contact. */
+  contact: string
+  /** Reason for the audit log. */
+  reason?: string | null
+}
+
+/** A comment on the whole contact, on an item, or on a moment of the recording. */
+export type NewReviewComment = {
+  item?: string | null
+  /** Position within that part. */
+  offset_ms?: number | null
+  /** ID of the recording's part. */
+  part?: number | null
+  /** Plain text of 1 to 2,000 bytes. */
+  text: string
+}
+
 /** The desired configuration of a webhook. */
 export type NewWebhook = {
   /** Private network addresses to which events may be delivered. All other private addresses are blocked. */
@@ -1940,6 +2139,22 @@ export type NewWebhook = {
   revision?: number | null
   /** Delivery URL. Plain `http` is allowed only for addresses listed in `addresses`. */
   url: string
+}
+
+/** A summary of answers to the NPS question. */
+export type NpsResult = {
+  /** Answers of 0 to 6. */
+  detractors: number
+  /** The margin of error of `score`, at 95% confidence. */
+  margin: number | null
+  /** Answers of 7 or 8. */
+  passives: number
+  /** Answers of 9 or 10. */
+  promoters: number
+  /** Number of contacts with an answer. */
+  responses: number
+  /** The percentage of promoters minus that of detractors; null without responses. */
+  score: number | null
 }
 
 /** An offer of a contact to an agent. */
@@ -2020,6 +2235,17 @@ export type PeopleFile = {
   file: string
 }
 
+/** Phrases that select a transcribed call for review. */
+export type PhraseList = {
+  id: string
+  /** Whether the list matches if none of the phrases was said, instead of any. */
+  missing: boolean
+  /** 1 to 50 phrases. */
+  phrases: string[]
+  /** The side of a call whose speech is searched. */
+  speaker: "any" | "customer" | "agent"
+}
+
 /** The arguments of one agent's `move` or `move-back`. */
 export type PlannedMove = {
   agent: string
@@ -2073,6 +2299,47 @@ export type PutIn = {
   /** Why the queue rejected the contact: closed or full. */
   queue_is?: string
   state?: "queued" | "turned-away" | "closed"
+}
+
+/** How a queue's contacts are reviewed and transcribed. */
+export type QualityPolicy = {
+  /** ID of the score card. Required for sampling, `csat_below` and phrase lists. */
+  card: string | null
+  /** A CSAT score below this value, from 1 to 100, opens a review. */
+  csat_below: number | null
+  /** Time in which an agent can dispute a score, up to 30 days. 0 disables disputes. */
+  dispute_window_ms: number
+  /** Contacts sampled per agent and period, from 0 to 20. */
+  per_agent: number
+  /** The sampling period, up to 31 days. */
+  period_ms: number
+  /** At most 16. */
+  phrase_lists: PhraseList[]
+  queue: string
+  /** When saving: the revision on which the edit is based, 0 for a new policy, or null to overwrite any revision. */
+  revision: number | null
+  /** The calls' language (ISO 639), or null to detect it. */
+  transcript_language: string | null
+  /** Percentage of recorded calls to transcribe. */
+  transcript_share: number
+}
+
+/** The statistics of the sampled reviews that the caller can see. */
+export type QualityReport = {
+  /** Sorted by ID, not by score. Includes the agents of sampled queues who have no reviews. */
+  agents: AgentQuality[]
+  /** The time at which this data was current. */
+  as_of?: string | null
+  /** Whether closed reviews may be missing. */
+  incomplete: boolean
+  items: ItemQuality[]
+  /** Pass this to `/v1/events` as `since` to receive all later changes. Null if the data comes from a site in island mode. */
+  last_event_id?: string | null
+  overall: MeanScore
+  /** For an agent, the mean of their teams, if at least three other agents contribute. */
+  team: MeanScore | null
+  /** Oldest first. Omits weeks without scores. */
+  weeks: WeekQuality[]
 }
 
 /** Current state of a queue. */
@@ -2235,6 +2502,8 @@ export type Record = {
   recording: string | null
   /** Whether the customer's issue was resolved. */
   resolved: boolean | null
+  /** Answers to the agent script. Omitted if no script was started. */
+  script?: ScriptResult | null
   /** Site that carried the contact's media. */
   site: string
   /** Talk time, excluding hold. */
@@ -2268,6 +2537,32 @@ export type Record = {
   })[]
   /** Total wrap-up time of all agents. */
   wrap_up_ms: number
+}
+
+/** A part of a recording, and its copies. */
+export type Recording = {
+  /** Null if unknown. */
+  agent: string | null
+  /** 1, or 2 with the customer on the left and the agent on the right. */
+  channels: number
+  contact: string
+  duration_ms: number
+  /** ID of the part within its contact. */
+  part: number
+  pauses: RecordingPause[]
+  queue: string
+  /** The reachable sites that have a copy. */
+  sites: string[]
+  /** An RFC 3339 timestamp. */
+  started_at: string | null
+  transcript: "none" | "pending" | "failed" | "ready"
+}
+
+/** A stretch in which recording was paused. */
+export type RecordingPause = {
+  duration_ms: number
+  /** Offset in the audio. */
+  start_ms: number
 }
 
 /** A created or updated webhook. */
@@ -2362,6 +2657,169 @@ export type ResponseTimes = {
   responded: number
 }
 
+/** The review of one agent's part in a contact. */
+export type Review = {
+  agent: string
+  /** ID of the score card. */
+  card: string
+  card_revision: number
+  /** Channel of a contact. `callback` is a call back to the customer; `outgoing` is an outbound call made by an agent. */
+  channel: "voice" | "chat" | "email" | "message" | "callback" | "outgoing"
+  /** When an open review closes automatically, or when the review closed. */
+  closes_at: string | null
+  contact: string
+  /** An RFC 3339 timestamp. */
+  contact_at: string | null
+  /** Whether a critical item has 0 points after corrections. */
+  critical_failure: boolean
+  /** End of the dispute window, once scored. */
+  dispute_until: string | null
+  disputes: ReviewDispute[]
+  /** The original evaluation. A calibration has several, hidden until the caller has scored it. */
+  evaluations: ReviewEvaluation[]
+  id: number
+  /** Why the review was opened. Only sampled reviews count in means. */
+  kind: "sampled" | "manual" | "low-csat" | "phrase" | "calibration"
+  /** An RFC 3339 timestamp. */
+  opened_at: string | null
+  /** Null if the review was opened automatically. */
+  opened_by: string | null
+  /** ID of the phrase list that matched. */
+  phrase_list: string | null
+  /** The queue from which the agent answered. */
+  queue: string
+  /** The score after corrections, from 0 to 100. Null until scored, and for calibrations. */
+  score: number | null
+  /** Whether the agent had too few contacts to fill the period's sample. */
+  short_sample: boolean
+  status: "pending" | "scored" | "disputed" | "final" | "cancelled" | "expired"
+}
+
+/** The answer to one item of a score card. */
+export type ReviewAnswer = {
+  item: string
+  /** The points of one of the item's choices, or null for "not applicable". */
+  points: number | null
+}
+
+export type ReviewClosure = {
+  /** Reason for the audit log. */
+  reason?: string | null
+}
+
+/** A comment on a review. */
+export type ReviewComment = {
+  /** An RFC 3339 timestamp. */
+  at: string | null
+  author: string
+  item: string | null
+  /** Position within that part. */
+  offset_ms: number | null
+  /** ID of the recording's part. */
+  part: number | null
+  /** The action that the comment accompanied. */
+  step: "scored" | "disputed" | "resolved"
+  /** Plain text. Escape it before inserting it into HTML. */
+  text: string
+}
+
+/** A review with its card, its comments, and the actions that the caller can take. */
+export type ReviewDetails = {
+  /** For a calibration with visible evaluations, one entry per item. */
+  agreement: ItemAgreement[]
+  /** The time at which this data was current. */
+  as_of?: string | null
+  can_close: boolean
+  can_dispute: boolean
+  can_resolve: boolean
+  can_score: boolean
+  card: ScoreCard
+  /** Oldest first. */
+  comments: ReviewComment[]
+  /** Whether the contact was erased or has expired, and the comments with it. */
+  contact_removed: boolean
+  /** Pass this to `/v1/events` as `since` to receive all later changes. Null if the data comes from a site in island mode. */
+  last_event_id?: string | null
+  review: Review
+  /** The principals who have scored, even if their evaluations are hidden. */
+  reviewers: string[]
+}
+
+/** An agent's dispute of one item. */
+export type ReviewDispute = {
+  /** An RFC 3339 timestamp. */
+  at: string | null
+  item: string
+  /** The corrected points, if the dispute was upheld. */
+  points: number | null
+  /** An RFC 3339 timestamp. */
+  resolved_at: string | null
+  /** Null while undecided. */
+  resolved_by: string | null
+}
+
+/** One reviewer's answers. */
+export type ReviewEvaluation = {
+  answers: ReviewAnswer[]
+  /** An RFC 3339 timestamp. */
+  at: string | null
+  critical_failure: boolean
+  reviewer: string
+  /** From 0 to 100. */
+  score: number
+}
+
+/** The state of a review after a step, without comments. */
+export type ReviewEvent = {
+  /** The reviewed agent. */
+  agent: string
+  /** ID of the score card. */
+  card: string
+  /** Whether a critical item has 0 points. */
+  critical_failure: boolean
+  /** The disputed item. */
+  item?: string | null
+  /** `sampled`, `manual`, `low-csat` or `phrase`. Only sampled reviews count in means. */
+  kind: string
+  /** The queue from which the agent answered. */
+  queue: string
+  /** ID of the review. */
+  review: number
+  /** The current score, from 0 to 100. */
+  score: number
+}
+
+/** An evaluation form. */
+export type ScoreCard = {
+  id: string
+  /** 1 to 50 items, of which at least one has a weight and is not optional. */
+  items: ScoreItem[]
+  name: string
+  /** When saving: the revision on which the edit is based, 0 for a new card, or null to overwrite any revision. */
+  revision: number | null
+}
+
+/** A possible answer to an item. */
+export type ScoreChoice = {
+  name: string
+  /** From 0 to 100. */
+  points: number
+}
+
+/** One criterion of a score card. */
+export type ScoreItem = {
+  /** 2 to 11 choices in ascending order of points, starting at 0. Empty means no (0) or yes (1). */
+  choices: ScoreChoice[]
+  /** Whether 0 points make the whole score 0. */
+  critical: boolean
+  id: string
+  name: string
+  /** Whether "not applicable" is a valid answer. */
+  optional: boolean
+  /** Relative weight, from 1 to 100. A critical item may have 0. */
+  weight: number
+}
+
 /** The details of an offered contact with which a CRM finds and shows the customer. */
 export type ScreenPop = {
   /** Arrival time. */
@@ -2372,6 +2830,20 @@ export type ScreenPop = {
   channel: "voice" | "chat" | "email" | "message" | "callback" | "outgoing"
   /** Priority, from 0 to 9. */
   priority: number
+}
+
+/** A contact's answers to an agent script. */
+export type ScriptResult = {
+  /** Each answered step's value or choice ID, by step ID. */
+  answers: {[key: string]: string}
+  /** Disposition of the ending. Null if the script was not finished. */
+  ending: string | null
+  /** ID of the script. */
+  id: string
+  /** Revision of the script. */
+  revision: number
+  /** First unanswered step. Null if the script was finished. */
+  stopped_at_step: string | null
 }
 
 /** Current state of a site. */
@@ -2472,6 +2944,57 @@ export type StreamEventsMissedEvent = {
   /** Time of the event. Absent from `stream` events. */
   time?: string | null
   type: "quorumcall.stream.events-missed"
+}
+
+/** A customer's answers about a live or closed contact. Questions that the customer has already answered are ignored. */
+export type SurveyAnswers = {
+  /** Customer satisfaction. Send a five-point scale as 0, 25, 50, 75 and 100. */
+  csat?: number | null
+  /** How likely the customer is to recommend the company. */
+  nps?: number | null
+}
+
+/** The survey results of one queue, agent or site in one interval. */
+export type SurveyRow = {
+  /** Customer satisfaction. */
+  csat: CsatResult
+  /** Start of the interval in which the contacts closed, in ms since the Unix epoch. */
+  from_ms: number
+  /** Number of handled contacts, with or without answers. */
+  handled: number
+  /** ID of the contacts' last queue, their last agent, or that agent's site. */
+  id: string
+  /** Net Promoter Score. */
+  nps: NpsResult
+}
+
+/** A part whose transcript matches a search. */
+export type TranscriptHit = {
+  /** Null if unknown. */
+  agent: string | null
+  /** 1, or 2 with the customer on the left and the agent on the right. */
+  channels: number
+  contact: string
+  duration_ms: number
+  /** ID of the part within its contact. */
+  part: number
+  pauses: RecordingPause[]
+  queue: string
+  /** The first segments, up to three, in which a match begins. */
+  segments: TranscriptSegment[]
+  /** An RFC 3339 timestamp. */
+  started_at: string | null
+}
+
+/** One utterance of a call. */
+export type TranscriptSegment = {
+  end_ms: number
+  /** `mixed` if the recording is mono. */
+  speaker: "customer" | "agent" | "mixed"
+  /** Offset in the audio. */
+  start_ms: number
+  /** Plain text, with digit sequences masked. */
+  text: string
 }
 
 /** The commands that would undo an action. */
@@ -2617,6 +3140,13 @@ export type WebhookTestEvent = {
   /** Time of the event. Absent from `stream` events. */
   time?: string | null
   type: "quorumcall.webhook.test"
+}
+
+/** The scores of one week's contacts. */
+export type WeekQuality = {
+  /** Monday, 00:00 UTC. */
+  from: string | null
+  score: MeanScore
 }
 
 /** A change to a simulated day. */

@@ -1,7 +1,10 @@
 // A visitor's chat: identity, transcript, unsent messages and status.
 
 /** @import {Gateways} from './gateways.js' */
-/** @typedef {{cursor: string, id?: string, name: string, text: string, at: number}} Message `id` marks the visitor's own. */
+/**
+ * @typedef {{cursor: string, seq: number, id?: string, name: string, text: string, at: number}} Message `id` marks the
+ *   visitor's own. `seq` starts at 1 in each chat.
+ */
 /** @typedef {{id: string, text: string, isStored?: boolean}} OutgoingMessage */
 /**
  * @typedef {object} Status
@@ -13,10 +16,14 @@
  * @property {number | null} [opens]
  */
 /** @typedef {{messages: Message[], after: string | null, status: Status}} Update */
-/** @typedef {{token: string, used: number, isActive: boolean, read: string}} Visitor Shared by all tabs. */
+/**
+ * @typedef {{token: string, used: number, isActive: boolean, read: string, rated?: Record<string, string>}} Visitor
+ *   Shared by all tabs. `rated` has the `surveyKey` at each question's last answer.
+ */
 /** @typedef {{token?: string, isOpen: boolean, draft: string, outbox: OutgoingMessage[]}} TabState */
 
 const VISITOR_LIFETIME_MS = 30 * 86_400_000
+const SURVEY_LIFETIME_MS = 86_400_000
 const TYPING_INTERVAL_MS = 5000
 const BACKOFF_MAX_MS = 5000
 
@@ -72,6 +79,13 @@ export class Chat {
     return this.messages.filter(({id, cursor}) => !id && cursor > this.visitor.read).length
   }
 
+  /** Identifies the last chat if it has ended recently and an agent replied in it. Otherwise empty. */
+  get surveyKey() {
+    const reply = this.messages.findLast(({id, seq}) => !id || seq === 1)
+    const hasEnded = this.status.stage === 'idle' && !this.tab.outbox.length
+    return hasEnded && reply && !reply.id && Date.now() - reply.at < SURVEY_LIFETIME_MS ? reply.cursor : ''
+  }
+
   get #needsStream() {
     return this.tab.isOpen || this.visitor.isActive || this.tab.outbox.length > 0
   }
@@ -124,6 +138,14 @@ export class Chat {
 
   end() {
     return this.#act('end')
+  }
+
+  /** Answers a survey question about the last chat. @param {string} question @param {number} score */
+  async rate(question, score) {
+    const key = this.surveyKey
+    if (!(await this.#act('survey', {question, score}))) return
+    this.visitor.rated = {...this.visitor.rated, [question]: key}
+    this.#commit()
   }
 
   /** Replaces the visitor's token, so that this browser can no longer read the transcript. */

@@ -6,6 +6,8 @@ import {Gateways} from './gateways.js'
 import {Panel} from './panel.js'
 import {language} from './texts.js'
 
+/** @import {Question} from './survey.js' */
+
 /**
  * Returns white if it has a WCAG contrast of 4.5 on `color` (#rrggbb). Otherwise black does.
  * @param {string} color
@@ -17,8 +19,8 @@ function textColorOn(color) {
   return 1.05 / (0.2126 * r + 0.7152 * g + 0.0722 * b + 0.05) >= 4.5 ? '#fff' : '#000'
 }
 
-/** @param {{inbox: string, others: string[], hasOfflineForm: boolean, styles: string}} server */
-export async function start({inbox, others, hasOfflineForm, styles}) {
+/** @param {{inbox: string, others: string[], hasOfflineForm: boolean, questions: Question[], styles: string}} server */
+export async function start({inbox, others, hasOfflineForm, questions, styles}) {
   const {src, dataset} = /** @type {HTMLScriptElement} */ (document.currentScript)
   if (document.readyState === 'loading') await new Promise(done => addEventListener('DOMContentLoaded', done))
   // A page may load the script from several gateways, in case one is down.
@@ -42,7 +44,7 @@ export async function start({inbox, others, hasOfflineForm, styles}) {
   // The query and the fragment may contain secrets.
   const context = () => ({language, name: dataset.name, path: location.pathname})
   const chat = new Chat(new Gateways([new URL(src).origin, ...others]), `quorumcall.chat.${inbox}`, context)
-  const panel = new Panel(root, chat, {title, greeting, hasOfflineForm})
+  const panel = new Panel(root, chat, {title, greeting, hasOfflineForm, questions})
   chat.onChange = () => panel.render()
   chat.resume()
 }

@@ -2,10 +2,12 @@
 
 import {button, h, icon, setText} from './dom.js'
 import {offlineForm, TEXT_LENGTH_MAX} from './offline-form.js'
+import {Survey} from './survey.js'
 import {formatTime, t} from './texts.js'
 import {Transcript} from './transcript.js'
 
 /** @import {Chat} from './chat.js' */
+/** @import {Question} from './survey.js' */
 /** @import {TextId} from './texts.js' */
 
 /** @type {Record<string, TextId>} */
@@ -52,15 +54,23 @@ export class Panel {
   /**
    * @param {ShadowRoot} root
    * @param {Chat} chat
-   * @param {{title?: string, greeting?: string, hasOfflineForm: boolean}} options
+   * @param {{title?: string, greeting?: string, hasOfflineForm: boolean, questions: Question[]}} options
    */
-  constructor(root, chat, {title = t('title'), greeting = t('greeting'), hasOfflineForm}) {
+  constructor(root, chat, {title = t('title'), greeting = t('greeting'), hasOfflineForm, questions}) {
     this.root = root
     this.chat = chat
     this.hasOfflineForm = hasOfflineForm
     this.form = offlineForm(chat, email => this.#showForm(false, email))
+    this.survey = new Survey(chat, questions)
     this.greeting = h('p', {class: 'bubble greeting'}, greeting)
-    const content = [this.greeting, this.#transcript.element, this.#typing, this.#notice, this.form.element]
+    const content = [
+      this.greeting,
+      this.#transcript.element,
+      this.#typing,
+      this.survey.element,
+      this.#notice,
+      this.form.element,
+    ]
     this.body = h('div', {class: 'body', tabindex: '0', role: 'group', 'aria-label': title}, ...content)
     const header = h(
       'div',
@@ -142,6 +152,7 @@ export class Panel {
     setText(this.#typist, t('typing', status.agent || t('agent')))
     this.#typing.hidden = !status.typing || chat.link !== 'online'
     this.#transcript.render([...chat.messages, ...chat.tab.outbox])
+    this.survey.render()
     this.#renderControls()
     this.#renderDraft()
     if (isAtEnd) body.scrollTop = body.scrollHeight

@@ -37,6 +37,13 @@ const ENGLISH = {
   tooFast: 'Too many messages. Please wait a moment.',
   badEmail: 'Check the e-mail address.',
   failed: 'That did not work. Please try again.',
+  csat: 'How satisfied are you with this chat?',
+  csatLow: 'not at all',
+  csatHigh: 'very satisfied',
+  nps: 'How likely are you to recommend us to a friend or colleague?',
+  npsLow: 'not at all',
+  npsHigh: 'extremely likely',
+  rated: 'Thank you for your feedback!',
 }
 
 /** @typedef {keyof typeof ENGLISH} TextId */
@@ -81,6 +88,13 @@ const TEXTS = {
     tooFast: 'Забагато повідомлень. Трохи зачекайте.',
     badEmail: 'Перевірте адресу пошти.',
     failed: 'Не вдалося. Спробуйте ще раз.',
+    csat: 'Наскільки ви задоволені цим чатом?',
+    csatLow: 'зовсім ні',
+    csatHigh: 'цілком',
+    nps: 'Наскільки ймовірно, що ви порекомендуєте нас другові чи колезі?',
+    npsLow: 'точно ні',
+    npsHigh: 'обов’язково',
+    rated: 'Дякуємо за відгук!',
   },
   ru: {
     title: 'Чат с нами',
@@ -119,6 +133,13 @@ const TEXTS = {
     tooFast: 'Слишком много сообщений. Немного подождите.',
     badEmail: 'Проверьте адрес почты.',
     failed: 'Не удалось. Попробуйте ещё раз.',
+    csat: 'Насколько вы довольны этим чатом?',
+    csatLow: 'совсем нет',
+    csatHigh: 'полностью',
+    nps: 'Насколько вероятно, что вы порекомендуете нас другу или коллеге?',
+    npsLow: 'точно нет',
+    npsHigh: 'обязательно',
+    rated: 'Спасибо за отзыв!',
   },
 }
 

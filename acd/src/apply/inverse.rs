@@ -92,6 +92,10 @@ impl Centre {
             Command::Config(C::DeleteChoice { list, choice, .. }) => {
                 self.codes.get(&(*list, choice.clone()))?.whole().into()
             }
+            Command::Config(C::DeleteScript { script, .. }) => {
+                (*self.script(script)?.script).clone().into()
+            }
+            Command::Quality(command) => self.quality_object_deleted_by(command)?,
             Command::Config(C::DeleteFlow { flow, .. }) => (*self.flow(flow)?.flow).clone().into(),
             Command::Config(C::DeletePrincipal { principal, .. }) => {
                 self.principals.by_key(principal.as_str())?.whole().into()
@@ -276,6 +280,7 @@ impl Centre {
             C::PutWebhook { .. }
             | C::DeleteWebhook { .. }
             | C::ReportWebhook { .. }
+            | C::DeleteScript { .. }
             | C::DeleteFlow { .. } => dispatch::misrouted(),
         };
         Some(inverse.into())

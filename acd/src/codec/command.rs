@@ -21,6 +21,7 @@ use crate::config::{
     PrincipalOptions, QueueOptions, Requirement, Requirements, SettingsOptions, SiteOptions,
     SkillOptions, in_range, limit, normalise_requirements,
 };
+use crate::features::scripts;
 use crate::features::with_command_groups;
 use crate::ids::{AgentId, ContactId, NodeId, QueueId, SiteId};
 use crate::limits;
@@ -206,6 +207,7 @@ stored_commands! {
         Update { contact, priority, queue, attributes }
         Annotate { contact, notes, disposition, resolved }
         Discard { contact }
+        RecordSurvey { contact, csat => csat_in_range, nps => nps_in_range }
     }
 }
 
@@ -242,6 +244,14 @@ fn score_in_range(score: u32) -> Result<u8, Rejection> {
     in_range("RecordCsat.score", score, 0, 100)
 }
 
+fn csat_in_range(score: Option<u32>) -> Result<Option<u8>, Rejection> {
+    score.map(|score| in_range("CSAT score", score, 0, 100)).transpose()
+}
+
+fn nps_in_range(score: Option<u32>) -> Result<Option<u8>, Rejection> {
+    score.map(|score| in_range("NPS answer", score, 0, 10)).transpose()
+}
+
 fn limited_contacts(contacts: Vec<HeldContact>) -> Result<Vec<HeldContact>, Rejection> {
     limit("contacts in a re-attachment", contacts.len(), limits::REATTACH_CONTACTS_MAX)?;
     Ok(contacts)
@@ -267,6 +277,7 @@ stored_commands! {
         CallBackAt { contact, token, callback, number; at as at_ms }
         EndConsult { contact, token, consult }
         SendDtmf { contact, token, digits, id }
+        AnswerScript { contact, token, script, revision, answers => scripts::limited_values }
         ReportQuality { contact, token, quality }
     }
 }
@@ -350,7 +361,10 @@ macro_rules! stored_objects {
             fn to_stored(&self) -> put::Object {
                 match self {
                     $(Self::$object(object) => put::Object::$object(object.to_stored()),)+
+                    Self::Script(script) => put::Object::Script(script.to_stored()),
                     Self::Flow(flow) => put::Object::Flow(flow.to_stored()),
+                    Self::ScoreCard(card) => put::Object::ScoreCard(card.to_stored()),
+                    Self::QualityPolicy(policy) => put::Object::QualityPolicy(policy.to_stored()),
                 }
             }
 
@@ -359,7 +373,12 @@ macro_rules! stored_objects {
                     $(put::Object::$object(object) => {
                         Self::$object(Stored::from_stored(object, at)?)
                     })+
+                    put::Object::Script(script) => Self::Script(Stored::from_stored(script, at)?),
                     put::Object::Flow(flow) => Self::Flow(Stored::from_stored(flow, at)?),
+                    put::Object::ScoreCard(card) => Self::ScoreCard(Stored::from_stored(card, at)?),
+                    put::Object::QualityPolicy(policy) => {
+                        Self::QualityPolicy(Stored::from_stored(policy, at)?)
+                    }
                 })
             }
         }
@@ -372,7 +391,8 @@ macro_rules! stored_objects {
                     let options = object.options.iter_mut();
                     options.for_each(|options| $options::skip_later(options, rules));
                 })+
-                put::Object::Flow(_) => {}
+                put::Object::ScoreCard(_) | put::Object::QualityPolicy(_) => {}
+                put::Object::Flow(_) | put::Object::Script(_) => {}
             }
             if let put::Object::Queue(v1::WholeQueue { treatment: Some(treatment), .. }) = stored {
                 crate::config::CallTreatment::skip_later(treatment, rules);
@@ -436,6 +456,7 @@ stored_commands! {
         PutScope { principal, scope, expected }
         PutChoice { config, expected }
         DeleteChoice { list, choice, expected }
+        DeleteScript { script, expected }
         DeleteFlow { flow, expected }
         PutRecording { queue, rules, expected }
         PutCard { queue, rules, expected }
@@ -477,8 +498,8 @@ stored_commands! {
 }
 
 stored_words! {
-    AccessKind { Record, Customer, Search, Export }
-    EditableKind { Skill, Calendar, Queue, Agent, Break, Disposition, Principal, Flow }
+    AccessKind { Record, Customer, Search, Export, Recording, Transcript }
+    EditableKind { Skill, Calendar, Queue, Agent, Break, Disposition, Principal, Flow, Script }
 }
 
 fn limited_criteria(filter: Vec<Label>) -> Result<Vec<Label>, Rejection> {

@@ -15,6 +15,7 @@ use super::stored::{Stored, malformed, missing_oneof, stored_words};
 use crate::config::in_range;
 use crate::event::{AgentEvent, Alarm, ContactEvent, Event, ObjectKind, OverflowCause};
 use crate::features::ivr::FlowId;
+use crate::features::scripts::ScriptId;
 use crate::ids::{
     AgentId, AlarmId, CalendarId, ChoiceId, ContactId, DrillId, NodeId, PrincipalId, QueueId,
     Revision, Seq, SiteId, SkillId, WebhookId,
@@ -255,6 +256,7 @@ fn object_id(kind: ObjectKind, id: String) -> Result<String, Rejection> {
         ObjectKind::Break | ObjectKind::Disposition => ChoiceId::new(&id).map(drop),
         ObjectKind::Webhook => WebhookId::new(&id).map(drop),
         ObjectKind::Flow => FlowId::new(&id).map(drop),
+        ObjectKind::Script => ScriptId::new(&id).map(drop),
         ObjectKind::Settings if id == "settings" => Ok(()),
         ObjectKind::Settings => Err(malformed("ConfigChanged.id is not that of settings".into())),
     }?;
@@ -353,7 +355,7 @@ stored_events! {
             Spilled, Held, Retrieved, Resumed, Adopted, UnverifiedCaller, AttributesChanged,
             Annotated
         }
-        boxed { Closed }
+        boxed { Closed, Reviewed }
         value {
             Queued { queue } as Queued(queued),
             Scheduled { until => any_time } as ScheduledUntilMs(scheduled_until_ms),
@@ -367,6 +369,7 @@ stored_events! {
             SubjectSet { disposition } as SubjectSet(subject_set),
             RecordingSet { reference } as RecordingSet(recording_set),
             CsatReceived { score => score_in_range } as CsatReceived(csat_received),
+            NpsReceived { score => nps_in_range } as NpsReceived(nps_received),
             ConferenceStarted { consult } as ConferenceStarted(conference_started),
             Muted { muted } as Muted(muted),
             RecordingAsked { on } as RecordingAsked(recording_request),
@@ -399,6 +402,10 @@ fn score_in_range(score: u32) -> Result<u8, Rejection> {
     in_range("ContactEvent.csat_received", score, 0, 100)
 }
 
+fn nps_in_range(score: u32) -> Result<u8, Rejection> {
+    in_range("ContactEvent.nps_received", score, 0, 10)
+}
+
 stored_events! {
     AgentEvent in agent_event {
         nothing { LoggedOut, Unreachable, Offline, Ready, MoveEnded }
@@ -420,7 +427,7 @@ stored_events! {
 stored_words! {
     ObjectKind {
         Queue, Agent, Site, Skill, Calendar, Principal, Settings, Break, Disposition, Webhook,
-        Flow
+        Flow, Script
     }
     OverflowCause { Closed, Full, WaitedTooLong, Moved, Deleted, Drained, SiteLost }
 }

@@ -150,6 +150,14 @@ fn contact_events() -> Vec<ContactEvent> {
         },
         C::AttributesChanged,
         C::Annotated,
+        C::NpsReceived { score: 10 },
+        C::Reviewed(Box::new(v1::ReviewNotice {
+            review: 7,
+            agent: "lev".into(),
+            queue: "billing".into(),
+            score: 80,
+            ..Default::default()
+        })),
         C::ListenerCalled { phone: phone(), outcome: ListenerPhone::Busy },
     ];
     for cause in [
@@ -254,6 +262,7 @@ fn centre_events() -> Vec<Event> {
         (ObjectKind::Break, "lunch"),
         (ObjectKind::Disposition, "sold"),
         (ObjectKind::Webhook, "crm"),
+        (ObjectKind::Script, "late"),
         (ObjectKind::Flow, "main"),
     ] {
         for revision in [None, Some(Revision(3))] {

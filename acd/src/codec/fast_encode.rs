@@ -7,6 +7,9 @@
 
 use alloc::vec::Vec;
 
+use prost::Message;
+use proto::stored::v1;
+
 use super::FORMAT_VERSION;
 use super::message::MessageWriter;
 use super::stored::Stored;
@@ -148,6 +151,7 @@ fn contact_record(record: &ContactRecord, fields: &mut MessageWriter<'_>) {
         targets,
         about,
         conversation,
+        script,
         // Rare; such records use the general encoder.
         passages: _,
     } = record;
@@ -202,6 +206,10 @@ fn contact_record(record: &ContactRecord, fields: &mut MessageWriter<'_>) {
             fields.maybe_number(3, first_reply.map(|at| at.0));
             fields.number(4, ended.0);
         });
+    }
+    if let Some(progress) = script {
+        let stored: v1::ScriptProgress = progress.to_stored();
+        fields.bytes(33, &stored.encode_to_vec());
     }
 }
 

@@ -104,6 +104,7 @@ impl TestRng {
             about: Attributes::new(&self.attributes()).unwrap(),
             passages: None,
             conversation: None,
+            script: None,
         }
     }
 

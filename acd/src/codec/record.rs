@@ -61,6 +61,8 @@ pub(super) fn encode_record_general(record: &Record) -> Vec<u8> {
         Record::Agent(agent) => wire::Record::Agent(agent.to_stored()),
         Record::Tally(stats) => wire::Record::Tally(stats.to_stored()),
         Record::Message(message) => wire::Record::Message(message.to_stored()),
+        Record::Review(review) => wire::Record::Review(review.to_stored()),
+        Record::ReviewComments(comments) => wire::Record::ReviewComments(comments.to_stored()),
     };
     v1::Record { format_version: FORMAT_VERSION, record: Some(record) }.encode_to_vec()
 }
@@ -117,6 +119,12 @@ fn decode_record_1(bytes: Bytes) -> Result<Record, Rejection> {
         wire::Record::Message(message) => {
             Record::Message(Stored::from_stored(message, "Record.message")?)
         }
+        wire::Record::Review(review) => {
+            Record::Review(Stored::from_stored(review, "Record.review")?)
+        }
+        wire::Record::ReviewComments(comments) => {
+            Record::ReviewComments(Stored::from_stored(comments, "Record.review_comments")?)
+        }
     })
 }
 
@@ -124,7 +132,7 @@ stored_messages! {
     ContactRecord {
         contact, seq, channel, priority, ingress, site, queue, agent, agent_site, token, outcome,
         transfers, failed_offers, disposition, resolved, recording, consult_of, attributes,
-        passages, way, notes, origin, targets, about, conversation;
+        passages, way, notes, origin, targets, about, conversation, script;
         arrived as arrived_ms => any_time,
         entered_queue as entered_queue_ms => any_time,
         answered as answered_ms => any_time_or_none,
@@ -270,6 +278,7 @@ impl Stored<Option<v1::amendment::What>> for Amended {
         use v1::amendment as wire;
         Some(match self {
             Self::Csat(score) => wire::What::Csat(score.to_stored()),
+            Self::Nps(score) => wire::What::Nps(score.to_stored()),
             Self::Disposition { disposition, resolved } => {
                 let (disposition, resolved) = (disposition.to_stored(), *resolved);
                 wire::What::Disposition(wire::Disposition { disposition, resolved })
@@ -291,6 +300,7 @@ impl Stored<Option<v1::amendment::What>> for Amended {
         use v1::amendment as wire;
         Ok(match stored.ok_or_else(|| missing_oneof(at))? {
             wire::What::Csat(score) => Self::Csat(in_range("Amendment.csat", score, 0, 100)?),
+            wire::What::Nps(score) => Self::Nps(in_range("Amendment.nps", score, 0, 10)?),
             wire::What::Disposition(wire::Disposition { disposition, resolved }) => {
                 Self::Disposition { disposition: Label::new(&disposition)?, resolved }
             }

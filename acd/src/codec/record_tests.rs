@@ -60,6 +60,8 @@ fn amendments_round_trip() {
     let amended = [
         Amended::Csat(0),
         Amended::Csat(100),
+        Amended::Nps(0),
+        Amended::Nps(10),
         Amended::Resolved(false),
         disposition,
         Amended::PassedOut(samples::number()),

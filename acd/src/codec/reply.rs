@@ -43,6 +43,7 @@ pub fn reply_to_stored(reply: &Reply) -> v1::Reply {
         Reply::Posted { contact, seq } => {
             wire::Reply::Posted(wire::Posted { contact: contact.to_stored(), seq: *seq })
         }
+        Reply::ReviewOpened { review } => wire::Reply::ReviewOpened(*review),
         Reply::Leased { cursor } => {
             wire::Reply::Leased(wire::Leased { cursor: cursor.to_stored() })
         }
@@ -97,6 +98,7 @@ pub fn reply_from_stored(stored: v1::Reply) -> Result<Reply, Rejection> {
         wire::Reply::Posted(wire::Posted { contact, seq }) => {
             Reply::Posted { contact: ContactId::new(&contact)?, seq }
         }
+        wire::Reply::ReviewOpened(review) => Reply::ReviewOpened { review },
         wire::Reply::Leased(wire::Leased { cursor }) => {
             Reply::Leased { cursor: Stored::from_stored(cursor, "Leased.cursor")? }
         }
@@ -204,6 +206,7 @@ mod tests {
                 until: LogTime(u64::MAX),
             }),
             Reply::Posted { contact: ContactId::new("web.c7").unwrap(), seq: 2 },
+            Reply::ReviewOpened { review: 7 },
             Reply::Leased { cursor: crate::text::Label::new("17:4").ok() },
             Reply::Verdicts(vec![
                 Verdict::Waiting,

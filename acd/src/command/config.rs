@@ -14,6 +14,7 @@ use crate::config::{
     QueueConfig, RecordingRules, Retention, ScreenPopRules, Settings,
 };
 use crate::features::ivr::FlowId;
+use crate::features::scripts::ScriptId;
 use crate::ids::{
     AgentId, CalendarId, ChoiceId, PrincipalId, QueueId, Revision, SiteId, SkillId, TeamId,
     WebhookId,
@@ -289,6 +290,13 @@ pub enum ConfigCommand {
         /// The gateway's progress in delivering the webhook's events, or `None` when it first
         /// acquires the lease.
         progress: Option<WebhookProgress>,
+    },
+    /// Deletes an agent script. Contacts that have started it keep it.
+    DeleteScript {
+        /// The script to delete.
+        script: ScriptId,
+        /// The script's expected revision, or `None` to skip the check.
+        expected: Option<Revision>,
     },
     /// Deletes an IVR flow. Callers who are in it complete it.
     DeleteFlow {

@@ -278,6 +278,15 @@ pub enum ContactCommand {
         /// The contact to discard.
         contact: ContactId,
     },
+    /// Stores a customer's answers to a survey. May arrive long after the contact has closed.
+    RecordSurvey {
+        /// The contact that the customer rated.
+        contact: ContactId,
+        /// The customer satisfaction (CSAT) score, from 0 to 100.
+        csat: Option<u8>,
+        /// The answer to the Net Promoter Score (NPS) question, from 0 to 10.
+        nps: Option<u8>,
+    },
 }
 
 /// The result of dialling the phone of a supervisor who is to monitor a call or listen to a

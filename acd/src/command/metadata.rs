@@ -314,6 +314,7 @@ fn contact_metadata(command: &ContactCommand) -> CommandMetadata<'_> {
             let metadata = unaudited_metadata(level::CONTACT_UPDATES, CUSTOMER_ACTION_ROLES);
             CommandMetadata { limit: ScopeHandling::Within, ..metadata }.with_subject(queue)
         }
+        C::RecordSurvey { .. } => unaudited_metadata(level::SURVEYS, CUSTOMER_ACTION_ROLES),
         C::Update { .. } | C::Discard { .. } => {
             unaudited_metadata(level::CONTACT_UPDATES, CUSTOMER_ACTION_ROLES)
         }
@@ -360,6 +361,7 @@ fn work_metadata(command: &WorkCommand) -> CommandMetadata<'_> {
         | W::CallBackAt { .. }
         | W::EndConsult { .. } => level::CALL_CONTROL,
         W::SendDtmf { .. } => level::DTMF,
+        W::AnswerScript { .. } => level::SCRIPTS,
         W::ReportQuality { .. } => level::SOFTPHONE,
         W::Accept { .. }
         | W::Decline { .. }
@@ -509,12 +511,21 @@ fn config_metadata(command: &ConfigCommand) -> CommandMetadata<'_> {
                     (&choice.config.id).into(),
                 ),
                 Object::Principal(principal) => ("principal put", &[Admin], (&principal.id).into()),
+                Object::Script(it) => ("script put", &[Supervisor], Subject::Other(it.id.as_str())),
                 Object::Flow(flow) => ("flow put", &[Supervisor], Subject::Other(flow.id.as_str())),
+                Object::ScoreCard(card) => {
+                    ("score-card put", &[Supervisor, Admin], Subject::Other(&card.id))
+                }
+                Object::QualityPolicy(policy) => {
+                    ("quality-policy put", &[Supervisor, Admin], Subject::Other(&policy.queue))
+                }
                 Object::Settings(_) => ("settings put", &[Admin], Subject::Centre),
             };
             // Older binaries cannot decode these objects, whatever level the command states.
             let since = put.rules.max(match &put.object {
+                Object::Script(_) => level::SCRIPTS,
                 Object::Flow(_) => level::IVR,
+                Object::ScoreCard(_) | Object::QualityPolicy(_) => level::QUALITY,
                 Object::Agent(agent) if agent.has_softphone() => level::SOFTPHONE,
                 _ => Put::SINCE,
             });
@@ -568,6 +579,7 @@ fn config_metadata(command: &ConfigCommand) -> CommandMetadata<'_> {
         C::PutWebhook { .. }
         | C::DeleteWebhook { .. }
         | C::ReportWebhook { .. }
+        | C::DeleteScript { .. }
         | C::DeleteFlow { .. } => dispatch::misrouted(),
     }
 }
@@ -634,6 +646,9 @@ fn data_access_metadata(command: &OperationsCommand) -> CommandMetadata<'_> {
                 (AccessKind::Search, _) => "report contacts",
                 (AccessKind::Export, Some(_)) => "customer export",
                 (AccessKind::Export, None) => "contact export",
+                (AccessKind::Recording, _) => "recording download",
+                (AccessKind::Transcript, Some(_)) => "recording transcript",
+                (AccessKind::Transcript, None) => "recording search",
             };
             (name, level::ACCESS_AUDIT, contact)
         }

@@ -140,6 +140,10 @@ pub enum AccessKind {
     Search,
     /// Contacts were saved to a file or printed.
     Export,
+    /// The audio of a recording was played or downloaded.
+    Recording,
+    /// A transcript was opened or, without a contact, transcripts were searched.
+    Transcript,
 }
 
 impl AccessKind {

@@ -2,7 +2,8 @@
 
 use super::{Command, ConfigCommand, SiteCommand};
 use crate::config::{CodeConfig, Object};
-use crate::ids::Revision;
+use crate::features::quality::{QualityCommand, ScoreCardId};
+use crate::ids::{QueueId, Revision};
 use crate::level;
 
 /// A command that creates or updates a configuration object, setting all its fields.
@@ -51,7 +52,7 @@ impl Put {
 
 impl Object {
     /// Returns the command that deletes this configuration object, or `None` for the centre's
-    /// settings, which cannot be deleted.
+    /// settings, which cannot be deleted. Score cards and quality policies ignore `expected`.
     pub fn deletion(&self, expected: Option<Revision>) -> Option<Command> {
         use ConfigCommand as C;
         let command = match self {
@@ -74,7 +75,16 @@ impl Object {
             Self::Principal(principal) => {
                 C::DeletePrincipal { principal: principal.id.clone(), expected }
             }
+            Self::Script(script) => C::DeleteScript { script: script.id.clone(), expected },
             Self::Flow(flow) => C::DeleteFlow { flow: flow.id.clone(), expected },
+            Self::ScoreCard(card) => {
+                let id = ScoreCardId::new(&card.id).ok()?;
+                return Some(QualityCommand::DeleteCard { id }.into());
+            }
+            Self::QualityPolicy(policy) => {
+                let queue = QueueId::new(&policy.queue).ok()?;
+                return Some(QualityCommand::DeletePolicy { queue }.into());
+            }
             Self::Settings(_) => return None,
         };
         Some(command.into())

@@ -1,8 +1,11 @@
 //! Agent commands for a contact. Each carries the contact's offer token as a fencing token.
 
+use alloc::vec::Vec;
+
 use crate::call_quality::CallQuality;
 use crate::config::PhoneNumber;
-use crate::ids::{AgentId, ContactId, OfferToken, QueueId};
+use crate::features::scripts::{ScriptId, ScriptText};
+use crate::ids::{AgentId, ContactId, OfferToken, QueueId, Revision};
 use crate::text::{DtmfDigits, Label, Notes};
 use crate::time::LogTime;
 
@@ -176,6 +179,19 @@ pub enum WorkCommand {
         /// A random number that a retry repeats, so that the ingress plays the tones only once.
         id: u64,
     },
+    /// Replaces the answers to the contact's script. Reaching an ending sets the disposition.
+    AnswerScript {
+        /// The contact, which must be in conversation or wrap-up.
+        contact: ContactId,
+        /// The fencing token of the offer that assigned the contact to the agent.
+        token: OfferToken,
+        /// The contact's script.
+        script: ScriptId,
+        /// The revision of the contact's script.
+        revision: Revision,
+        /// One value per completed step, from the first step on.
+        answers: Vec<ScriptText>,
+    },
     /// Reports a softphone's audio quality, replacing the connection's earlier report. Ignored once
     /// the contact has closed.
     ReportQuality {
@@ -205,6 +221,7 @@ impl WorkCommand {
             | Self::Mute { contact, token, .. }
             | Self::Record { contact, token, .. }
             | Self::SendDtmf { contact, token, .. }
+            | Self::AnswerScript { contact, token, .. }
             | Self::ReportQuality { contact, token, .. }
             | Self::SetNotes { contact, token, .. }
             | Self::CallBackAt { contact, token, .. }

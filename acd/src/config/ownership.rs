@@ -23,11 +23,13 @@ pub enum EditableKind {
     Principal,
     /// IVR flows.
     Flow,
+    /// Agent scripts.
+    Script,
 }
 
 impl EditableKind {
     /// All kinds, in ascending order.
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 9] = [
         Self::Skill,
         Self::Calendar,
         Self::Queue,
@@ -36,5 +38,6 @@ impl EditableKind {
         Self::Disposition,
         Self::Principal,
         Self::Flow,
+        Self::Script,
     ];
 }

@@ -10,6 +10,8 @@ use super::{
     SkillOptions,
 };
 use crate::features::ivr::Flow;
+use crate::features::quality::{QualityPolicy, ScoreCard};
+use crate::features::scripts::Script;
 use crate::ids::{PrincipalId, SiteId, SkillId, TeamId};
 use crate::level;
 use crate::roles::Roles;
@@ -28,6 +30,12 @@ macro_rules! objects {
         )+
             /// An IVR flow.
             Flow(Box<Flow>),
+            /// A score card. Its `revision` field is ignored.
+            ScoreCard(Box<ScoreCard>),
+            /// A queue's quality policy. Its `revision` field is ignored.
+            QualityPolicy(Box<QualityPolicy>),
+            /// An agent script.
+            Script(Box<Script>),
         }
 
         impl Object {
@@ -36,7 +44,9 @@ macro_rules! objects {
             pub fn since(&self) -> u32 {
                 let options = match self {
                     $(Self::$name(object) => object.options.since(),)+
+                    Self::Script(_) => level::SCRIPTS,
                     Self::Flow(_) => level::IVR,
+                    Self::ScoreCard(_) | Self::QualityPolicy(_) => level::QUALITY,
                 };
                 match self {
                     Self::Queue(queue) => options.max(queue.treatment.since()),
@@ -197,6 +207,12 @@ pub struct WholeSettings {
     pub customer_attributes: Vec<Label>,
     /// Optional centre-wide settings, added in feature level 4 or later.
     pub options: SettingsOptions,
+}
+
+impl From<Script> for Object {
+    fn from(script: Script) -> Self {
+        Self::Script(Box::new(script))
+    }
 }
 
 impl From<Flow> for Object {

@@ -45,6 +45,8 @@ pub mod elevations;
 pub mod incidents;
 pub mod ivr;
 pub mod prompts;
+pub mod quality;
+pub mod scripts;
 pub mod sign_in;
 pub mod ssh_keys;
 pub mod voicemail;
@@ -173,6 +175,21 @@ registry::features! {
             Conversation(ConversationCommand),
         items: [Inbox = 59, Conversation = 60, OutboxEntry = 61, MessageReceipt = 62],
         rejections: conversation_rejections,
+    }
+    quality::Quality {
+        commands:
+            /// A command about a score card, a quality policy or a review. Sent by supervisors,
+            /// agents and nodes.
+            Quality(QualityCommand),
+        items: [
+            ReviewCounters = 63, ScoreCardRevision = 64, QualityPolicy = 65, SamplingCursor = 66,
+            Review = 67
+        ],
+        rejections: quality_rejections,
+    }
+    scripts::Scripts {
+        shares: Config(ConfigCommand::{DeleteScript}),
+        items: [ScriptRevision = 70],
     }
 }
 

@@ -9,3 +9,4 @@ pub mod metrics;
 pub(crate) mod record;
 pub mod reply;
 pub mod report;
+pub(crate) mod review_record;

@@ -7,6 +7,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::message_record::{ConversationSummary, MessageRecord};
+use super::review_record::{ReviewComments, ReviewRecord};
 use crate::audit_log::AuditLink;
 use crate::channel::Channel;
 use crate::collections::digest::Digest;
@@ -16,6 +17,7 @@ use crate::config::{PhoneNumber, Priority, ServiceTarget};
 use crate::customer_id::{canonical, is_withheld, plain};
 use crate::event::NotReadyReason;
 use crate::event_history::{ChunkSummary, HistoryChunk, HistoryEntry, HistoryEvent, HistorySlice};
+use crate::features::scripts::ScriptProgress;
 use crate::ids::{AgentId, ContactId, OfferToken, PrincipalId, QueueId, Seq, SiteId};
 use crate::rejection::Rejection;
 use crate::report::IntervalStats;
@@ -160,6 +162,8 @@ pub struct ContactRecord {
     pub about: Attributes,
     /// The figures of the written conversation, if the contact came from an inbox.
     pub conversation: Option<Box<ConversationSummary>>,
+    /// The answers to the agent script, if an agent gave any.
+    pub script: Option<Box<ScriptProgress>>,
 }
 
 impl ContactRecord {
@@ -443,6 +447,7 @@ impl AuditRecord {
                     | C::DeleteQueue { .. }
                     | C::DeleteAgent { .. }
                     | C::DeleteChoice { .. }
+                    | C::DeleteScript { .. }
                     | C::DeleteFlow { .. }
                     | C::DeletePrincipal { .. }
             )
@@ -493,6 +498,8 @@ pub enum Amended {
     /// An island served the customer, but the cluster had already closed its own version of the
     /// contact.
     ServedOnIsland,
+    /// The answer to the Net Promoter Score (NPS) question, 0–10.
+    Nps(u8),
 }
 
 /// State of a logged-in agent.
@@ -538,16 +545,22 @@ pub enum Record {
     Tally(Box<IntervalStats>),
     /// A message of a written conversation, or its delivery result.
     Message(Box<MessageRecord>),
+    /// A closed quality review.
+    Review(Box<ReviewRecord>),
+    /// Comments on a quality review.
+    ReviewComments(Box<ReviewComments>),
 }
 
 impl Record {
-    /// Returns the contact's id if this is a contact record, an amendment or a message.
+    /// Returns the contact's id if this is a contact record, an amendment, a message or review
+    /// comments.
     pub fn contact(&self) -> Option<&ContactId> {
         match self {
             Self::Contact(record) => Some(&record.contact),
             Self::Amendment(amendment) => Some(&amendment.contact),
             Self::Message(message) => Some(&message.contact),
-            Self::Audit(_) | Self::Agent(_) | Self::Tally(_) => None,
+            Self::ReviewComments(comments) => Some(&comments.contact),
+            Self::Audit(_) | Self::Agent(_) | Self::Tally(_) | Self::Review(_) => None,
         }
     }
 

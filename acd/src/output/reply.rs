@@ -134,6 +134,11 @@ pub enum Reply {
         /// The message's number within the contact.
         seq: u32,
     },
+    /// The review was opened.
+    ReviewOpened {
+        /// Id of the review.
+        review: u64,
+    },
     /// The sender holds the lease on the inbox.
     Leased {
         /// The inbox's read position, if any.

@@ -327,6 +327,7 @@ stored_messages! {
     Details {
         disposition, resolved, recording, consult_of, consults => limited_consults, callback,
         earlier => limited_segments, muted, in_conference, passed_out, notes, origin, about, erased,
+        script,
     }
     Earlier { token, disposition, resolved, notes; wrap_up as wrap_up_ms => decode_unbounded_duration }
     Callback {

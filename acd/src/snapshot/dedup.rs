@@ -37,6 +37,7 @@ impl Stored<v1::FirstAnswer> for DedupEntry {
         let answer = match answer {
             Ok(Reply::Done) => wire::Answer::Done(wire::Done {}),
             Ok(Reply::Revised { revision }) => wire::Answer::Revised(revision.0),
+            Ok(Reply::ReviewOpened { review }) => wire::Answer::ReviewOpened(*review),
             Ok(Reply::NodeAdded { node }) => wire::Answer::NodeAdded(node.0),
             Ok(Reply::TokenIssued { token, expires }) => {
                 wire::Answer::TokenIssued(wire::TokenIssued {
@@ -85,6 +86,7 @@ impl Stored<v1::FirstAnswer> for DedupEntry {
         let answer = match answer.ok_or_else(|| missing_oneof("FirstAnswer.answer"))? {
             wire::Answer::Done(wire::Done {}) => Ok(Reply::Done),
             wire::Answer::Revised(revision) => Ok(Reply::Revised { revision: Revision(revision) }),
+            wire::Answer::ReviewOpened(review) => Ok(Reply::ReviewOpened { review }),
             wire::Answer::NodeAdded(node) => Ok(Reply::NodeAdded { node: NodeId(node) }),
             wire::Answer::TokenIssued(wire::TokenIssued { token, expires_ms }) => {
                 Ok(Reply::TokenIssued { token: Seq(token), expires: LogTime(expires_ms) })

@@ -227,6 +227,7 @@ impl DedupEntry {
             Ok(Reply::Elevated(Elevation { number, principal, until })) => {
                 out.u8(12).u64(number.0).str(principal.as_str()).u64(until.0)
             }
+            Ok(Reply::ReviewOpened { review }) => out.u8(13).u64(*review),
             Ok(Reply::Time { now, next_deadline }) => {
                 out.u8(3).u64(now.0).option(*next_deadline, |out, t| {
                     out.u64(t.0);

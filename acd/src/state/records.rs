@@ -51,6 +51,7 @@ pub fn of_entry(centre: &Centre, events: &[Event]) -> Vec<Record> {
         let is_late = || is_late(contact);
         let what = match what {
             ContactEvent::CsatReceived { score } => Amended::Csat(*score),
+            ContactEvent::NpsReceived { score } => Amended::Nps(*score),
             ContactEvent::DispositionSet { disposition, resolved } if is_late() => {
                 let (disposition, resolved) = (disposition.clone(), Some(*resolved));
                 Amended::Disposition { disposition, resolved }
@@ -68,6 +69,7 @@ pub fn of_entry(centre: &Centre, events: &[Event]) -> Vec<Record> {
         };
         records.push(Record::Amendment(Box::new(Amendment { contact: contact.clone(), what })));
     }
+    records.extend(centre.review_records().iter().cloned());
     let chunks = centre.history_chunks.iter().cloned();
     records.extend(chunks.map(|chunk| Record::Amendment(Box::new(chunk))));
     let tallies = centre.completed_stats.iter().flat_map(|stats| stats.split(centre.now()));

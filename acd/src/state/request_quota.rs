@@ -101,6 +101,7 @@ pub(crate) fn is_fenced(command: &Command) -> bool {
             | C::PutPrincipal { expected, .. }
             | C::DeletePrincipal { expected, .. }
             | C::PutChoice { expected, .. }
+            | C::DeleteScript { expected, .. }
             | C::DeleteFlow { expected, .. }
             | C::DeleteChoice { expected, .. },
         ) => expected.is_some(),

@@ -198,6 +198,8 @@ pub const PHONE_FEATURES: u32 = 5;
 pub const PRINCIPAL_QUOTAS: u32 = 5;
 /// The feature level that introduced prompts, the emergency message and assets.
 pub const PROMPTS: u32 = 5;
+/// The feature level that introduced score cards, reviews, the recording store and transcripts.
+pub const QUALITY: u32 = 5;
 /// The feature level from which a revoked principal can be reactivated without a certificate.
 pub const REACTIVATION: u32 = 5;
 /// The feature level from which each recovery skips a different number of sequence numbers, so that
@@ -208,8 +210,12 @@ pub const RECOVERY_OFFSET: u32 = 5;
 pub const RELAYS: u32 = 5;
 /// The feature level that introduced ring-all, in which a call is offered to several agents at once.
 pub const RING_ALL: u32 = 5;
+/// The feature level that introduced agent scripts.
+pub const SCRIPTS: u32 = 5;
 /// The feature level that introduced browser softphones and their call quality reports.
 pub const SOFTPHONE: u32 = 5;
+/// The feature level that introduced Net Promoter Score (NPS) answers and chat surveys.
+pub const SURVEYS: u32 = 5;
 /// The feature level from which verified backups are recorded in the audit log.
 pub const VERIFIED_BACKUPS: u32 = 5;
 /// The feature level from which the use of a wallboard's API key counts as a sign-in.

@@ -26,4 +26,6 @@ pub enum ObjectKind {
     Webhook = 9,
     /// An IVR flow.
     Flow = 10,
+    /// An agent script.
+    Script = 11,
 }

@@ -56,6 +56,8 @@ fn check_lifecycle(
     match event {
         // Surveys, recordings and playback can be reported after a contact has closed.
         ContactEvent::CsatReceived { .. }
+        | ContactEvent::NpsReceived { .. }
+        | ContactEvent::Reviewed(_)
         | ContactEvent::RecordingSet { .. }
         | ContactEvent::RecordingPlayed { .. }
         | ContactEvent::Annotated

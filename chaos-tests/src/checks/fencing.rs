@@ -216,6 +216,7 @@ fn repeats_work(ledger: &Ledger, work: &WorkCommand) -> bool {
         | WorkCommand::Mute { .. }
         | WorkCommand::SendDtmf { .. }
         | WorkCommand::ReportQuality { .. }
+        | WorkCommand::AnswerScript { .. }
         | WorkCommand::Record { .. } => false,
     }
 }
@@ -440,6 +441,7 @@ fn matches_request<'a>(
                     | WorkCommand::CallBackAt { .. }
                     | WorkCommand::SendDtmf { .. }
                     | WorkCommand::ReportQuality { .. }
+                    | WorkCommand::AnswerScript { .. }
                     | WorkCommand::EndConsult { .. } => false,
                 };
                 (contact, Some(token), fits)

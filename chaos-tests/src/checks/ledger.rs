@@ -385,6 +385,8 @@ impl Ledger {
             | ContactEvent::ResolvedSet { .. }
             | ContactEvent::RecordingSet { .. }
             | ContactEvent::CsatReceived { .. }
+            | ContactEvent::NpsReceived { .. }
+            | ContactEvent::Reviewed(_)
             | ContactEvent::Ring { .. }
             | ContactEvent::RingAgain { .. }
             | ContactEvent::UnverifiedCaller

@@ -147,6 +147,7 @@ fn expected_records(log: &AgreedLog) -> (Records, Erasures) {
             Some(Event::Contact { contact, what }) => {
                 let what = match what {
                     ContactEvent::CsatReceived { score } => Amended::Csat(*score),
+                    ContactEvent::NpsReceived { score } => Amended::Nps(*score),
                     // Notes on a live contact go into its own record.
                     ContactEvent::DispositionSet { disposition, resolved }
                         if !ledger.contacts.contains_key(contact) =>

@@ -38,7 +38,11 @@ pub const EVENT_TYPES: &[&str] = &[
     // Feature level 5
     "contact.annotated",
     "contact.attributes-changed",
+    "contact.nps-received",
     "contact.priority-changed",
+    "contact.review-disputed",
+    "contact.review-resolved",
+    "contact.review-scored",
 ];
 
 /// The [`EVENT_TYPES`] of feature level 4.
@@ -90,7 +94,7 @@ mod tests {
     #[test]
     fn prefix_matches_all_event_types_below_it() {
         let named = |name: &str| EVENT_TYPES.iter().filter(|event| names(name, event)).count();
-        assert_eq!((named("contact"), named("agent"), named("contact.closed")), (19, 6, 1));
+        assert_eq!((named("contact"), named("agent"), named("contact.closed")), (23, 6, 1));
         assert_eq!((named("con"), named("contact.offer"), named("")), (0, 0, 0));
         assert_eq!(event_name("quorumcall.contact.closed"), Some("contact.closed"));
         assert_eq!((event_name("agent"), event_name("contacts")), (Some("agent"), None));

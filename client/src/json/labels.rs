@@ -24,6 +24,36 @@ pub fn all<T: TryFrom<i32>>() -> impl Iterator<Item = T> {
     (1..).map_while(|number| T::try_from(number).ok())
 }
 
+/// Returns the label of a review's kind, such as `low-csat`.
+pub fn review_kind(kind: stored::ReviewKind) -> String {
+    word(kind.as_str_name(), "REVIEW_KIND")
+}
+
+/// Returns the label of a review's status, such as `pending`.
+pub fn review_status(status: stored::ReviewStatus) -> String {
+    word(status.as_str_name(), "REVIEW_STATUS")
+}
+
+/// Returns the label of a call's side: `customer`, `agent`, or `mixed` in a mono recording.
+pub fn speaker(speaker: stored::Speaker) -> &'static str {
+    match speaker {
+        stored::Speaker::Unspecified => "mixed",
+        stored::Speaker::Customer => "customer",
+        stored::Speaker::Agent => "agent",
+    }
+}
+
+/// Returns the label of a transcription's progress: `none`, `pending`, `failed` or `ready`.
+pub fn transcript_state(state: proto::api::v1::TranscriptState) -> &'static str {
+    use proto::api::v1::TranscriptState;
+    match state {
+        TranscriptState::Unspecified => "none",
+        TranscriptState::Pending => "pending",
+        TranscriptState::Failed => "failed",
+        TranscriptState::Ready => "ready",
+    }
+}
+
 /// Returns the label of a site's state: `active`, `suspect`, `lost`, `returning`, `draining` or
 /// `drained`, or `unknown` for a state from a newer release.
 pub fn site_state(state: Option<&stored::SiteState>) -> &'static str {

@@ -9,3 +9,6 @@ pub mod quality;
 pub mod rebalancing;
 pub mod record;
 pub mod responses;
+pub mod scores;
+mod script;
+pub mod surveys;

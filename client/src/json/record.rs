@@ -9,6 +9,7 @@ use stored::moment::{Offered, Overflowed, Shortened, What};
 use super::labels::{all, word};
 use super::quality::CallQuality;
 use super::responses::ConversationFigures;
+pub use super::script::ScriptResult;
 
 /// Channel of a contact. `callback` is a call back to the customer; `outgoing` is an outbound call
 /// made by an agent.
@@ -89,6 +90,9 @@ pub struct ClosedContact {
     /// Message count and response times. Omitted if the contact has no messages.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub conversation: Option<ConversationFigures>,
+    /// Answers to the agent script. Omitted if no script was started.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub script: Option<ScriptResult>,
 }
 
 impl ClosedContact {
@@ -117,6 +121,7 @@ impl ClosedContact {
             recording: record.recording.clone(),
             notes: record.notes.clone(),
             conversation: ConversationFigures::of(record),
+            script: ScriptResult::of(record),
         }
     }
 }
@@ -127,6 +132,9 @@ impl ClosedContact {
 pub struct Amendment {
     /// The customer's rating, from 0 to 100.
     pub csat: Option<u32>,
+    /// The customer's answer to the Net Promoter Score (NPS) question, from 0 to 10.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub nps: Option<u32>,
     /// Disposition code assigned by an agent after a transfer or after wrap-up ended.
     pub disposition: Option<String>,
     /// Whether the customer's issue was resolved.
@@ -147,6 +155,7 @@ impl Amendment {
         let nothing = Self::default();
         Some(match stored.what.clone()? {
             What::Csat(score) => Self { csat: Some(score), ..nothing },
+            What::Nps(score) => Self { nps: Some(score), ..nothing },
             What::Disposition(noted) => {
                 let (disposition, resolved) = (Some(noted.disposition), noted.resolved);
                 Self { disposition, resolved, ..nothing }

@@ -6,8 +6,11 @@
 //!
 //! The format is detected from the content, not from the file's name. The audio is processed packet
 //! by packet, so memory use depends only on the size of the input and of the result.
+//!
+//! [`g711`] is the format of stored call recordings.
 
 mod decode;
+pub mod g711;
 mod resample;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};

@@ -3,7 +3,7 @@
 use std::f64::consts::TAU;
 
 use acd::features::prompts::wav;
-use audio::{AudioError, FILE_BYTES_MAX, convert};
+use audio::{AudioError, FILE_BYTES_MAX, convert, g711};
 use rand::rngs::SmallRng;
 use rand::{RngExt as _, SeedableRng};
 
@@ -151,4 +151,26 @@ fn corrupt_files_give_an_error_or_a_valid_prompt() {
             assert!(convert(file).ok().is_none_or(|converted| wav::is_valid(&converted)));
         }
     }
+}
+
+#[test]
+fn g711_files_agree_with_an_independent_decoder() {
+    let samples: Vec<i16> = (i16::MIN..=i16::MAX).collect();
+    let restored: Vec<_> =
+        samples.iter().map(|sample| g711::decode_sample(g711::encode_sample(*sample))).collect();
+    for (sample, restored) in samples.iter().zip(&restored) {
+        assert!(sample.abs_diff(*restored) <= sample.unsigned_abs() / 32 + 8, "{sample}");
+    }
+    // Symphonia also requires an extension size in the format chunk.
+    let mut file = g711::encode(&[&samples]);
+    file.splice(36..36, [0, 0]);
+    (file[4], file[16]) = (file[4] + 2, file[16] + 2);
+    let linear = wav::encode(&restored);
+    assert!(convert(file).expect("a valid file") == linear);
+}
+
+#[test]
+fn g711_channels_are_interleaved_and_padded() {
+    let file = g711::interleave(&[vec![1, 2], vec![3]]);
+    assert_eq!(file, wav_file(7, 8, 2, 8_000, &[1, 3, 2, g711::SILENCE]));
 }

@@ -31,10 +31,10 @@ pub enum CentreFileError {
         entry: String,
         why: Rejection,
     },
-    /// An IVR flow or one of its steps is invalid.
+    /// An IVR flow, an agent script or one of their steps is invalid.
     #[error("{entry}: {why}")]
     InvalidFlow {
-        /// The flow and, if known, the step.
+        /// The flow or script and, if known, the step.
         entry: String,
         /// The localised reason.
         why: String,

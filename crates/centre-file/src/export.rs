@@ -14,7 +14,7 @@ use crate::reconcile::{Object, ObjectKind};
 const SECTIONS: [&str; 6] =
     ["canned_replies", "drills", "rebalancing", "sign_in", "special", "weekly"];
 /// The lists of tables that get a section per item.
-const REPEATED_SECTIONS: [&str; 2] = ["schedule", "step"];
+const REPEATED_SECTIONS: [&str; 4] = ["item", "phrase_list", "schedule", "step"];
 /// The length from which a list has one item per line, which keeps diffs in version control small.
 const LINE_CHARS_MAX: usize = 80;
 

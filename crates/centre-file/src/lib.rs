@@ -30,9 +30,11 @@ mod parts;
 pub mod people;
 mod plan;
 mod prompts;
+mod quality;
 mod queue;
 pub mod reconcile;
 mod roster;
+mod script;
 mod sign_in;
 mod site_entries;
 mod size;
@@ -63,11 +65,13 @@ pub use self::object_entry::{ObjectEntry, agent_file_form, queue_file_form};
 pub(crate) use self::parts::{limit_to_level, next_command};
 pub(crate) use self::plan::{referenced_queues, without_queue_references};
 pub use self::prompts::PeriodicAnnouncementEntry;
+pub use self::quality::{QualityPolicyEntry, ScoreCardEntry};
 pub use self::queue::{
     CallbacksEntry, HeadStartEntry, OverflowEntry, PriorityKey, QueueEntry, RecordingEntry,
     ScreenPopEntry, SitePolicyEntry, StepEntry, TargetEntry,
 };
 pub use self::roster::{AgentEntry, PhoneEntry, PrincipalEntry, ScopeEntry};
+pub use self::script::ScriptEntry;
 pub use self::sign_in::SignInEntry;
 pub use self::site_entries::{
     IslandAfter, NumbersEntry, RetentionEntry, ReturnAfter, SettingsEntry, SiteEntry, SkillEntry,
@@ -99,6 +103,9 @@ pub struct CentreFile {
     /// IVR flows.
     #[serde(default, rename = "flow", skip_serializing_if = "Vec::is_empty")]
     pub flows: Vec<FlowEntry>,
+    /// Agent scripts.
+    #[serde(default, rename = "script", skip_serializing_if = "Vec::is_empty")]
+    pub scripts: Vec<ScriptEntry>,
     #[serde(default, rename = "agent", skip_serializing_if = "Vec::is_empty")]
     pub agents: Vec<AgentEntry>,
     /// Not-ready reason codes.
@@ -107,6 +114,10 @@ pub struct CentreFile {
     /// Disposition codes.
     #[serde(default, rename = "disposition", skip_serializing_if = "Vec::is_empty")]
     pub dispositions: Vec<DispositionEntry>,
+    #[serde(default, rename = "score_card", skip_serializing_if = "Vec::is_empty")]
+    pub score_cards: Vec<ScoreCardEntry>,
+    #[serde(default, rename = "quality_policy", skip_serializing_if = "Vec::is_empty")]
+    pub quality_policies: Vec<QualityPolicyEntry>,
     /// Users and services, with their roles.
     #[serde(default, rename = "principal", skip_serializing_if = "Vec::is_empty")]
     pub principals: Vec<PrincipalEntry>,
@@ -160,19 +171,25 @@ impl CentreFile {
             calendars,
             queues,
             flows,
+            scripts,
             agents,
             breaks,
             dispositions,
+            score_cards,
+            quality_policies,
             principals,
         } = self;
         sites.is_empty()
             && skills.is_empty()
             && calendars.is_empty()
             && queues.is_empty()
+            && scripts.is_empty()
             && flows.is_empty()
             && agents.is_empty()
             && breaks.is_empty()
             && dispositions.is_empty()
+            && score_cards.is_empty()
+            && quality_policies.is_empty()
             && principals.is_empty()
     }
 

@@ -17,7 +17,8 @@ use toml::{Table, Value};
 
 use crate::{
     AgentEntry, BreakEntry, CalendarEntry, DispositionEntry, Duration, FlowEntry, LocalHours,
-    OpeningHours, PrincipalEntry, QueueEntry, SettingsEntry, SiteEntry, SkillEntry,
+    OpeningHours, PrincipalEntry, QualityPolicyEntry, QueueEntry, ScoreCardEntry, ScriptEntry,
+    SettingsEntry, SiteEntry, SkillEntry,
 };
 
 /// The TOML tables whose entries are independent, and so are compared and displayed as separate
@@ -129,6 +130,15 @@ impl ObjectEntry {
                         flatten(&mut fields, &format!("step {id}"), &step);
                     }
                 }
+                Value::Array(tables) if name == "item" || name == "phrase_list" => {
+                    let mut order = Vec::new();
+                    for mut table in tables.iter().filter_map(Value::as_table).cloned() {
+                        let Some(Value::String(id)) = table.remove("id") else { continue };
+                        flatten(&mut fields, &format!("{name} {id}"), &table);
+                        order.push(id);
+                    }
+                    fields.push((name.clone(), Value::from(order).to_string()));
+                }
                 Value::Array(dates) if name == "holidays" => {
                     let dates = dates.iter().filter_map(Value::as_str);
                     fields.extend(dates.map(|date| (format!("{name}.{date}"), date.to_owned())));
@@ -165,7 +175,10 @@ pub(crate) fn with_defaults(object: &Object) -> Option<Object> {
         }
         Object::Skill(_)
         | Object::Calendar(_)
+        | Object::Script(_)
         | Object::Flow(_)
+        | Object::ScoreCard(_)
+        | Object::QualityPolicy(_)
         | Object::Principal(_)
         | Object::Settings(_) => {
             return None;
@@ -200,10 +213,13 @@ enum Entry {
     Skill(SkillEntry),
     Calendar(CalendarEntry),
     Queue(Box<QueueEntry>),
+    Script(ScriptEntry),
     Flow(FlowEntry),
     Agent(AgentEntry),
     Break(BreakEntry),
     Disposition(DispositionEntry),
+    ScoreCard(Option<ScoreCardEntry>),
+    QualityPolicy(Option<QualityPolicyEntry>),
     Principal(PrincipalEntry),
     Settings(Box<SettingsEntry>),
 }
@@ -215,12 +231,17 @@ impl Entry {
             Object::Skill(skill) => Self::Skill(SkillEntry::from_object(skill)),
             Object::Calendar(calendar) => Self::Calendar(CalendarEntry::from_object(calendar)),
             Object::Queue(queue) => Self::Queue(Box::new(QueueEntry::from_object(queue))),
+            Object::Script(script) => Self::Script(ScriptEntry::from_object(script)),
             Object::Flow(flow) => Self::Flow(FlowEntry::from_object(flow)),
             Object::Agent(agent) => Self::Agent(AgentEntry::from_object(agent)),
             Object::Choice(choice) => match choice.config.list {
                 CodeList::Breaks => Self::Break(BreakEntry::from_object(choice)),
                 CodeList::Dispositions => Self::Disposition(DispositionEntry::from_object(choice)),
             },
+            Object::ScoreCard(card) => Self::ScoreCard(ScoreCardEntry::from_object(card)),
+            Object::QualityPolicy(policy) => {
+                Self::QualityPolicy(QualityPolicyEntry::from_object(policy))
+            }
             Object::Principal(who) => Self::Principal(PrincipalEntry::from_object(who)),
             Object::Settings(settings) => {
                 Self::Settings(Box::new(SettingsEntry::from_object(settings)))
@@ -342,6 +363,7 @@ mod tests {
             let again: Object = match Entry::of(&object) {
                 Entry::Site(entry) => entry.to_whole().expect("checked").into(),
                 Entry::Skill(entry) => entry.to_whole().into(),
+                Entry::Script(entry) => entry.to_object().expect("checked").into(),
                 Entry::Flow(entry) => entry.to_object().expect("checked").into(),
                 Entry::Calendar(entry) => {
                     // The rules that extend the hours are reported separately.
@@ -353,6 +375,8 @@ mod tests {
                 Entry::Agent(entry) => entry.to_object().expect("checked").into(),
                 Entry::Break(entry) => entry.to_whole().expect("checked").into(),
                 Entry::Disposition(entry) => entry.to_whole().expect("checked").into(),
+                Entry::ScoreCard(entry) => entry.unwrap().to_object().expect("checked").into(),
+                Entry::QualityPolicy(entry) => entry.unwrap().to_object().expect("checked").into(),
                 Entry::Principal(entry) => entry.to_object().expect("checked").into(),
                 Entry::Settings(entry) => {
                     let Object::Settings(settings) = &object else { panic!("{object:?}") };

@@ -8,6 +8,7 @@ use acd::config::{
     WholeSite,
 };
 use acd::features::ivr::Flow;
+use acd::features::scripts::Script;
 use acd::ids::QueueId;
 use acd::rejection::Rejection;
 use acd::scope::Scope;
@@ -23,15 +24,15 @@ pub(super) fn check_file(file: &CentreFile) -> Result<(), CentreFileError> {
 }
 
 /// Returns a file's objects at `now`, in this order: sites, skills, calendars, queues, flows,
-/// agents, reason and disposition codes, principals, settings. The file may also refer to the
-/// `external` objects, and its access scopes to the `deleted` ones.
+/// agents, reason and disposition codes, score cards, quality policies, principals, settings. The
+/// file may also refer to the `external` objects, and its access scopes to the `deleted` ones.
 pub(super) fn objects(
     file: &CentreFile,
     now: LogTime,
     external: &[reconcile::Object],
     deleted: &[reconcile::Object],
 ) -> Result<Vec<Object>, CentreFileError> {
-    let ValidatedObjects { sites, queues, flows, agents, codes, principals } =
+    let ValidatedObjects { sites, queues, flows, scripts, agents, codes, quality, principals } =
         ValidatedObjects::of(file, external, deleted)?;
     let mut out: Vec<Object> = sites.into_iter().map(Object::from).collect();
     out.extend(file.skills.iter().map(|skill| skill.to_whole().into()));
@@ -40,8 +41,10 @@ pub(super) fn objects(
     }
     out.extend(queues_in_order(queues).into_iter().map(Object::from));
     out.extend(flows.into_iter().map(Object::from));
+    out.extend(scripts.into_iter().map(Object::from));
     out.extend(agents.into_iter().map(Object::from));
     out.extend(codes.into_iter().map(Object::from));
+    out.extend(quality);
     out.extend(principals.into_iter().map(Object::from));
     if let Some(settings) = &file.settings {
         out.push(settings.to_object(Some(now)).map_err(settings_rejected)?.into());
@@ -54,8 +57,11 @@ struct ValidatedObjects {
     sites: Vec<WholeSite>,
     queues: Vec<WholeQueue>,
     flows: Vec<Flow>,
+    scripts: Vec<Script>,
     agents: Vec<WholeAgent>,
     codes: Vec<WholeChoice>,
+    /// Score cards, followed by the policies that refer to them.
+    quality: Vec<Object>,
     principals: Vec<WholePrincipal>,
 }
 
@@ -86,6 +92,7 @@ impl ValidatedObjects {
             defined.check_flow(&flow)?;
             flows.push(flow);
         }
+        let scripts = defined.validate_scripts(file)?;
         let mut agents = Vec::with_capacity(file.agents.len());
         for agent in &file.agents {
             let agent = agent.to_object().map_err(refused("agent", &agent.id))?;
@@ -107,6 +114,7 @@ impl ValidatedObjects {
                 )?;
             }
         }
+        let quality = defined.validate_quality(file)?;
         let mut principals = Vec::with_capacity(file.principals.len());
         for principal in &file.principals {
             let principal = principal.to_object().map_err(refused("principal", &principal.id))?;
@@ -130,7 +138,7 @@ impl ValidatedObjects {
                 }
             }
         }
-        Ok(Self { sites, queues, flows, agents, codes, principals })
+        Ok(Self { sites, queues, flows, scripts, agents, codes, quality, principals })
     }
 }
 
@@ -205,6 +213,7 @@ struct DefinedIds<'a> {
     skills: BTreeSet<&'a str>,
     calendars: BTreeSet<&'a str>,
     queues: BTreeSet<&'a str>,
+    score_cards: BTreeSet<&'a str>,
 }
 
 impl<'a> DefinedIds<'a> {
@@ -221,6 +230,10 @@ impl<'a> DefinedIds<'a> {
                 "calendar",
                 file.calendars.iter().map(|entry| &entry.id),
             )?,
+            score_cards: collect_unique_ids(
+                "score_card",
+                file.score_cards.iter().map(|entry| &entry.id),
+            )?,
             queues: collect_unique_ids("queue", file.queues.iter().map(|entry| &entry.id))?,
         })
     }
@@ -232,6 +245,7 @@ impl<'a> DefinedIds<'a> {
                 ObjectKind::Skill => &mut self.skills,
                 ObjectKind::Calendar => &mut self.calendars,
                 ObjectKind::Queue => &mut self.queues,
+                ObjectKind::ScoreCard => &mut self.score_cards,
                 _ => continue,
             };
             ids.insert(id);
@@ -263,6 +277,23 @@ impl<'a> DefinedIds<'a> {
         }
     }
 
+    fn validate_scripts(&self, file: &CentreFile) -> Result<Vec<Script>, CentreFileError> {
+        collect_unique_ids("script", file.scripts.iter().map(|entry| &entry.id))?;
+        let mut scripts = Vec::with_capacity(file.scripts.len());
+        for entry in &file.scripts {
+            let script = entry.to_object()?;
+            let id = script.id.as_str();
+            for queue in &script.queues {
+                check_reference(("script", id), "queue", &self.queues, queue.as_str())?;
+            }
+            if let Some(why) = crate::script::assignment_conflict(&script, &scripts) {
+                return Err(CentreFileError::InvalidFlow { entry: format!("script {id}"), why });
+            }
+            scripts.push(script);
+        }
+        Ok(scripts)
+    }
+
     fn check_flow(&self, flow: &Flow) -> Result<(), CentreFileError> {
         let from = ("flow", flow.id.as_str());
         for queue in flow.queues() {
@@ -272,6 +303,25 @@ impl<'a> DefinedIds<'a> {
             check_reference(from, "calendar", &self.calendars, calendar.as_str())?;
         }
         Ok(())
+    }
+
+    fn validate_quality(&self, file: &CentreFile) -> Result<Vec<Object>, CentreFileError> {
+        let mut objects = Vec::new();
+        for entry in &file.score_cards {
+            objects.push(entry.to_object().map_err(refused("score_card", &entry.id))?.into());
+        }
+        let kind = "quality_policy";
+        collect_unique_ids(kind, file.quality_policies.iter().map(|entry| &entry.queue))?;
+        for entry in &file.quality_policies {
+            let policy = entry.to_object().map_err(refused(kind, &entry.queue))?;
+            let from = (kind, policy.queue.as_str());
+            check_reference(from, "queue", &self.queues, &policy.queue)?;
+            if let Some(card) = &policy.card {
+                check_reference(from, "score_card", &self.score_cards, card)?;
+            }
+            objects.push(policy.into());
+        }
+        Ok(objects)
     }
 
     fn check_agent(&self, config: &AgentConfig) -> Result<(), CentreFileError> {

@@ -2,9 +2,13 @@
 
 use acd::PromptId;
 use acd::channel::{Channel, Medium};
-use acd::config::{ChoiceKey, Language, PastFor, PhoneName, Strategy};
+use acd::config::{ChoiceKey, Language, PastFor, PhoneName, Strategy, WebUrl};
 use acd::features::ivr::{AttributeName, Extension, FlowId, StepId};
-use acd::ids::{AgentId, CalendarId, ChoiceId, PrincipalId, QueueId, SiteId, SkillId, TeamId};
+use acd::features::quality::{PhraseListId, ScoreCardId, ScoreItemId};
+use acd::features::scripts::{ScriptId, ScriptText};
+use acd::ids::{
+    AgentId, CalendarId, CampaignId, ChoiceId, PrincipalId, QueueId, SiteId, SkillId, TeamId,
+};
 use acd::rejection::Rejection;
 use acd::roles::Role;
 use acd::text::Label;
@@ -43,9 +47,13 @@ macro_rules! parsed {
 }
 parsed!(SLUG_FORM => AgentId, CalendarId, ChoiceId, PrincipalId, QueueId, SiteId, SkillId, TeamId);
 parsed!(SLUG_FORM => FlowId, StepId);
+parsed!(SLUG_FORM => CampaignId, ScriptId);
+parsed!("up to 2,000 bytes of plain text" => ScriptText);
+parsed!("a link such as https://wiki.example.com/refunds" => WebUrl);
 parsed!("1 to 64 characters from A-Z, a-z, 0-9, '.', '_' and '-'" => AttributeName);
 parsed!("1 to 32 characters from 0-9, '+', '*' and '#'" => Extension);
 parsed!(SLUG_FORM => PromptId);
+parsed!(SLUG_FORM => PhraseListId, ScoreCardId, ScoreItemId);
 parsed!("1 to 4 digits" => ChoiceKey);
 parsed!("a language code, such as \"uk\" or \"pt-BR\"" => Language);
 parsed!("1 to 200 bytes without control characters" => Label);

@@ -1,6 +1,6 @@
 //! The gateway process of a site. It runs any of these services: the Asterisk connector
-//! ([`telephony`]), the HTTP API and web app ([`http_api`]), the chat server ([`web_chat`]), and
-//! mailboxes and bots ([`messaging`]).
+//! ([`telephony`]), the HTTP API and web app ([`http_api`]), the chat server ([`web_chat`]),
+//! mailboxes and bots ([`messaging`]), and [`transcription`].
 //!
 //! | module | purpose |
 //! |---|---|
@@ -23,3 +23,4 @@ pub use config::{ChannelsConfig, ConfigError, DEFAULT_CONFIG_FILE, ServicesConfi
 pub use error::GatewayError;
 pub use references::{References, RouteStatus};
 pub use serve::{load_identity, serve};
+pub use transcription::check_service as check_transcription_service;

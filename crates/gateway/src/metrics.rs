@@ -11,6 +11,7 @@ use monitoring::{Endpoint, MetricsWriter, Readiness, write_process_metrics};
 use prometheus_client::collector::Collector;
 use prometheus_client::encoding::DescriptorEncoder;
 use prometheus_client::registry::Registry;
+use transcription::TranscriptionMetrics;
 
 use crate::health::Health;
 
@@ -22,6 +23,7 @@ pub(crate) struct GatewayMetrics {
     pub https: Option<TlsFiles>,
     pub chat_https: Option<TlsFiles>,
     pub inboxes: Arc<Inboxes>,
+    pub transcripts: Arc<TranscriptionMetrics>,
     pub started: SystemTime,
 }
 
@@ -48,7 +50,8 @@ impl fmt::Debug for GatewayMetrics {
 
 impl Collector for GatewayMetrics {
     fn encode(&self, encoder: DescriptorEncoder<'_>) -> fmt::Result {
-        let Self { health, identity, site, https, chat_https, inboxes, started } = self;
+        let Self { health, identity, site, https, chat_https, inboxes, transcripts, started } =
+            self;
         let mut page = MetricsWriter(encoder);
         page.write_info(
             "quorumcall_gateway",
@@ -91,6 +94,11 @@ impl Collector for GatewayMetrics {
             "Number of calls that the connector controls.",
             health.has_connector.then(|| health.connector.calls()),
         )?;
+        page.write_gauge(
+            "quorumcall_gateway_recording_uploads_pending",
+            "Number of finished recording parts that await upload.",
+            health.has_connector.then(|| health.connector.pending_uploads()),
+        )?;
         page.gauges(
             "quorumcall_gateway_certificate_expiry_timestamp_seconds",
             "Expiry time of a certificate, in seconds since the Unix epoch.",
@@ -107,6 +115,7 @@ impl Collector for GatewayMetrics {
             },
         )?;
         inboxes.write_metrics(&mut page)?;
+        transcripts.write(&mut page)?;
         let started = started.duration_since(UNIX_EPOCH).unwrap_or_default();
         write_process_metrics(&mut page, started.as_millis() as u64)
     }

@@ -1,5 +1,5 @@
-//! The gateway's main loop, which runs the Asterisk connector, the HTTP server, the chat server
-//! and the inboxes, as configured.
+//! The gateway's main loop, which runs the Asterisk connector, the HTTP server, the chat server,
+//! the inboxes and transcription, as configured.
 //!
 //! A failure of one service does not stop the others. The exception is a replaced connector, which
 //! stops the gateway so that the loss of telephony is noticed.
@@ -7,7 +7,7 @@
 use std::env;
 use std::future::{Future, pending};
 use std::net::{IpAddr, SocketAddr};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
@@ -19,6 +19,7 @@ use telephony::{Connector, ConnectorConfig};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::task::JoinSet;
 use tokio::time::sleep;
+use transcription::TranscriptionMetrics;
 use upstream::side::SharedSide;
 use web_chat::{ChatConfig, ChatServer};
 
@@ -50,18 +51,23 @@ pub async fn serve(
         identity: identity_file,
         source,
         site,
-        connector,
+        mut connector,
         http,
         channels,
+        transcription,
         metrics,
         references,
     } = served;
+    if let Some(connector) = &mut connector {
+        connector.recordings.upload_journal = Some(upload_journal(&identity_file));
+    }
     let numbers = connector.as_ref().map(|connector| &connector.numbers);
     if let Some(numbers) = numbers.or(http.as_ref().map(|http| &http.numbers)).cloned() {
         tokio::task::spawn_blocking(move || numbers.warn_of_unknown_countries());
     }
     let (inboxes, has_inboxes) = (Arc::new(channels.inboxes()), channels.has_inboxes());
     let chat = channels.chat;
+    let transcripts = Arc::new(TranscriptionMetrics::default());
     let health = Arc::new(Health::new(http.is_some(), connector.is_some(), chat.is_some()));
     let chat_https = chat.as_ref().and_then(|chat| chat.tls.clone());
     let https = http.as_ref().and_then(|http| http.tls.clone());
@@ -75,8 +81,18 @@ pub async fn serve(
             let (health, identity, https) = (health.clone(), identity.clone(), https.clone());
             let (site, chat_https, inboxes) =
                 (site.to_owned(), chat_https.clone(), inboxes.clone());
-            GatewayMetrics { health, identity, site, https, chat_https, inboxes, started }
-                .publish(endpoint);
+            let transcripts = transcripts.clone();
+            GatewayMetrics {
+                health,
+                identity,
+                site,
+                https,
+                chat_https,
+                inboxes,
+                transcripts,
+                started,
+            }
+            .publish(endpoint);
         }
         let (monitor, sides) = IslandMonitor::start(identity.clone(), site, health.clone()).await?;
         // Dropping the set aborts its tasks.
@@ -94,7 +110,15 @@ pub async fn serve(
         let answer = |http| run_http(http, &identity, site, &sides, &health, &inboxes, help_page);
         let serve_chat = |chat| run_chat(chat, &identity, site, &health);
         let run_inboxes = |()| async { Ok(inboxes.run(&identity, site).await?) };
-        let configured = [connector.is_some(), http.is_some(), chat.is_some(), has_inboxes];
+        let transcribe =
+            |config| async { Ok(transcription::run(config, &identity, site, &transcripts).await?) };
+        let configured = [
+            connector.is_some(),
+            http.is_some(),
+            chat.is_some(),
+            has_inboxes,
+            transcription.is_some(),
+        ];
         let is_alone = configured.into_iter().filter(|is_set| *is_set).count() == 1;
         let services = async {
             tokio::try_join!(
@@ -102,6 +126,7 @@ pub async fn serve(
                 run_service("HTTP", http, is_alone, answer),
                 run_service("chat", chat, is_alone, serve_chat),
                 run_service("inboxes", has_inboxes.then_some(()), is_alone, run_inboxes),
+                run_service("transcription", transcription, is_alone, transcribe),
             )
             .map(drop)
         };
@@ -134,6 +159,15 @@ pub fn load_identity(file: &Path, source: Option<IpAddr>) -> Result<Identity, Ga
     identity.load_renewal();
     identity.check_expiry().map_err(|error| GatewayError::CertificateExpired { error })?;
     Ok(identity)
+}
+
+/// Returns the directory of pending recording uploads, which is beside the cache of node addresses.
+fn upload_journal(identity_file: &Path) -> PathBuf {
+    let beside_identity = identity_file.with_extension("uploads");
+    match (env::var_os(STATE_DIR_VARIABLE), beside_identity.file_name()) {
+        (Some(dir), Some(name)) => Path::new(&dir).join(name),
+        _ => beside_identity,
+    }
 }
 
 /// Runs a service if it has a configuration. A gateway's only service is not restarted.

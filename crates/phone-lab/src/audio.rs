@@ -147,6 +147,8 @@ pub(crate) struct RtpStream {
     /// The DTMF digits received so far, in order.
     pub dtmf_digits: String,
     voice: [u8; SAMPLES_PER_PACKET],
+    /// The µ-law payloads to send before the voice continues.
+    pub speech: VecDeque<[u8; SAMPLES_PER_PACKET]>,
     /// The most recent packets, with their lazily computed tones.
     recent_packets: VecDeque<([u8; SAMPLES_PER_PACKET], Option<Tones>)>,
     last_received_at: Instant,
@@ -206,6 +208,7 @@ impl RtpStream {
             packets_received: 0,
             dtmf_digits: String::new(),
             voice,
+            speech: VecDeque::new(),
             recent_packets: VecDeque::with_capacity(AGREEING_PACKETS_MIN),
             last_received_at: Instant::now(),
             last_dtmf_timestamp: None,
@@ -224,6 +227,13 @@ impl RtpStream {
             DTMF_DIGITS.iter().position(|&candidate| candidate == key).expect("a valid DTMF digit")
         };
         self.pending_dtmf.extend(digits.bytes().map(|key| (code(key) as u8, duration_packets)));
+    }
+
+    /// Queues 8 kHz `samples` for sending, padded to whole packets.
+    pub fn queue_speech(&mut self, samples: &[i16]) {
+        self.speech.extend(samples.chunks(SAMPLES_PER_PACKET).map(|packet| {
+            std::array::from_fn(|index| encode(packet.get(index).copied().unwrap_or(0)))
+        }));
     }
 
     /// Returns the packet to send in this 20 ms interval, if any.
@@ -256,7 +266,8 @@ impl RtpStream {
         self.timestamp = self.timestamp.wrapping_add(SAMPLES_PER_PACKET as u32);
         self.is_sending.then(|| {
             let mut packet = self.header(PCMU);
-            packet.extend(if self.is_muted { SILENT_PACKET } else { self.voice });
+            let voice = if self.is_muted { SILENT_PACKET } else { self.voice };
+            packet.extend(self.speech.pop_front().unwrap_or(voice));
             packet
         })
     }

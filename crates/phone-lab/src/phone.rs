@@ -373,6 +373,17 @@ impl Call {
         self.device.state().stream(&self.id).expect("the call has an audio stream").is_muted = mute;
     }
 
+    /// Sends 8 kHz `samples` once instead of the phone's voice, even while muted. The future
+    /// completes when all have been sent.
+    #[track_caller]
+    pub fn say(&self, samples: &[i16]) -> impl Future<Output = ()> + use<> {
+        let mut state = self.device.state();
+        state.stream(&self.id).expect("the call has an audio stream").queue_speech(samples);
+        self.until("the speech is sent", Location::caller(), |state, id| {
+            state.stream(id)?.speech.is_empty().then_some(())
+        })
+    }
+
     /// Starts measuring the interruptions of `voice`, for [`Self::silence`].
     pub fn measure_silence(&self, voice: &str) {
         let mut state = self.device.state();

@@ -137,6 +137,7 @@ fn record(n: u64) -> LoggedRecord {
         targets: vec![target; 2],
         about: Attributes::default(),
         conversation: None,
+        script: None,
         passages: None,
     };
     LoggedRecord {

@@ -17,6 +17,8 @@
 //! └ island/…/…            the same layout for each island of this node
 //! ```
 //!
+//! Call [`recordings`] have a separate directory, and their own rules for damaged files.
+//!
 //! **Durability.** A vote is durable before it is granted, and an entry before it is acknowledged.
 //! Record segments and snapshots are durable before their log entries are purged. A write-once file
 //! has a temporary name until it is complete and synced, except for event files and new index
@@ -51,6 +53,7 @@ pub mod panics;
 mod power_cut;
 pub mod raft;
 pub mod read_audit;
+pub mod recordings;
 pub mod records;
 pub mod snapshots;
 #[doc(hidden)]

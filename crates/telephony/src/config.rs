@@ -94,6 +94,10 @@ pub struct RecordingsConfig {
     pub record_key: String,
     /// The DTMF sequence that pauses and resumes recording. Empty if disabled.
     pub pause_key: String,
+    /// Whether to record the two sides separately as well, and upload them as a stereo file.
+    pub stereo: bool,
+    /// The directory that keeps the list of pending uploads across restarts, if any.
+    pub upload_journal: Option<PathBuf>,
 }
 
 /// The DTMF sequences with which agents transfer calls. An empty sequence is disabled.

@@ -7,7 +7,7 @@
 //! ```
 //!
 //! One connector runs beside each Asterisk. It makes no routing decisions: the cluster picks the
-//! agent, and the connector rings that agent's phone and bridges the call. It keeps nothing on
+//! agent, and the connector rings that agent's phone and bridges the call. It keeps no calls on
 //! disk: Asterisk's channels carry the contact and offer ids, and the connector reads them back
 //! after a restart. Calls therefore survive a connector restart, and the connector survives the
 //! loss of any other node or site.
@@ -22,6 +22,7 @@
 //! | `softphone` | dial strings and channel variables for browser softphones |
 //! | `prompts` | the local copy of the cluster's prompts, served to Asterisk |
 //! | `recordings`, `requester` | recording files; pending requests for monitoring and playback |
+//! | `recording_upload` | upload of finished recordings to the nodes' store |
 //! | `queue_log` | queue events in the format of Asterisk's `app_queue` |
 //! | `voicemail` | delivery of recorded messages from Asterisk to the cluster |
 
@@ -36,6 +37,7 @@ mod flow_state;
 mod phone_agents;
 mod prompts;
 mod queue_log;
+mod recording_upload;
 mod recordings;
 mod requester;
 mod softphone;

@@ -10,9 +10,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
 use std::fs::{self, DirEntry, File, Metadata};
-use std::io;
 use std::path::{Component, Path, PathBuf};
 use std::time::{Duration, SystemTime};
+use std::{fmt, io};
 
 use tokio::sync::mpsc;
 
@@ -30,6 +30,37 @@ const PARTIAL_EXTENSION: &str = "part";
 
 /// The retention period of recordings, by queue.
 pub type RetentionPeriods = BTreeMap<String, Duration>;
+
+/// One channel of a stereo recording. Each side has its own file until the part is uploaded.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CallSide {
+    Customer,
+    /// Everybody whom the customer hears.
+    Agent,
+}
+
+impl CallSide {
+    /// The sides in channel order.
+    pub const BOTH: [Self; 2] = [Self::Customer, Self::Agent];
+
+    /// Returns the name of this side of the mono recording `part`.
+    pub fn recording_name(self, part: &str) -> String {
+        format!("{}/{part}", self.directory())
+    }
+
+    fn directory(self) -> String {
+        format!("stereo/{self}")
+    }
+}
+
+impl fmt::Display for CallSide {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Customer => "customer",
+            Self::Agent => "agent",
+        })
+    }
+}
 
 /// Returns the path prefix shared by a contact's recording files: today's date (UTC), a slash and
 /// the sanitised contact id.
@@ -128,7 +159,17 @@ impl RecordingsConfig {
                 }
             }
         }
-        find_segments(&self.folder, stored_names.iter().map(String::as_str))
+        let find = |dir: &Path| find_segments(dir, stored_names.iter().map(String::as_str));
+        [find(&self.folder), self.find_sides(find)].concat()
+    }
+
+    /// Applies `find` to each side's directory, and returns the full names of the recordings found.
+    fn find_sides(&self, find: impl Fn(&Path) -> Vec<String>) -> Vec<String> {
+        let of_side = |side: CallSide| {
+            let parts = find(&self.folder.join(side.directory()));
+            parts.into_iter().map(move |part| side.recording_name(&part))
+        };
+        CallSide::BOTH.into_iter().flat_map(of_side).collect()
     }
 
     /// Copies the call recording `name` to the `copy_to` directory, if one is configured. A failure
@@ -147,7 +188,10 @@ impl RecordingsConfig {
     /// delete.
     fn sweep(&self, retention: &RetentionPeriods) -> Vec<String> {
         let now = SystemTime::now();
-        let mut over = Vec::new();
+        let mut over = self.find_sides(|dir| {
+            let files = scan_recordings(dir).into_iter();
+            files.filter(|file| file.is_expired(retention, now)).map(|file| file.name).collect()
+        });
         for file in scan_recordings(&self.folder) {
             if file.is_expired(retention, now) {
                 over.push(file.name);
@@ -373,6 +417,19 @@ mod tests {
         assert_eq!(recordings.delete_copies(&erased), gone);
         let left: Vec<_> = scan_recordings(&copies).into_iter().map(|file| file.name).collect();
         assert_eq!(left, ["2026-12-21/ab-1@support"]);
+    }
+
+    #[test]
+    fn leftover_sides_expire_and_are_erased() {
+        let dir = tempfile::tempdir().expect("a folder");
+        let recordings = RecordingsConfig { folder: dir.path().into(), ..Default::default() };
+        let sides = CallSide::BOTH.map(|side| side.recording_name("2026-12-21/a-1@support"));
+        let hour = Duration::from_secs(3_600);
+        sides.iter().for_each(|name| write(dir.path(), name, 2 * hour));
+        let keep = |period| RetentionPeriods::from([("support".to_owned(), period)]);
+        assert!(recordings.sweep(&keep(3 * hour)).is_empty());
+        assert_eq!(recordings.sweep(&keep(hour)), sides);
+        assert_eq!(recordings.delete_copies(&["2026-12-21/a-*".to_owned()]), sides);
     }
 
     #[test]

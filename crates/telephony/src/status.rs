@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64};
 pub struct ConnectorStatus {
     is_connected: AtomicBool,
     calls: AtomicU64,
+    pending_uploads: AtomicU64,
 }
 
 impl ConnectorStatus {
@@ -21,13 +22,19 @@ impl ConnectorStatus {
         self.calls.load(Relaxed)
     }
 
-    /// Records that the connector has stopped.
-    pub fn reset(&self) {
-        self.publish(false, 0);
+    /// Returns the number of finished recording parts that await upload.
+    pub fn pending_uploads(&self) -> u64 {
+        self.pending_uploads.load(Relaxed)
     }
 
-    pub(crate) fn publish(&self, is_connected: bool, calls: usize) {
+    /// Records that the connector has stopped.
+    pub fn reset(&self) {
+        self.publish(false, 0, 0);
+    }
+
+    pub(crate) fn publish(&self, is_connected: bool, calls: usize, pending_uploads: usize) {
         self.is_connected.store(is_connected, Relaxed);
         self.calls.store(calls as u64, Relaxed);
+        self.pending_uploads.store(pending_uploads as u64, Relaxed);
     }
 }

@@ -11,7 +11,9 @@ mod health;
 mod identities;
 mod islands;
 mod ivr;
+mod quality;
 mod reads;
+mod scripts;
 mod server;
 
 use std::net::SocketAddr;

@@ -230,6 +230,7 @@ impl Reads for TestService {
             rows,
             incomplete,
             dispositions: None,
+            surveys: None,
         }))
     }
 

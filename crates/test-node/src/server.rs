@@ -16,7 +16,9 @@ use api::boards_server::BoardsServer;
 use api::identities_server::IdentitiesServer;
 use api::islands_server::IslandsServer;
 use api::ivr_server::IvrServer;
+use api::quality_server::QualityServer;
 use api::reads_server::ReadsServer;
+use api::scripts_server::ScriptsServer;
 use node::identity::principal_of;
 use proto::api::v1 as api;
 use proto::grpc::health::v1::health_server::HealthServer;
@@ -53,7 +55,9 @@ pub(super) fn serve(
         .add_service(HealthServer::new(service.clone()))
         .add_service(IdentitiesServer::new(service.clone()))
         .add_service(IslandsServer::new(service.clone()))
+        .add_service(ScriptsServer::new(service.clone()))
         .add_service(IvrServer::new(service.clone()))
+        .add_service(QualityServer::new(service.clone()))
         .add_service(AdministrationServer::new(service))
         .serve_with_incoming(incoming);
     runtime.spawn(server);

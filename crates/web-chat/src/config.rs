@@ -9,6 +9,8 @@ use http_api::public::{normalise_origin, validate_listener};
 use http_api::{TlsFiles, TrustedProxies};
 use serde::Deserialize;
 
+use crate::survey::SurveyQuestion;
+
 const DEFAULT_INBOX: &str = "web";
 /// Maximum number of entries in `chat.origins` and in `chat.others`.
 const ORIGINS_MAX: usize = 64;
@@ -32,6 +34,8 @@ pub struct ChatConfig {
     /// The origins of the chat servers to which the widget fails over.
     pub(crate) others: Vec<String>,
     pub(crate) has_sample_page: bool,
+    /// The questions that the widget asks after a chat, in order.
+    pub(crate) survey: Vec<SurveyQuestion>,
 }
 
 /// The destination of offline messages.
@@ -60,6 +64,8 @@ pub struct ChatToml {
     offline: Option<OfflineToml>,
     #[serde(default)]
     sample_page: bool,
+    #[serde(default)]
+    survey: Vec<SurveyQuestion>,
 }
 
 #[derive(Deserialize)]
@@ -93,6 +99,10 @@ impl ChatToml {
         if offline.as_ref().is_some_and(|offline| offline.mailbox == name) {
             return Err("`chat.offline.mailbox` must name a mailbox, not the chat".to_owned());
         }
+        if self.survey.iter().enumerate().any(|(at, question)| self.survey[..at].contains(question))
+        {
+            return Err("`chat.survey` must list each question only once".to_owned());
+        }
         Ok(ChatConfig {
             listen,
             tls,
@@ -103,6 +113,7 @@ impl ChatToml {
             origins: parse_origins("origins", &self.origins)?,
             others: parse_origins("others", &self.others)?,
             has_sample_page: self.sample_page,
+            survey: self.survey,
         })
     }
 }
@@ -163,6 +174,7 @@ mod tests {
             "others = ['https://chat.example/widget.js']",
             "name = 'Web chat'",
             "queue = ''",
+            "survey = ['nps', 'csat', 'nps']",
             "offline = { mailbox = 'web', queue = 'mail' }",
         ] {
             let (key, _) = change.split_once(' ').unwrap();

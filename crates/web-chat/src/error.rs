@@ -18,6 +18,8 @@ pub(crate) enum ChatError {
     ForeignOrigin,
     #[error("offline messages are disabled: set `chat.offline`")]
     OfflineDisabled,
+    #[error("`chat.survey` lacks this question, or no agent replied in the visitor's last chat")]
+    NoSurvey,
     #[error("the queue is closed or full")]
     Closed,
     #[error("the cluster rejected the request: see the gateway's log")]
@@ -40,7 +42,7 @@ impl IntoResponse for ChatError {
             Self::BadRequest(_) => (StatusCode::BAD_REQUEST, "bad-request"),
             Self::BadEmail => (StatusCode::BAD_REQUEST, "bad-email"),
             Self::ForeignOrigin => (StatusCode::FORBIDDEN, "not-permitted"),
-            Self::OfflineDisabled => (StatusCode::NOT_FOUND, "not-found"),
+            Self::OfflineDisabled | Self::NoSurvey => (StatusCode::NOT_FOUND, "not-found"),
             Self::Closed => (StatusCode::CONFLICT, "closed"),
             Self::Rejected => (StatusCode::UNPROCESSABLE_ENTITY, "rejected"),
             Self::TooManyRequests(_) => (StatusCode::TOO_MANY_REQUESTS, "too-many-requests"),

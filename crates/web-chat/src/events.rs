@@ -29,7 +29,7 @@ use crate::visitor::VisitorRequest;
 /// The longest time between two events, by which both ends detect a dead connection.
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(5);
 /// The number of messages per event, and of earlier messages that a new page shows.
-const PAGE_SIZE: u32 = 100;
+pub(crate) const PAGE_SIZE: u32 = 100;
 const HEADERS: [(&str, &str); 3] = [
     ("content-type", "text/event-stream"),
     ("cache-control", "no-store"),
@@ -140,6 +140,7 @@ fn message_json(recorded: RecordedMessage) -> Option<Value> {
     let content = posted.content?;
     Some(json!({
         "cursor": recorded.cursor,
+        "seq": recorded.seq,
         "at": recorded.at_ms,
         "id": is_own.then_some(posted.id),
         "name": content.sender_name,

@@ -21,6 +21,7 @@ mod routes;
 mod script;
 mod server;
 mod state;
+mod survey;
 mod threads;
 mod visitor;
 

@@ -11,6 +11,7 @@
 //! | `/chat/offline` | the same, and `email` | creates an e-mail contact |
 //! | `/chat/typing` | | shows the typing indicator |
 //! | `/chat/end` | | ends the chat |
+//! | `/chat/survey` | `question`, `score` | answers a survey question about the last chat |
 
 use std::sync::Arc;
 
@@ -32,7 +33,7 @@ use serde::Deserialize;
 use crate::error::ChatError;
 use crate::state::ChatState;
 use crate::visitor::{VisitorDetails, VisitorRequest, first_line, is_email_address, thread_key};
-use crate::{events, script};
+use crate::{events, script, survey};
 
 /// A stale script lets a visitor continue on the next page while the script's gateway is down.
 const SCRIPT_CACHING: &str = "max-age=300, stale-while-revalidate=86400";
@@ -74,6 +75,7 @@ pub(crate) fn router(state: Arc<ChatState>) -> Router {
         .route("/chat/offline", post(send_offline_message))
         .route("/chat/typing", post(report_typing))
         .route("/chat/end", post(end_chat))
+        .route("/chat/survey", post(survey::record_answer))
         .route_layer(from_fn_with_state(state.clone(), check_origin))
         .route("/widget.js", get(serve_widget).with_state(widget));
     if state.config.has_sample_page {

@@ -30,6 +30,7 @@ pub(crate) fn widget(config: &ChatConfig) -> String {
         source!("chat.js"),
         source!("transcript.js"),
         source!("offline-form.js"),
+        source!("survey.js"),
         source!("panel.js"),
         source!("main.js"),
     ];
@@ -40,6 +41,7 @@ pub(crate) fn widget(config: &ChatConfig) -> String {
         "inbox": config.name.as_str(),
         "others": config.others,
         "hasOfflineForm": config.offline.is_some(),
+        "questions": config.survey,
         "styles": source!("widget.css"),
     });
     format!("(() => {{\n'use strict'\n{}\nstart({settings})\n}})()\n", lines.join("\n"))

@@ -54,11 +54,18 @@ impl ChatState {
         self.threads.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Commits a visitor's command. The cluster's reasons for a rejection are only logged.
+    /// Commits a visitor's command to their conversation.
     pub async fn submit(&self, command: ConversationCommand) -> Result<(), ChatError> {
+        self.commit(self.client().submit_conversation(None, &command)).await
+    }
+
+    /// Runs a visitor's command within the limits. The cluster's reasons for a rejection are only
+    /// logged.
+    pub async fn commit(
+        &self,
+        call: impl Future<Output = Result<Committed, ClientError>>,
+    ) -> Result<(), ChatError> {
         self.limits.commands.charge(())?;
-        let client = self.client();
-        let call = client.submit_conversation(None, &command);
         match bounded(&self.limits.concurrent_commands, call).await? {
             Ok(Committed { reply: Reply::TurnedAway { .. }, .. }) => Err(ChatError::Closed),
             Ok(_) => Ok(()),

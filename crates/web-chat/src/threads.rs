@@ -35,6 +35,11 @@ impl Threads {
         self.index.is_some()
     }
 
+    /// Returns the log index of the last update, or `None` if the table is disconnected.
+    pub fn index(&self) -> Option<u64> {
+        self.index
+    }
+
     pub fn stage(&self, thread: &ThreadKey) -> Stage {
         self.threads
             .get(thread)

@@ -54,6 +54,11 @@ node:
   storage:
     size: 20Gi
     className: ""
+  # With a size, each node holds call recordings on a second volume (docs/recordings.md). Kubernetes cannot add a volume
+  # to a StatefulSet: for an existing release, first run `kubectl delete statefulset RELEASE-node --cascade=orphan`.
+  recordings:
+    size: ""
+    className: ""
   disruptionBudget:
     # site: this release's nodes. namespace: the nodes of all releases in the namespace; the other releases then need `none`.
     scope: site

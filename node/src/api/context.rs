@@ -17,3 +17,14 @@ pub(super) struct ServiceContext<RT: AsyncRuntime> {
     /// Submits audited commands, with [`AdministrationService::administer`].
     pub administration: Arc<AdministrationService<RT>>,
 }
+
+impl<RT: AsyncRuntime> Clone for ServiceContext<RT> {
+    fn clone(&self) -> Self {
+        Self {
+            node: self.node.clone(),
+            sessions: self.sessions.clone(),
+            reads: self.reads.clone(),
+            administration: self.administration.clone(),
+        }
+    }
+}

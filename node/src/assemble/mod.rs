@@ -38,6 +38,7 @@ use crate::assets::Assets;
 use crate::config::{NodeConfig, Timing};
 use crate::drill::Fence;
 use crate::environment::WallClock;
+use crate::holder_status::HolderStatus;
 use crate::identity::{CaKeyPresence, ClusterId, Credentials, SecretStore};
 use crate::island::{HostResources, Islands};
 use crate::log_time::LogClock;
@@ -158,8 +159,10 @@ impl<RT: AsyncRuntime> Node<RT> {
 
         let (records, identity) = (storage.records.clone(), credentials.clone());
         let past = RollbackTracker::default();
-        let vitals =
-            OwnVitals::new::<RT>(storage.disk.clone(), identity, records, assets, past.clone());
+        let recordings_dir = config.recordings_dir.clone().filter(|_| island_host.is_none());
+        let holder = recordings_dir.map(|dir| Arc::new(HolderStatus { dir, ..Default::default() }));
+        let disk = storage.disk.clone();
+        let vitals = OwnVitals::new::<RT>(disk, identity, records, assets, holder, past.clone());
         let assembly = Assembly {
             config,
             principal,

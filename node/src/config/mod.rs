@@ -8,6 +8,7 @@
 //! # source = "10.1.0.1"              # source address of outbound connections; by default
 //!                                    # chosen by the system
 //! data = "."                         # data directory, relative to this file
+//! # recordings_dir = "recordings"    # makes this node a holder of call recordings
 //! profile = "metro"                  # or "city" or "wan"; or use [timing]
 //! # threads = 2                      # default: 1
 //!
@@ -68,6 +69,8 @@ pub struct NodeConfig {
     /// The source address of connections to other nodes, or `None` to let the system choose.
     pub source: Option<IpAddr>,
     pub data: PathBuf,
+    /// The directory for call recordings, or `None` if this node holds none.
+    pub recordings_dir: Option<PathBuf>,
     pub timing: Timing,
     /// Number of threads for connections, Raft and the state machine, or `None` for the default.
     pub threads: Option<usize>,
@@ -170,6 +173,7 @@ impl NodeConfig {
             address: address.to_owned(),
             source: None,
             data,
+            recordings_dir: None,
             timing: profile.timing(),
             threads: None,
             log: LogSettings::default(),

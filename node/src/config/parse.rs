@@ -29,6 +29,7 @@ struct RawNodeConfig {
     address: Spanned<String>,
     source: Option<Spanned<String>>,
     data: Option<String>,
+    recordings_dir: Option<String>,
     profile: Option<Spanned<Profile>>,
     timing: Option<Spanned<RawTiming>>,
     threads: Option<Spanned<i64>>,
@@ -253,6 +254,7 @@ fn validate(source: &ConfigSource<'_>, written: RawNodeConfig) -> Result<NodeCon
         address: source.address("address", &written.address, false)?,
         source: written.source.map(|ip| source.validate_ip("source", &ip)).transpose()?,
         data: dir.join(written.data.as_deref().unwrap_or("")),
+        recordings_dir: written.recordings_dir.filter(|it| !it.is_empty()).map(|it| dir.join(it)),
         timing: read_timing(source, written.profile, written.timing)?,
         threads: match written.threads {
             None => None,

@@ -33,6 +33,9 @@ fn write(config: &NodeConfig, out: &mut String) -> fmt::Result {
     if let Some(data) = config.data.to_str().filter(|data| !data.is_empty()) {
         writeln!(out, "data = {}", to_toml_string(data))?;
     }
+    if let Some(dir) = config.recordings_dir.as_ref().and_then(|dir| dir.to_str()) {
+        writeln!(out, "recordings_dir = {}", to_toml_string(dir))?;
+    }
     if let Some(threads) = config.threads {
         writeln!(out, "threads = {threads}")?;
     }

@@ -25,6 +25,7 @@ mod histogram;
 mod peers;
 mod raft;
 mod readiness;
+mod recordings;
 mod sources;
 mod traffic;
 

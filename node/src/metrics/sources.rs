@@ -11,7 +11,7 @@ use prometheus_client::registry::Registry;
 use storage::FileLog;
 
 use super::readiness::readiness;
-use super::{centre, disk, peers, raft, traffic};
+use super::{centre, disk, peers, raft, recordings, traffic};
 use crate::identity::Credentials;
 use crate::metric_types::Counter;
 use crate::node::Node;
@@ -74,6 +74,7 @@ impl Collector for MetricSources {
         raft::write(&mut page, node, leader_changes)?;
         peers::write(&mut page, node)?;
         disk::write(&mut page, node, log, &info.data)?;
+        recordings::write(&mut page, node.own_vitals().holder.as_deref())?;
         traffic::write(&mut page, node)?;
         page.write_gauge(
             "quorumcall_certificate_expiry_timestamp_seconds",

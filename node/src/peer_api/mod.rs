@@ -518,6 +518,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             merged_until_ms: merge.merged_until.map(|until| until.0),
             has_unmerged_island: merge.has_island,
             lacks_assets: self.vitals.lacks_assets(view.centre()),
+            holds_recordings: self.vitals.holder.is_some(),
             records_missing_from_ms: records_missing.map(|missing| missing.from.0),
             records_missing_to_ms: records_missing.map(|missing| missing.to.0),
             records_lacking: convert::ranges_to_wire(&self.records.unavailable()),

@@ -24,6 +24,7 @@ use proto::api::v1::commands_client::CommandsClient;
 use proto::api::v1::islands_client::IslandsClient;
 use proto::peer::v1;
 use proto::peer::v1::peer_client::PeerClient as Grpc;
+use proto::peer::v1::recording_holder_client::RecordingHolderClient;
 use storage::{Snapshot, StorageError};
 
 use super::acknowledged::AckedPositions;
@@ -223,6 +224,16 @@ impl<RT: AsyncRuntime> Peers<RT> {
     /// Returns a client for bulk transfers from a peer.
     pub fn bulk_client(&self, node: NodeId, member: &Member) -> Grpc<Channel<RT>> {
         grpc(self.channels(node, member).bulk)
+    }
+
+    /// Returns a client for a peer's call recordings, on the bulk connection.
+    pub fn holder_client(
+        &self,
+        node: NodeId,
+        member: &Member,
+    ) -> RecordingHolderClient<Channel<RT>> {
+        RecordingHolderClient::with_origin(self.channels(node, member).bulk, origin())
+            .max_decoding_message_size(MESSAGE_BYTES_MAX)
     }
 
     /// Returns the pacer for background transfers to a peer.

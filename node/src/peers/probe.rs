@@ -93,6 +93,7 @@ struct LastProbe {
     missing_records: Vec<RangeInclusive<u64>>,
     /// Whether the peer has yet to fetch an asset that its state names.
     lacks_assets: bool,
+    holds_recordings: bool,
     merge: MergeStatus,
     age: Age,
 }
@@ -173,6 +174,12 @@ impl PeerProbes {
         let last_probes = self.last_probes.lock().unwrap_or_else(PoisonError::into_inner);
         let lacking = last_probes.iter().filter(|(_, last_probe)| last_probe.lacks_assets);
         lacking.map(|(node, _)| *node).collect()
+    }
+
+    /// Returns whether a member holds call recordings, or `None` if it has never responded.
+    pub fn holds_recordings(&self, node: NodeId) -> Option<bool> {
+        let last_probes = self.last_probes.lock().unwrap_or_else(PoisonError::into_inner);
+        last_probes.get(&node).map(|last_probe| last_probe.holds_recordings)
     }
 
     /// Returns the merge status and applied index from a member's latest response, and the age of
@@ -282,9 +289,15 @@ impl PeerProbes {
                 peers.record_probe(node, &member, start, this.last_durable(node));
                 let merged_until = answer.merged_until_ms.map(LogTime);
                 let merge = MergeStatus { merged_until, has_island: answer.has_unmerged_island };
-                let lacks_assets = answer.lacks_assets;
-                let last_probe =
-                    LastProbe { reading, software, missing_records, lacks_assets, merge, age };
+                let last_probe = LastProbe {
+                    reading,
+                    software,
+                    missing_records,
+                    lacks_assets: answer.lacks_assets,
+                    holds_recordings: answer.holds_recordings,
+                    merge,
+                    age,
+                };
                 Some((node, checkpoint(&answer), last_probe, answer.asker_runs_at))
             }
         });

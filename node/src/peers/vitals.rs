@@ -12,6 +12,7 @@ use storage::records::{Period, RecordStore};
 use super::disk_space::DiskSpaceCache;
 use super::rollback::{RollbackState, RollbackTracker};
 use crate::environment::{Disk, DiskSpace};
+use crate::holder_status::HolderStatus;
 use crate::identity::{Credentials, HttpsReports};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -60,6 +61,8 @@ pub struct OwnVitals {
     pub https_reports: HttpsReports,
     pub records: Arc<RecordStore>,
     pub assets: Arc<AssetStore>,
+    /// Present if this node holds call recordings.
+    pub holder: Option<Arc<HolderStatus>>,
     rollback: RollbackTracker,
 }
 
@@ -70,6 +73,7 @@ impl OwnVitals {
         credentials: Credentials,
         records: Arc<RecordStore>,
         assets: Arc<AssetStore>,
+        holder: Option<Arc<HolderStatus>>,
         rollback: RollbackTracker,
     ) -> Self {
         // Disk errors are reported elsewhere.
@@ -80,6 +84,7 @@ impl OwnVitals {
             https_reports: HttpsReports::default(),
             records,
             assets,
+            holder,
             rollback,
         }
     }

@@ -432,6 +432,8 @@ fn ingress_of<'a>(
         ContactEvent::Enqueued { ingress, .. } => Some(ingress),
         ContactEvent::Closed(record) => Some(&record.ingress),
         ContactEvent::RecordingPlayed { ingress, .. } => Some(ingress),
+        // An agent's score is not for the ingress.
+        ContactEvent::Reviewed(_) => None,
         _ => match live {
             Some(live) => Some(&live.ingress),
             None => centre.closed_contact(contact).map(|closed| &closed.ingress),
@@ -616,7 +618,9 @@ impl IngressSlots {
         // Agents' notes are not disclosed to ingresses.
         match &mut happened.event {
             Some(stored::contact_event::Event::NotesSet(_)) => return false,
-            Some(stored::contact_event::Event::Closed(record)) => record.notes = None,
+            Some(stored::contact_event::Event::Closed(record)) => {
+                (record.notes, record.script) = (None, None)
+            }
             _ => {}
         }
         let happened = ingress_event::Event::Happened(happened);

@@ -4197,6 +4197,10 @@ pub struct GetReportRequest {
     /// `interval_ms` and `channel`. Scans the period's records; limited to 500,000 contacts.
     #[prost(bool, tag = "9")]
     pub dispositions: bool,
+    /// Adds the survey results of the handled contacts that closed in the period. Scans the period's
+    /// records; limited to 500,000 contacts.
+    #[prost(bool, tag = "10")]
+    pub surveys: bool,
 }
 /// A report.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -4212,6 +4216,48 @@ pub struct GetReportResponse {
     /// Present if requested, except from nodes of releases before 0.1.5.
     #[prost(message, optional, tag = "4")]
     pub dispositions: ::core::option::Option<DispositionReport>,
+    /// Present if requested, except from nodes of releases before 0.1.5.
+    #[prost(message, optional, tag = "5")]
+    pub surveys: ::core::option::Option<SurveyReport>,
+}
+/// Survey results.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SurveyReport {
+    /// Ordered by interval, then by id.
+    #[prost(message, repeated, tag = "1")]
+    pub rows: ::prost::alloc::vec::Vec<SurveyRow>,
+}
+/// The survey results of one queue, agent or site in one interval. Each contact counts once per
+/// question, with the last answer that arrived within 7 days of its closing.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SurveyRow {
+    /// Start of the interval in which the contacts closed.
+    #[prost(uint64, tag = "1")]
+    pub from_ms: u64,
+    /// The contacts' last queue, their last agent, or that agent's site.
+    #[prost(string, tag = "2")]
+    pub id: ::prost::alloc::string::String,
+    /// The handled contacts, with or without answers.
+    #[prost(uint32, tag = "3")]
+    pub handled: u32,
+    /// The number of CSAT scores.
+    #[prost(uint32, tag = "4")]
+    pub csat_responses: u32,
+    /// The sum of the CSAT scores, each 0-100.
+    #[prost(uint64, tag = "5")]
+    pub csat_sum: u64,
+    /// The sum of their squares.
+    #[prost(uint64, tag = "6")]
+    pub csat_sum_of_squares: u64,
+    /// NPS answers of 9 or 10.
+    #[prost(uint32, tag = "7")]
+    pub promoters: u32,
+    /// NPS answers of 7 or 8.
+    #[prost(uint32, tag = "8")]
+    pub passives: u32,
+    /// NPS answers of 0 to 6.
+    #[prost(uint32, tag = "9")]
+    pub detractors: u32,
 }
 /// Handled contacts by disposition.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -9386,6 +9432,33 @@ pub mod contact_updates_client {
                 .insert(GrpcMethod::new("quorumcall.api.v1.ContactUpdates", "Discard"));
             self.inner.unary(req, path, codec).await
         }
+        /// Records a customer's survey answers. May be called long after the contact has closed. Ignores
+        /// questions that the customer has already answered.
+        pub async fn record_survey(
+            &mut self,
+            request: impl tonic::IntoRequest<
+                super::super::super::stored::v1::contact_command::RecordSurvey,
+            >,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.ContactUpdates/RecordSurvey",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("quorumcall.api.v1.ContactUpdates", "RecordSurvey"),
+                );
+            self.inner.unary(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -9422,6 +9495,14 @@ pub mod contact_updates_server {
             &self,
             request: tonic::Request<
                 super::super::super::stored::v1::contact_command::Discard,
+            >,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
+        /// Records a customer's survey answers. May be called long after the contact has closed. Ignores
+        /// questions that the customer has already answered.
+        async fn record_survey(
+            &self,
+            request: tonic::Request<
+                super::super::super::stored::v1::contact_command::RecordSurvey,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
     }
@@ -9632,6 +9713,54 @@ pub mod contact_updates_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = DiscardSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.ContactUpdates/RecordSurvey" => {
+                    #[allow(non_camel_case_types)]
+                    struct RecordSurveySvc<T: ContactUpdates>(pub Arc<T>);
+                    impl<
+                        T: ContactUpdates,
+                    > tonic::server::UnaryService<
+                        super::super::super::stored::v1::contact_command::RecordSurvey,
+                    > for RecordSurveySvc<T> {
+                        type Response = super::Answer;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<
+                                super::super::super::stored::v1::contact_command::RecordSurvey,
+                            >,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as ContactUpdates>::record_survey(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = RecordSurveySvc(inner);
                         let codec = tonic_prost::ProstCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -17620,6 +17749,2354 @@ pub mod prompts_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+/// A request to change a card, a policy or a review.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SubmitQualityRequest {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub request: ::core::option::Option<super::super::stored::v1::Request>,
+    /// The reason, 1-200 bytes. Absent if none was given.
+    #[prost(string, optional, tag = "2")]
+    pub reason: ::core::option::Option<::prost::alloc::string::String>,
+    /// Required.
+    #[prost(message, optional, tag = "3")]
+    pub command: ::core::option::Option<super::super::stored::v1::QualityCommand>,
+}
+/// A request for the cards and policies.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetQualityConfigRequest {
+    /// Whether the response must reflect everything committed before the call.
+    #[prost(bool, tag = "1")]
+    pub linearizable: bool,
+}
+/// The cards and policies.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GetQualityConfigResponse {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub freshness: ::core::option::Option<Freshness>,
+    /// By id.
+    #[prost(message, repeated, tag = "2")]
+    pub cards: ::prost::alloc::vec::Vec<super::super::stored::v1::ScoreCard>,
+    /// By queue.
+    #[prost(message, repeated, tag = "3")]
+    pub policies: ::prost::alloc::vec::Vec<super::super::stored::v1::QualityPolicy>,
+    /// When each queue that samples is next sampled.
+    #[prost(btree_map = "string, uint64", tag = "4")]
+    pub next_sample_ms: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        u64,
+    >,
+}
+/// Conditions that a review must all meet.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReviewFilter {
+    /// The earliest time of the contact, inclusive.
+    #[prost(uint64, optional, tag = "1")]
+    pub from_ms: ::core::option::Option<u64>,
+    /// The latest time of the contact, exclusive.
+    #[prost(uint64, optional, tag = "2")]
+    pub to_ms: ::core::option::Option<u64>,
+    /// The reviewed agent.
+    #[prost(string, optional, tag = "3")]
+    pub agent: ::core::option::Option<::prost::alloc::string::String>,
+    /// A current team of the reviewed agent.
+    #[prost(string, optional, tag = "4")]
+    pub team: ::core::option::Option<::prost::alloc::string::String>,
+    /// The queue.
+    #[prost(string, optional, tag = "5")]
+    pub queue: ::core::option::Option<::prost::alloc::string::String>,
+    /// The score card.
+    #[prost(string, optional, tag = "6")]
+    pub card: ::core::option::Option<::prost::alloc::string::String>,
+    /// The contact.
+    #[prost(string, optional, tag = "7")]
+    pub contact: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// A request for a page of reviews.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListReviewsRequest {
+    /// Whether the response must reflect everything committed before the call.
+    #[prost(bool, tag = "1")]
+    pub linearizable: bool,
+    /// Absent for all reviews.
+    #[prost(message, optional, tag = "2")]
+    pub filter: ::core::option::Option<ReviewFilter>,
+    /// Empty for all statuses.
+    #[prost(enumeration = "super::super::stored::v1::ReviewStatus", repeated, tag = "3")]
+    pub statuses: ::prost::alloc::vec::Vec<i32>,
+    /// Empty for all kinds.
+    #[prost(enumeration = "super::super::stored::v1::ReviewKind", repeated, tag = "4")]
+    pub kinds: ::prost::alloc::vec::Vec<i32>,
+    /// The page size, at most 500. 0 means 100.
+    #[prost(uint32, tag = "5")]
+    pub limit: u32,
+    /// The previous page's `next`.
+    #[prost(uint64, optional, tag = "6")]
+    pub before: ::core::option::Option<u64>,
+}
+/// A page of reviews.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListReviewsResponse {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub freshness: ::core::option::Option<Freshness>,
+    /// By descending id. A pending calibration has no evaluations until the caller has scored it.
+    #[prost(message, repeated, tag = "2")]
+    pub reviews: ::prost::alloc::vec::Vec<super::super::stored::v1::Review>,
+    /// Absent on the last page.
+    #[prost(uint64, optional, tag = "3")]
+    pub next: ::core::option::Option<u64>,
+    /// Whether closed reviews may be missing, because this node lacks records or there are too many to search.
+    #[prost(bool, tag = "4")]
+    pub incomplete: bool,
+}
+/// A request for one review.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetReviewRequest {
+    /// Whether the response must reflect everything committed before the call.
+    #[prost(bool, tag = "1")]
+    pub linearizable: bool,
+    /// The review.
+    #[prost(uint64, tag = "2")]
+    pub id: u64,
+}
+/// A review in full.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GetReviewResponse {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub freshness: ::core::option::Option<Freshness>,
+    /// Required. A pending calibration has no evaluations, comments or agreement until the caller has scored it.
+    #[prost(message, optional, tag = "2")]
+    pub review: ::core::option::Option<super::super::stored::v1::Review>,
+    /// The revision of the card that the review uses. Required.
+    #[prost(message, optional, tag = "3")]
+    pub card: ::core::option::Option<super::super::stored::v1::ScoreCard>,
+    /// Oldest first.
+    #[prost(message, repeated, tag = "4")]
+    pub comments: ::prost::alloc::vec::Vec<super::super::stored::v1::ReviewComment>,
+    /// Whether the contact was erased or has expired, and its comments with it.
+    #[prost(bool, tag = "5")]
+    pub contact_removed: bool,
+    /// The principals who have scored, even if their evaluations are hidden.
+    #[prost(string, repeated, tag = "6")]
+    pub reviewers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// For a calibration with visible evaluations, one entry per item.
+    #[prost(message, repeated, tag = "7")]
+    pub agreement: ::prost::alloc::vec::Vec<ItemAgreement>,
+    /// Whether the caller can score the review now.
+    #[prost(bool, tag = "8")]
+    pub can_score: bool,
+    /// Whether the caller can dispute items now.
+    #[prost(bool, tag = "9")]
+    pub can_dispute: bool,
+    /// Whether the caller can decide a dispute now.
+    #[prost(bool, tag = "10")]
+    pub can_resolve: bool,
+    /// Whether the caller can cancel the review or end the calibration now.
+    #[prost(bool, tag = "11")]
+    pub can_close: bool,
+}
+/// How far a calibration's reviewers agree on an item.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ItemAgreement {
+    /// The item.
+    #[prost(string, tag = "1")]
+    pub item: ::prost::alloc::string::String,
+    /// The number of reviewers who gave the most common answer.
+    #[prost(uint32, tag = "2")]
+    pub agreeing: u32,
+    /// The number of reviewers.
+    #[prost(uint32, tag = "3")]
+    pub total: u32,
+}
+/// A request for mean scores.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetQualityReportRequest {
+    /// Whether the response must reflect everything committed before the call.
+    #[prost(bool, tag = "1")]
+    pub linearizable: bool,
+    /// Absent for all reviews.
+    #[prost(message, optional, tag = "2")]
+    pub filter: ::core::option::Option<ReviewFilter>,
+}
+/// The statistics of the sampled reviews that the caller can see.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GetQualityReportResponse {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub freshness: ::core::option::Option<Freshness>,
+    /// Required.
+    #[prost(message, optional, tag = "2")]
+    pub overall: ::core::option::Option<MeanScore>,
+    /// By agent id. Includes the agents of sampled queues who have no reviews.
+    #[prost(message, repeated, tag = "3")]
+    pub agents: ::prost::alloc::vec::Vec<AgentQuality>,
+    /// By card, then in the card's order.
+    #[prost(message, repeated, tag = "4")]
+    pub items: ::prost::alloc::vec::Vec<ItemQuality>,
+    /// Oldest first. Omits weeks without scores.
+    #[prost(message, repeated, tag = "5")]
+    pub weeks: ::prost::alloc::vec::Vec<WeekQuality>,
+    /// If the caller is an agent: the mean of the caller's teams, or of the caller's queues for an agent without a team.
+    /// Present only if at least three other agents contribute, and it ignores all filters but the times and the card.
+    #[prost(message, optional, tag = "6")]
+    pub team: ::core::option::Option<MeanScore>,
+    /// Whether closed reviews may be missing, because this node lacks records or there are too many to search.
+    #[prost(bool, tag = "7")]
+    pub incomplete: bool,
+}
+/// A mean of percentages.
+#[derive(Clone, Copy, PartialEq, ::prost::Message)]
+pub struct MeanScore {
+    /// The number of values.
+    #[prost(uint32, tag = "1")]
+    pub count: u32,
+    /// 0-100. Absent without values.
+    #[prost(double, optional, tag = "2")]
+    pub mean: ::core::option::Option<f64>,
+    /// The half-width of the 95% confidence interval (Student's t), at most 100. Absent with fewer than two values.
+    #[prost(double, optional, tag = "3")]
+    pub margin: ::core::option::Option<f64>,
+}
+/// One agent's sampled reviews.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct AgentQuality {
+    /// The agent.
+    #[prost(string, tag = "1")]
+    pub agent: ::prost::alloc::string::String,
+    /// Required.
+    #[prost(message, optional, tag = "2")]
+    pub score: ::core::option::Option<MeanScore>,
+    /// The reviews that await a reviewer.
+    #[prost(uint32, tag = "3")]
+    pub pending: u32,
+    /// The reviews that were cancelled or expired.
+    #[prost(uint32, tag = "4")]
+    pub skipped: u32,
+    /// The reviews with a critical failure.
+    #[prost(uint32, tag = "5")]
+    pub critical_failures: u32,
+    /// The reviews with a dispute.
+    #[prost(uint32, tag = "6")]
+    pub disputed: u32,
+    /// Whether the agent has no sampled contacts, or had too few to fill a period's sample.
+    #[prost(bool, tag = "7")]
+    pub too_few_contacts: bool,
+}
+/// The results of one item, as percentages of its maximum points.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ItemQuality {
+    /// The score card.
+    #[prost(string, tag = "1")]
+    pub card: ::prost::alloc::string::String,
+    /// The item.
+    #[prost(string, tag = "2")]
+    pub item: ::prost::alloc::string::String,
+    /// The item's name in the latest revision used.
+    #[prost(string, tag = "3")]
+    pub name: ::prost::alloc::string::String,
+    /// Required. Excludes "not applicable".
+    #[prost(message, optional, tag = "4")]
+    pub score: ::core::option::Option<MeanScore>,
+}
+/// The scores of one week's contacts.
+#[derive(Clone, Copy, PartialEq, ::prost::Message)]
+pub struct WeekQuality {
+    /// Monday, 00:00 UTC.
+    #[prost(uint64, tag = "1")]
+    pub from_ms: u64,
+    /// Required.
+    #[prost(message, optional, tag = "2")]
+    pub score: ::core::option::Option<MeanScore>,
+}
+/// Generated client implementations.
+pub mod quality_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Manages reviews. Readers see the reviews within their scope. Agents see their own scored reviews, except calibrations.
+    #[derive(Debug, Clone)]
+    pub struct QualityClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl<T> QualityClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> QualityClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            QualityClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Submits a command. Cards and policies require the supervisor or admin role, disputes the agent role, and other
+        /// commands the supervisor role. Rejected with `needs-upgrade` below feature level 5.
+        pub async fn submit(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SubmitQualityRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Quality/Submit",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Quality", "Submit"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns the score cards, and the policies of the queues within the caller's scope.
+        pub async fn get_config(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetQualityConfigRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetQualityConfigResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Quality/GetConfig",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Quality", "GetConfig"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Lists reviews, newest first.
+        pub async fn list_reviews(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListReviewsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListReviewsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Quality/ListReviews",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Quality", "ListReviews"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns a review with its card and comments. Fails with NOT_FOUND if the caller cannot see it.
+        pub async fn get_review(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetReviewRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetReviewResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Quality/GetReview",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Quality", "GetReview"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns the mean scores of sampled reviews.
+        pub async fn get_report(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetQualityReportRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetQualityReportResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Quality/GetReport",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Quality", "GetReport"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod quality_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with QualityServer.
+    #[async_trait]
+    pub trait Quality: std::marker::Send + std::marker::Sync + 'static {
+        /// Submits a command. Cards and policies require the supervisor or admin role, disputes the agent role, and other
+        /// commands the supervisor role. Rejected with `needs-upgrade` below feature level 5.
+        async fn submit(
+            &self,
+            request: tonic::Request<super::SubmitQualityRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
+        /// Returns the score cards, and the policies of the queues within the caller's scope.
+        async fn get_config(
+            &self,
+            request: tonic::Request<super::GetQualityConfigRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetQualityConfigResponse>,
+            tonic::Status,
+        >;
+        /// Lists reviews, newest first.
+        async fn list_reviews(
+            &self,
+            request: tonic::Request<super::ListReviewsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListReviewsResponse>,
+            tonic::Status,
+        >;
+        /// Returns a review with its card and comments. Fails with NOT_FOUND if the caller cannot see it.
+        async fn get_review(
+            &self,
+            request: tonic::Request<super::GetReviewRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetReviewResponse>,
+            tonic::Status,
+        >;
+        /// Returns the mean scores of sampled reviews.
+        async fn get_report(
+            &self,
+            request: tonic::Request<super::GetQualityReportRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetQualityReportResponse>,
+            tonic::Status,
+        >;
+    }
+    /// Manages reviews. Readers see the reviews within their scope. Agents see their own scored reviews, except calibrations.
+    #[derive(Debug)]
+    pub struct QualityServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> QualityServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for QualityServer<T>
+    where
+        T: Quality,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/quorumcall.api.v1.Quality/Submit" => {
+                    #[allow(non_camel_case_types)]
+                    struct SubmitSvc<T: Quality>(pub Arc<T>);
+                    impl<
+                        T: Quality,
+                    > tonic::server::UnaryService<super::SubmitQualityRequest>
+                    for SubmitSvc<T> {
+                        type Response = super::Answer;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SubmitQualityRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Quality>::submit(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SubmitSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Quality/GetConfig" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetConfigSvc<T: Quality>(pub Arc<T>);
+                    impl<
+                        T: Quality,
+                    > tonic::server::UnaryService<super::GetQualityConfigRequest>
+                    for GetConfigSvc<T> {
+                        type Response = super::GetQualityConfigResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetQualityConfigRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Quality>::get_config(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetConfigSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Quality/ListReviews" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListReviewsSvc<T: Quality>(pub Arc<T>);
+                    impl<
+                        T: Quality,
+                    > tonic::server::UnaryService<super::ListReviewsRequest>
+                    for ListReviewsSvc<T> {
+                        type Response = super::ListReviewsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListReviewsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Quality>::list_reviews(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListReviewsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Quality/GetReview" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetReviewSvc<T: Quality>(pub Arc<T>);
+                    impl<T: Quality> tonic::server::UnaryService<super::GetReviewRequest>
+                    for GetReviewSvc<T> {
+                        type Response = super::GetReviewResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetReviewRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Quality>::get_review(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetReviewSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Quality/GetReport" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetReportSvc<T: Quality>(pub Arc<T>);
+                    impl<
+                        T: Quality,
+                    > tonic::server::UnaryService<super::GetQualityReportRequest>
+                    for GetReportSvc<T> {
+                        type Response = super::GetQualityReportResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetQualityReportRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Quality>::get_report(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetReportSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for QualityServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "quorumcall.api.v1.Quality";
+    impl<T> tonic::server::NamedService for QualityServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// A request for the state of the recording store.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetRecordingStoreRequest {}
+/// The state of the recording store.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetRecordingStoreResponse {
+    /// Whether the cluster is at feature level 5 and has a known holder, reachable or not.
+    #[prost(bool, tag = "1")]
+    pub is_enabled: bool,
+}
+/// A piece of an upload.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RecordingChunk {
+    /// Required in the first chunk, and ignored in the others.
+    #[prost(message, optional, tag = "1")]
+    pub part: ::core::option::Option<super::super::stored::v1::RecordingPart>,
+    /// The next bytes of the WAV file; at most 64 KiB.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub data: ::prost::bytes::Bytes,
+}
+/// The result of an upload.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UploadRecordingResponse {
+    /// Required.
+    #[prost(enumeration = "UploadOutcome", tag = "1")]
+    pub outcome: i32,
+}
+/// A request for a contact's parts.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListRecordingsRequest {
+    /// A live or closed contact.
+    #[prost(string, tag = "1")]
+    pub contact: ::prost::alloc::string::String,
+}
+/// A contact's parts.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListRecordingsResponse {
+    /// In order of time.
+    #[prost(message, repeated, tag = "1")]
+    pub parts: ::prost::alloc::vec::Vec<ListedRecording>,
+    /// The sites of the holders that did not respond. If there are any, parts may be missing.
+    #[prost(string, repeated, tag = "2")]
+    pub unreachable_sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// A part and its copies.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListedRecording {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub part: ::core::option::Option<super::super::stored::v1::RecordingPart>,
+    /// The sites of the reachable holders that have the part, sorted.
+    #[prost(string, repeated, tag = "2")]
+    pub sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether the part has a transcript.
+    #[prost(enumeration = "TranscriptState", tag = "3")]
+    pub transcript: i32,
+}
+/// A request for a range of a part's WAV file.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReadRecordingRequest {
+    /// The part's contact.
+    #[prost(string, tag = "1")]
+    pub contact: ::prost::alloc::string::String,
+    /// The part's start.
+    #[prost(uint64, tag = "2")]
+    pub started_ms: u64,
+    /// The first byte.
+    #[prost(uint64, tag = "3")]
+    pub offset: u64,
+    /// The number of bytes, which is capped at 1 MiB and at the end of the file. May be 0.
+    #[prost(uint64, tag = "4")]
+    pub length: u64,
+}
+/// A range of a part's WAV file.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RecordingRange {
+    /// Required. Its `bytes` is the size of the whole file.
+    #[prost(message, optional, tag = "1")]
+    pub part: ::core::option::Option<super::super::stored::v1::RecordingPart>,
+    /// Empty if the offset is at or beyond the end.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub data: ::prost::bytes::Bytes,
+}
+/// A request for a part's transcript.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetRecordingTranscriptRequest {
+    /// The part's contact.
+    #[prost(string, tag = "1")]
+    pub contact: ::prost::alloc::string::String,
+    /// The part's start.
+    #[prost(uint64, tag = "2")]
+    pub started_ms: u64,
+}
+/// A search of transcripts.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SearchTranscriptsRequest {
+    /// 1-8 words, in at most 200 bytes. They must begin consecutive words of one side, ignoring case and punctuation.
+    #[prost(string, tag = "1")]
+    pub text: ::prost::alloc::string::String,
+    /// Only this side's words. Unspecified for any.
+    #[prost(enumeration = "super::super::stored::v1::Speaker", tag = "2")]
+    pub speaker: i32,
+    /// Only this queue.
+    #[prost(string, optional, tag = "3")]
+    pub queue: ::core::option::Option<::prost::alloc::string::String>,
+    /// Only this agent.
+    #[prost(string, optional, tag = "4")]
+    pub agent: ::core::option::Option<::prost::alloc::string::String>,
+    /// Only parts that started at or after this time.
+    #[prost(uint64, optional, tag = "5")]
+    pub from_ms: ::core::option::Option<u64>,
+    /// Only parts that started before this time.
+    #[prost(uint64, optional, tag = "6")]
+    pub until_ms: ::core::option::Option<u64>,
+    /// The maximum number of parts, up to 200; 0 means 50.
+    #[prost(uint32, tag = "7")]
+    pub limit: u32,
+    /// The `next_page` of the previous response, or empty.
+    #[prost(string, tag = "8")]
+    pub page: ::prost::alloc::string::String,
+}
+/// The parts whose transcripts match a search.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SearchTranscriptsResponse {
+    /// Newest first.
+    #[prost(message, repeated, tag = "1")]
+    pub hits: ::prost::alloc::vec::Vec<TranscriptHit>,
+    /// Continues the search. Empty on the last page. A slow search returns short or even empty pages before that.
+    #[prost(string, tag = "2")]
+    pub next_page: ::prost::alloc::string::String,
+    /// The sites of the holders that did not respond. If there are any, hits may be missing.
+    #[prost(string, repeated, tag = "3")]
+    pub unreachable_sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// A part whose transcript matches a search.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct TranscriptHit {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub part: ::core::option::Option<super::super::stored::v1::RecordingPart>,
+    /// The first 1-3 segments in which a match begins.
+    #[prost(message, repeated, tag = "2")]
+    pub segments: ::prost::alloc::vec::Vec<super::super::stored::v1::TranscriptSegment>,
+}
+/// A request for a part to transcribe.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ClaimTranscriptionRequest {
+    /// How long other claims skip the part, up to 1 h. 0 means 10 min plus four times the part's length.
+    #[prost(uint64, tag = "1")]
+    pub lease_ms: u64,
+}
+/// A part to transcribe.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ClaimTranscriptionResponse {
+    /// Absent if every pending part is leased.
+    #[prost(message, optional, tag = "1")]
+    pub part: ::core::option::Option<super::super::stored::v1::RecordingPart>,
+    /// The language of the queue's policy. Empty if it names none.
+    #[prost(string, tag = "2")]
+    pub language: ::prost::alloc::string::String,
+    /// The number of parts that await transcription, including leased ones.
+    #[prost(uint64, tag = "3")]
+    pub backlog: u64,
+}
+/// A request to store a transcript.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PutTranscriptRequest {
+    /// The part's contact.
+    #[prost(string, tag = "1")]
+    pub contact: ::prost::alloc::string::String,
+    /// The part's start.
+    #[prost(uint64, tag = "2")]
+    pub started_ms: u64,
+    /// Required.
+    #[prost(message, optional, tag = "3")]
+    pub transcript: ::core::option::Option<
+        super::super::stored::v1::RecordingTranscript,
+    >,
+}
+/// Confirms that a part no longer awaits transcription.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PutTranscriptResponse {}
+/// What happened to an uploaded part.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum UploadOutcome {
+    /// Not used.
+    Unspecified = 0,
+    /// A holder has the part.
+    Stored = 1,
+    /// The part has expired, or its customer was erased. Do not retry.
+    Discarded = 2,
+    /// The store is not enabled.
+    NoHolders = 3,
+}
+impl UploadOutcome {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "UPLOAD_OUTCOME_UNSPECIFIED",
+            Self::Stored => "UPLOAD_OUTCOME_STORED",
+            Self::Discarded => "UPLOAD_OUTCOME_DISCARDED",
+            Self::NoHolders => "UPLOAD_OUTCOME_NO_HOLDERS",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "UPLOAD_OUTCOME_UNSPECIFIED" => Some(Self::Unspecified),
+            "UPLOAD_OUTCOME_STORED" => Some(Self::Stored),
+            "UPLOAD_OUTCOME_DISCARDED" => Some(Self::Discarded),
+            "UPLOAD_OUTCOME_NO_HOLDERS" => Some(Self::NoHolders),
+            _ => None,
+        }
+    }
+}
+/// The progress of a part's transcription.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum TranscriptState {
+    /// The part is not selected for transcription.
+    Unspecified = 0,
+    /// The part awaits transcription.
+    Pending = 1,
+    /// The audio cannot be transcribed.
+    Failed = 2,
+    /// The transcript is stored.
+    Ready = 3,
+}
+impl TranscriptState {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "TRANSCRIPT_STATE_UNSPECIFIED",
+            Self::Pending => "TRANSCRIPT_STATE_PENDING",
+            Self::Failed => "TRANSCRIPT_STATE_FAILED",
+            Self::Ready => "TRANSCRIPT_STATE_READY",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "TRANSCRIPT_STATE_UNSPECIFIED" => Some(Self::Unspecified),
+            "TRANSCRIPT_STATE_PENDING" => Some(Self::Pending),
+            "TRANSCRIPT_STATE_FAILED" => Some(Self::Failed),
+            "TRANSCRIPT_STATE_READY" => Some(Self::Ready),
+            _ => None,
+        }
+    }
+}
+/// Generated client implementations.
+pub mod recordings_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Stores and serves recordings. Only holders, the nodes with a recordings directory, keep files, but any node serves
+    /// every method. In island mode, `List` is empty and the other methods are unavailable.
+    #[derive(Debug, Clone)]
+    pub struct RecordingsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl<T> RecordingsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> RecordingsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            RecordingsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Reports whether the cluster has a holder, so that a connector can skip preparing its uploads.
+        pub async fn get_store(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetRecordingStoreRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetRecordingStoreResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Recordings/GetStore",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Recordings", "GetStore"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Stores a part, and responds once one holder has it durably. Idempotent.
+        pub async fn upload(
+            &mut self,
+            request: impl tonic::IntoStreamingRequest<Message = super::RecordingChunk>,
+        ) -> std::result::Result<
+            tonic::Response<super::UploadRecordingResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Recordings/Upload",
+            );
+            let mut req = request.into_streaming_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Recordings", "Upload"));
+            self.inner.client_streaming(req, path, codec).await
+        }
+        /// Lists the parts of a contact that the caller may hear.
+        pub async fn list(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListRecordingsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListRecordingsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Recordings/List",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Recordings", "List"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns a range of a part's WAV file, to a listener or to the part's agent after a review. The read is audited.
+        pub async fn read_audio(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReadRecordingRequest>,
+        ) -> std::result::Result<tonic::Response<super::RecordingRange>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Recordings/ReadAudio",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Recordings", "ReadAudio"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns a part's transcript, to the same callers as `ReadAudio`. The read is audited.
+        pub async fn get_transcript(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetRecordingTranscriptRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::stored::v1::RecordingTranscript>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Recordings/GetTranscript",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("quorumcall.api.v1.Recordings", "GetTranscript"),
+                );
+            self.inner.unary(req, path, codec).await
+        }
+        /// Searches the transcripts in a listener's scope, newest first. The search is audited.
+        pub async fn search_transcripts(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SearchTranscriptsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SearchTranscriptsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Recordings/SearchTranscripts",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("quorumcall.api.v1.Recordings", "SearchTranscripts"),
+                );
+            self.inner.unary(req, path, codec).await
+        }
+        /// Leases a part that awaits transcription to a gateway. Parts under review come first, then the newest.
+        pub async fn claim_transcription(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ClaimTranscriptionRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ClaimTranscriptionResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Recordings/ClaimTranscription",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("quorumcall.api.v1.Recordings", "ClaimTranscription"),
+                );
+            self.inner.unary(req, path, codec).await
+        }
+        /// Like `ReadAudio`, for gateways. Serves only parts that await transcription.
+        pub async fn read_claimed_audio(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReadRecordingRequest>,
+        ) -> std::result::Result<tonic::Response<super::RecordingRange>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Recordings/ReadClaimedAudio",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("quorumcall.api.v1.Recordings", "ReadClaimedAudio"),
+                );
+            self.inner.unary(req, path, codec).await
+        }
+        /// Stores a part's transcript, and matches it against the queue's phrase lists. Changes nothing if the part has a
+        /// transcript or was deleted.
+        pub async fn put_transcript(
+            &mut self,
+            request: impl tonic::IntoRequest<super::PutTranscriptRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::PutTranscriptResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Recordings/PutTranscript",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("quorumcall.api.v1.Recordings", "PutTranscript"),
+                );
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod recordings_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with RecordingsServer.
+    #[async_trait]
+    pub trait Recordings: std::marker::Send + std::marker::Sync + 'static {
+        /// Reports whether the cluster has a holder, so that a connector can skip preparing its uploads.
+        async fn get_store(
+            &self,
+            request: tonic::Request<super::GetRecordingStoreRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetRecordingStoreResponse>,
+            tonic::Status,
+        >;
+        /// Stores a part, and responds once one holder has it durably. Idempotent.
+        async fn upload(
+            &self,
+            request: tonic::Request<tonic::Streaming<super::RecordingChunk>>,
+        ) -> std::result::Result<
+            tonic::Response<super::UploadRecordingResponse>,
+            tonic::Status,
+        >;
+        /// Lists the parts of a contact that the caller may hear.
+        async fn list(
+            &self,
+            request: tonic::Request<super::ListRecordingsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListRecordingsResponse>,
+            tonic::Status,
+        >;
+        /// Returns a range of a part's WAV file, to a listener or to the part's agent after a review. The read is audited.
+        async fn read_audio(
+            &self,
+            request: tonic::Request<super::ReadRecordingRequest>,
+        ) -> std::result::Result<tonic::Response<super::RecordingRange>, tonic::Status>;
+        /// Returns a part's transcript, to the same callers as `ReadAudio`. The read is audited.
+        async fn get_transcript(
+            &self,
+            request: tonic::Request<super::GetRecordingTranscriptRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::stored::v1::RecordingTranscript>,
+            tonic::Status,
+        >;
+        /// Searches the transcripts in a listener's scope, newest first. The search is audited.
+        async fn search_transcripts(
+            &self,
+            request: tonic::Request<super::SearchTranscriptsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SearchTranscriptsResponse>,
+            tonic::Status,
+        >;
+        /// Leases a part that awaits transcription to a gateway. Parts under review come first, then the newest.
+        async fn claim_transcription(
+            &self,
+            request: tonic::Request<super::ClaimTranscriptionRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ClaimTranscriptionResponse>,
+            tonic::Status,
+        >;
+        /// Like `ReadAudio`, for gateways. Serves only parts that await transcription.
+        async fn read_claimed_audio(
+            &self,
+            request: tonic::Request<super::ReadRecordingRequest>,
+        ) -> std::result::Result<tonic::Response<super::RecordingRange>, tonic::Status>;
+        /// Stores a part's transcript, and matches it against the queue's phrase lists. Changes nothing if the part has a
+        /// transcript or was deleted.
+        async fn put_transcript(
+            &self,
+            request: tonic::Request<super::PutTranscriptRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::PutTranscriptResponse>,
+            tonic::Status,
+        >;
+    }
+    /// Stores and serves recordings. Only holders, the nodes with a recordings directory, keep files, but any node serves
+    /// every method. In island mode, `List` is empty and the other methods are unavailable.
+    #[derive(Debug)]
+    pub struct RecordingsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> RecordingsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for RecordingsServer<T>
+    where
+        T: Recordings,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/quorumcall.api.v1.Recordings/GetStore" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetStoreSvc<T: Recordings>(pub Arc<T>);
+                    impl<
+                        T: Recordings,
+                    > tonic::server::UnaryService<super::GetRecordingStoreRequest>
+                    for GetStoreSvc<T> {
+                        type Response = super::GetRecordingStoreResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetRecordingStoreRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Recordings>::get_store(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetStoreSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Recordings/Upload" => {
+                    #[allow(non_camel_case_types)]
+                    struct UploadSvc<T: Recordings>(pub Arc<T>);
+                    impl<
+                        T: Recordings,
+                    > tonic::server::ClientStreamingService<super::RecordingChunk>
+                    for UploadSvc<T> {
+                        type Response = super::UploadRecordingResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<
+                                tonic::Streaming<super::RecordingChunk>,
+                            >,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Recordings>::upload(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = UploadSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.client_streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Recordings/List" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListSvc<T: Recordings>(pub Arc<T>);
+                    impl<
+                        T: Recordings,
+                    > tonic::server::UnaryService<super::ListRecordingsRequest>
+                    for ListSvc<T> {
+                        type Response = super::ListRecordingsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListRecordingsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Recordings>::list(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Recordings/ReadAudio" => {
+                    #[allow(non_camel_case_types)]
+                    struct ReadAudioSvc<T: Recordings>(pub Arc<T>);
+                    impl<
+                        T: Recordings,
+                    > tonic::server::UnaryService<super::ReadRecordingRequest>
+                    for ReadAudioSvc<T> {
+                        type Response = super::RecordingRange;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ReadRecordingRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Recordings>::read_audio(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ReadAudioSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Recordings/GetTranscript" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetTranscriptSvc<T: Recordings>(pub Arc<T>);
+                    impl<
+                        T: Recordings,
+                    > tonic::server::UnaryService<super::GetRecordingTranscriptRequest>
+                    for GetTranscriptSvc<T> {
+                        type Response = super::super::super::stored::v1::RecordingTranscript;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetRecordingTranscriptRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Recordings>::get_transcript(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetTranscriptSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Recordings/SearchTranscripts" => {
+                    #[allow(non_camel_case_types)]
+                    struct SearchTranscriptsSvc<T: Recordings>(pub Arc<T>);
+                    impl<
+                        T: Recordings,
+                    > tonic::server::UnaryService<super::SearchTranscriptsRequest>
+                    for SearchTranscriptsSvc<T> {
+                        type Response = super::SearchTranscriptsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SearchTranscriptsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Recordings>::search_transcripts(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SearchTranscriptsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Recordings/ClaimTranscription" => {
+                    #[allow(non_camel_case_types)]
+                    struct ClaimTranscriptionSvc<T: Recordings>(pub Arc<T>);
+                    impl<
+                        T: Recordings,
+                    > tonic::server::UnaryService<super::ClaimTranscriptionRequest>
+                    for ClaimTranscriptionSvc<T> {
+                        type Response = super::ClaimTranscriptionResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ClaimTranscriptionRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Recordings>::claim_transcription(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ClaimTranscriptionSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Recordings/ReadClaimedAudio" => {
+                    #[allow(non_camel_case_types)]
+                    struct ReadClaimedAudioSvc<T: Recordings>(pub Arc<T>);
+                    impl<
+                        T: Recordings,
+                    > tonic::server::UnaryService<super::ReadRecordingRequest>
+                    for ReadClaimedAudioSvc<T> {
+                        type Response = super::RecordingRange;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ReadRecordingRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Recordings>::read_claimed_audio(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ReadClaimedAudioSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.api.v1.Recordings/PutTranscript" => {
+                    #[allow(non_camel_case_types)]
+                    struct PutTranscriptSvc<T: Recordings>(pub Arc<T>);
+                    impl<
+                        T: Recordings,
+                    > tonic::server::UnaryService<super::PutTranscriptRequest>
+                    for PutTranscriptSvc<T> {
+                        type Response = super::PutTranscriptResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::PutTranscriptRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Recordings>::put_transcript(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = PutTranscriptSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for RecordingsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "quorumcall.api.v1.Recordings";
+    impl<T> tonic::server::NamedService for RecordingsServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// A request for the scripts.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListScriptsRequest {
+    /// Whether the response must reflect everything committed before the call.
+    #[prost(bool, tag = "1")]
+    pub linearizable: bool,
+}
+/// The scripts.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListScriptsResponse {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub freshness: ::core::option::Option<Freshness>,
+    /// By id; at most 100.
+    #[prost(message, repeated, tag = "2")]
+    pub scripts: ::prost::alloc::vec::Vec<super::super::stored::v1::ScriptRevision>,
+}
+/// Generated client implementations.
+pub mod scripts_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Reads agent scripts. `Administration` changes them, with `ConfigCommand.put` and `ConfigCommand.delete_script`.
+    /// Desktops read a contact's script with `Seat.GetCard`, and send `WorkCommand.answer_script` in their session.
+    #[derive(Debug, Clone)]
+    pub struct ScriptsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl<T> ScriptsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> ScriptsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            ScriptsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Lists the current revisions of the scripts.
+        pub async fn list_scripts(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListScriptsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListScriptsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Scripts/ListScripts",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Scripts", "ListScripts"));
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod scripts_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with ScriptsServer.
+    #[async_trait]
+    pub trait Scripts: std::marker::Send + std::marker::Sync + 'static {
+        /// Lists the current revisions of the scripts.
+        async fn list_scripts(
+            &self,
+            request: tonic::Request<super::ListScriptsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListScriptsResponse>,
+            tonic::Status,
+        >;
+    }
+    /// Reads agent scripts. `Administration` changes them, with `ConfigCommand.put` and `ConfigCommand.delete_script`.
+    /// Desktops read a contact's script with `Seat.GetCard`, and send `WorkCommand.answer_script` in their session.
+    #[derive(Debug)]
+    pub struct ScriptsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> ScriptsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for ScriptsServer<T>
+    where
+        T: Scripts,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/quorumcall.api.v1.Scripts/ListScripts" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListScriptsSvc<T: Scripts>(pub Arc<T>);
+                    impl<
+                        T: Scripts,
+                    > tonic::server::UnaryService<super::ListScriptsRequest>
+                    for ListScriptsSvc<T> {
+                        type Response = super::ListScriptsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListScriptsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Scripts>::list_scripts(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListScriptsSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for ScriptsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "quorumcall.api.v1.Scripts";
+    impl<T> tonic::server::NamedService for ScriptsServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
 /// A request for a contact's screen pop.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetCardRequest {
@@ -17660,6 +20137,14 @@ pub struct Card {
     /// Whether the agent must open the page manually. Otherwise it opens automatically.
     #[prost(bool, tag = "9")]
     pub by_hand: bool,
+    /// The contact's agent script. Absent if it has none, or if the agent has transferred the contact.
+    #[prost(message, optional, tag = "10")]
+    pub script: ::core::option::Option<super::super::stored::v1::ScriptRevision>,
+    /// The answers to the script so far.
+    #[prost(message, optional, tag = "11")]
+    pub script_progress: ::core::option::Option<
+        super::super::stored::v1::ScriptProgress,
+    >,
 }
 /// Nested message and enum types in `Card`.
 pub mod card {

@@ -358,6 +358,9 @@ pub struct ProbeResponse {
     /// Whether the node has yet to fetch an asset that its state names.
     #[prost(bool, tag = "37")]
     pub lacks_assets: bool,
+    /// Whether the node has a recordings directory.
+    #[prost(bool, tag = "38")]
+    pub holds_recordings: bool,
     /// Whether the node detected a disk rollback at a start within the last few minutes.
     #[prost(bool, tag = "16")]
     pub went_back: bool,
@@ -2179,6 +2182,1130 @@ pub mod peer_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "quorumcall.peer.v1.Peer";
     impl<T> tonic::server::NamedService for PeerServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// A request for a part.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetPartRequest {
+    /// The part's contact.
+    #[prost(string, tag = "1")]
+    pub contact: ::prost::alloc::string::String,
+    /// The part's start.
+    #[prost(uint64, tag = "2")]
+    pub started_ms: u64,
+}
+/// A part without its audio.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct HeldPart {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub part: ::core::option::Option<super::super::stored::v1::RecordingPart>,
+    /// Absent until the part is transcribed.
+    #[prost(message, optional, tag = "2")]
+    pub transcript: ::core::option::Option<
+        super::super::stored::v1::RecordingTranscript,
+    >,
+    /// Whether the part awaits transcription.
+    #[prost(bool, tag = "3")]
+    pub is_pending: bool,
+}
+/// A position in a holder's changes.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ChangeCursor {
+    /// A random number that the holder draws at each start. With any other number, all parts are listed again.
+    #[prost(fixed64, tag = "1")]
+    pub feed: u64,
+    /// The sequence number of the last change received.
+    #[prost(uint64, tag = "2")]
+    pub sequence: u64,
+}
+/// A page of a holder's changes.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PartChanges {
+    /// Empty if there are no more.
+    #[prost(message, repeated, tag = "1")]
+    pub changes: ::prost::alloc::vec::Vec<part_changes::Change>,
+    /// Required.
+    #[prost(message, optional, tag = "2")]
+    pub next: ::core::option::Option<ChangeCursor>,
+}
+/// Nested message and enum types in `PartChanges`.
+pub mod part_changes {
+    /// A stored part.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Change {
+        /// The part's contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The part's start.
+        #[prost(uint64, tag = "2")]
+        pub started_ms: u64,
+        /// Whether the part has a transcript, even a failed one.
+        #[prost(bool, tag = "3")]
+        pub has_transcript: bool,
+    }
+}
+/// A search within a listener's scope. Without teams, queues and sites, the scope is the whole centre.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ScopedSearch {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub search: ::core::option::Option<super::super::api::v1::SearchTranscriptsRequest>,
+    /// The scope's teams, sorted.
+    #[prost(string, repeated, tag = "2")]
+    pub teams: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The scope's queues, sorted.
+    #[prost(string, repeated, tag = "3")]
+    pub queues: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The scope's sites, sorted.
+    #[prost(string, repeated, tag = "4")]
+    pub sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// Generated client implementations.
+pub mod recording_holder_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Serves a node's own recordings, except expired and erased ones. Callers must be nodes, and authorise and audit their
+    /// clients' reads. A node that is not a holder responds with UNIMPLEMENTED.
+    #[derive(Debug, Clone)]
+    pub struct RecordingHolderClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl<T> RecordingHolderClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> RecordingHolderClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            RecordingHolderClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Returns the outcome of an upload if it needs no audio, and an unspecified outcome if the holder can store the part.
+        pub async fn offer(
+            &mut self,
+            request: impl tonic::IntoRequest<
+                super::super::super::stored::v1::RecordingPart,
+            >,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::api::v1::UploadRecordingResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.peer.v1.RecordingHolder/Offer",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.peer.v1.RecordingHolder", "Offer"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Stores a forwarded upload.
+        pub async fn store(
+            &mut self,
+            request: impl tonic::IntoStreamingRequest<
+                Message = super::super::super::api::v1::RecordingChunk,
+            >,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::api::v1::UploadRecordingResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.peer.v1.RecordingHolder/Store",
+            );
+            let mut req = request.into_streaming_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.peer.v1.RecordingHolder", "Store"));
+            self.inner.client_streaming(req, path, codec).await
+        }
+        /// Lists a contact's parts.
+        pub async fn list(
+            &mut self,
+            request: impl tonic::IntoRequest<
+                super::super::super::api::v1::ListRecordingsRequest,
+            >,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::api::v1::ListRecordingsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.peer.v1.RecordingHolder/List",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.peer.v1.RecordingHolder", "List"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns a part's metadata and transcript.
+        pub async fn get_part(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetPartRequest>,
+        ) -> std::result::Result<tonic::Response<super::HeldPart>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.peer.v1.RecordingHolder/GetPart",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("quorumcall.peer.v1.RecordingHolder", "GetPart"),
+                );
+            self.inner.unary(req, path, codec).await
+        }
+        /// Returns a range of audio for playback.
+        pub async fn read_audio(
+            &mut self,
+            request: impl tonic::IntoRequest<
+                super::super::super::api::v1::ReadRecordingRequest,
+            >,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::api::v1::RecordingRange>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.peer.v1.RecordingHolder/ReadAudio",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("quorumcall.peer.v1.RecordingHolder", "ReadAudio"),
+                );
+            self.inner.unary(req, path, codec).await
+        }
+        /// Streams a range of audio for replication, yielding to Raft's traffic.
+        pub async fn copy_audio(
+            &mut self,
+            request: impl tonic::IntoRequest<
+                super::super::super::api::v1::ReadRecordingRequest,
+            >,
+        ) -> std::result::Result<
+            tonic::Response<
+                tonic::codec::Streaming<super::super::super::stored::v1::AssetChunk>,
+            >,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.peer.v1.RecordingHolder/CopyAudio",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("quorumcall.peer.v1.RecordingHolder", "CopyAudio"),
+                );
+            self.inner.server_streaming(req, path, codec).await
+        }
+        /// Lists the parts that were stored or transcribed after a cursor.
+        pub async fn list_changes(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ChangeCursor>,
+        ) -> std::result::Result<tonic::Response<super::PartChanges>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.peer.v1.RecordingHolder/ListChanges",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("quorumcall.peer.v1.RecordingHolder", "ListChanges"),
+                );
+            self.inner.unary(req, path, codec).await
+        }
+        /// Searches transcripts.
+        pub async fn search(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ScopedSearch>,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::api::v1::SearchTranscriptsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.peer.v1.RecordingHolder/Search",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.peer.v1.RecordingHolder", "Search"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Leases a part that awaits transcription.
+        pub async fn claim(
+            &mut self,
+            request: impl tonic::IntoRequest<
+                super::super::super::api::v1::ClaimTranscriptionRequest,
+            >,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::api::v1::ClaimTranscriptionResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.peer.v1.RecordingHolder/Claim",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.peer.v1.RecordingHolder", "Claim"));
+            self.inner.unary(req, path, codec).await
+        }
+        /// Stores a transcript. Fails with NOT_FOUND if the holder lacks the part.
+        pub async fn put_transcript(
+            &mut self,
+            request: impl tonic::IntoRequest<
+                super::super::super::api::v1::PutTranscriptRequest,
+            >,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::api::v1::PutTranscriptResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.peer.v1.RecordingHolder/PutTranscript",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new(
+                        "quorumcall.peer.v1.RecordingHolder",
+                        "PutTranscript",
+                    ),
+                );
+            self.inner.unary(req, path, codec).await
+        }
+    }
+}
+/// Generated server implementations.
+pub mod recording_holder_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with RecordingHolderServer.
+    #[async_trait]
+    pub trait RecordingHolder: std::marker::Send + std::marker::Sync + 'static {
+        /// Returns the outcome of an upload if it needs no audio, and an unspecified outcome if the holder can store the part.
+        async fn offer(
+            &self,
+            request: tonic::Request<super::super::super::stored::v1::RecordingPart>,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::api::v1::UploadRecordingResponse>,
+            tonic::Status,
+        >;
+        /// Stores a forwarded upload.
+        async fn store(
+            &self,
+            request: tonic::Request<
+                tonic::Streaming<super::super::super::api::v1::RecordingChunk>,
+            >,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::api::v1::UploadRecordingResponse>,
+            tonic::Status,
+        >;
+        /// Lists a contact's parts.
+        async fn list(
+            &self,
+            request: tonic::Request<super::super::super::api::v1::ListRecordingsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::api::v1::ListRecordingsResponse>,
+            tonic::Status,
+        >;
+        /// Returns a part's metadata and transcript.
+        async fn get_part(
+            &self,
+            request: tonic::Request<super::GetPartRequest>,
+        ) -> std::result::Result<tonic::Response<super::HeldPart>, tonic::Status>;
+        /// Returns a range of audio for playback.
+        async fn read_audio(
+            &self,
+            request: tonic::Request<super::super::super::api::v1::ReadRecordingRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::api::v1::RecordingRange>,
+            tonic::Status,
+        >;
+        /// Server streaming response type for the CopyAudio method.
+        type CopyAudioStream: tonic::codegen::tokio_stream::Stream<
+                Item = std::result::Result<
+                    super::super::super::stored::v1::AssetChunk,
+                    tonic::Status,
+                >,
+            >
+            + std::marker::Send
+            + 'static;
+        /// Streams a range of audio for replication, yielding to Raft's traffic.
+        async fn copy_audio(
+            &self,
+            request: tonic::Request<super::super::super::api::v1::ReadRecordingRequest>,
+        ) -> std::result::Result<tonic::Response<Self::CopyAudioStream>, tonic::Status>;
+        /// Lists the parts that were stored or transcribed after a cursor.
+        async fn list_changes(
+            &self,
+            request: tonic::Request<super::ChangeCursor>,
+        ) -> std::result::Result<tonic::Response<super::PartChanges>, tonic::Status>;
+        /// Searches transcripts.
+        async fn search(
+            &self,
+            request: tonic::Request<super::ScopedSearch>,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::api::v1::SearchTranscriptsResponse>,
+            tonic::Status,
+        >;
+        /// Leases a part that awaits transcription.
+        async fn claim(
+            &self,
+            request: tonic::Request<
+                super::super::super::api::v1::ClaimTranscriptionRequest,
+            >,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::api::v1::ClaimTranscriptionResponse>,
+            tonic::Status,
+        >;
+        /// Stores a transcript. Fails with NOT_FOUND if the holder lacks the part.
+        async fn put_transcript(
+            &self,
+            request: tonic::Request<super::super::super::api::v1::PutTranscriptRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::api::v1::PutTranscriptResponse>,
+            tonic::Status,
+        >;
+    }
+    /// Serves a node's own recordings, except expired and erased ones. Callers must be nodes, and authorise and audit their
+    /// clients' reads. A node that is not a holder responds with UNIMPLEMENTED.
+    #[derive(Debug)]
+    pub struct RecordingHolderServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> RecordingHolderServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for RecordingHolderServer<T>
+    where
+        T: RecordingHolder,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/quorumcall.peer.v1.RecordingHolder/Offer" => {
+                    #[allow(non_camel_case_types)]
+                    struct OfferSvc<T: RecordingHolder>(pub Arc<T>);
+                    impl<
+                        T: RecordingHolder,
+                    > tonic::server::UnaryService<
+                        super::super::super::stored::v1::RecordingPart,
+                    > for OfferSvc<T> {
+                        type Response = super::super::super::api::v1::UploadRecordingResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<
+                                super::super::super::stored::v1::RecordingPart,
+                            >,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordingHolder>::offer(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = OfferSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.peer.v1.RecordingHolder/Store" => {
+                    #[allow(non_camel_case_types)]
+                    struct StoreSvc<T: RecordingHolder>(pub Arc<T>);
+                    impl<
+                        T: RecordingHolder,
+                    > tonic::server::ClientStreamingService<
+                        super::super::super::api::v1::RecordingChunk,
+                    > for StoreSvc<T> {
+                        type Response = super::super::super::api::v1::UploadRecordingResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<
+                                tonic::Streaming<
+                                    super::super::super::api::v1::RecordingChunk,
+                                >,
+                            >,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordingHolder>::store(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = StoreSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.client_streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.peer.v1.RecordingHolder/List" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListSvc<T: RecordingHolder>(pub Arc<T>);
+                    impl<
+                        T: RecordingHolder,
+                    > tonic::server::UnaryService<
+                        super::super::super::api::v1::ListRecordingsRequest,
+                    > for ListSvc<T> {
+                        type Response = super::super::super::api::v1::ListRecordingsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<
+                                super::super::super::api::v1::ListRecordingsRequest,
+                            >,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordingHolder>::list(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.peer.v1.RecordingHolder/GetPart" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetPartSvc<T: RecordingHolder>(pub Arc<T>);
+                    impl<
+                        T: RecordingHolder,
+                    > tonic::server::UnaryService<super::GetPartRequest>
+                    for GetPartSvc<T> {
+                        type Response = super::HeldPart;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetPartRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordingHolder>::get_part(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetPartSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.peer.v1.RecordingHolder/ReadAudio" => {
+                    #[allow(non_camel_case_types)]
+                    struct ReadAudioSvc<T: RecordingHolder>(pub Arc<T>);
+                    impl<
+                        T: RecordingHolder,
+                    > tonic::server::UnaryService<
+                        super::super::super::api::v1::ReadRecordingRequest,
+                    > for ReadAudioSvc<T> {
+                        type Response = super::super::super::api::v1::RecordingRange;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<
+                                super::super::super::api::v1::ReadRecordingRequest,
+                            >,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordingHolder>::read_audio(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ReadAudioSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.peer.v1.RecordingHolder/CopyAudio" => {
+                    #[allow(non_camel_case_types)]
+                    struct CopyAudioSvc<T: RecordingHolder>(pub Arc<T>);
+                    impl<
+                        T: RecordingHolder,
+                    > tonic::server::ServerStreamingService<
+                        super::super::super::api::v1::ReadRecordingRequest,
+                    > for CopyAudioSvc<T> {
+                        type Response = super::super::super::stored::v1::AssetChunk;
+                        type ResponseStream = T::CopyAudioStream;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::ResponseStream>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<
+                                super::super::super::api::v1::ReadRecordingRequest,
+                            >,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordingHolder>::copy_audio(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CopyAudioSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.server_streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.peer.v1.RecordingHolder/ListChanges" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListChangesSvc<T: RecordingHolder>(pub Arc<T>);
+                    impl<
+                        T: RecordingHolder,
+                    > tonic::server::UnaryService<super::ChangeCursor>
+                    for ListChangesSvc<T> {
+                        type Response = super::PartChanges;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ChangeCursor>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordingHolder>::list_changes(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListChangesSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.peer.v1.RecordingHolder/Search" => {
+                    #[allow(non_camel_case_types)]
+                    struct SearchSvc<T: RecordingHolder>(pub Arc<T>);
+                    impl<
+                        T: RecordingHolder,
+                    > tonic::server::UnaryService<super::ScopedSearch> for SearchSvc<T> {
+                        type Response = super::super::super::api::v1::SearchTranscriptsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ScopedSearch>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordingHolder>::search(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SearchSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.peer.v1.RecordingHolder/Claim" => {
+                    #[allow(non_camel_case_types)]
+                    struct ClaimSvc<T: RecordingHolder>(pub Arc<T>);
+                    impl<
+                        T: RecordingHolder,
+                    > tonic::server::UnaryService<
+                        super::super::super::api::v1::ClaimTranscriptionRequest,
+                    > for ClaimSvc<T> {
+                        type Response = super::super::super::api::v1::ClaimTranscriptionResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<
+                                super::super::super::api::v1::ClaimTranscriptionRequest,
+                            >,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordingHolder>::claim(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ClaimSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/quorumcall.peer.v1.RecordingHolder/PutTranscript" => {
+                    #[allow(non_camel_case_types)]
+                    struct PutTranscriptSvc<T: RecordingHolder>(pub Arc<T>);
+                    impl<
+                        T: RecordingHolder,
+                    > tonic::server::UnaryService<
+                        super::super::super::api::v1::PutTranscriptRequest,
+                    > for PutTranscriptSvc<T> {
+                        type Response = super::super::super::api::v1::PutTranscriptResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<
+                                super::super::super::api::v1::PutTranscriptRequest,
+                            >,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordingHolder>::put_transcript(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = PutTranscriptSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for RecordingHolderServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "quorumcall.peer.v1.RecordingHolder";
+    impl<T> tonic::server::NamedService for RecordingHolderServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }

@@ -246,6 +246,10 @@ pub enum AccessKind {
     Search = 3,
     /// Contacts were saved to a file or printed.
     Export = 4,
+    /// The audio of a recording was played or downloaded.
+    Recording = 5,
+    /// A transcript was opened or, without a contact, transcripts were searched.
+    Transcript = 6,
 }
 impl AccessKind {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -259,6 +263,8 @@ impl AccessKind {
             Self::Customer => "ACCESS_KIND_CUSTOMER",
             Self::Search => "ACCESS_KIND_SEARCH",
             Self::Export => "ACCESS_KIND_EXPORT",
+            Self::Recording => "ACCESS_KIND_RECORDING",
+            Self::Transcript => "ACCESS_KIND_TRANSCRIPT",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -269,6 +275,8 @@ impl AccessKind {
             "ACCESS_KIND_CUSTOMER" => Some(Self::Customer),
             "ACCESS_KIND_SEARCH" => Some(Self::Search),
             "ACCESS_KIND_EXPORT" => Some(Self::Export),
+            "ACCESS_KIND_RECORDING" => Some(Self::Recording),
+            "ACCESS_KIND_TRANSCRIPT" => Some(Self::Transcript),
             _ => None,
         }
     }
@@ -279,7 +287,7 @@ pub struct Reply {
     /// Required.
     #[prost(
         oneof = "reply::Reply",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 20, 21, 22, 23"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 20, 21, 22, 23, 24"
     )]
     pub reply: ::core::option::Option<reply::Reply>,
 }
@@ -519,6 +527,9 @@ pub mod reply {
         Posted(Posted),
         #[prost(message, tag = "23")]
         Leased(Leased),
+        /// The new review's id.
+        #[prost(uint64, tag = "24")]
+        ReviewOpened(u64),
     }
 }
 /// The kind of a contact.
@@ -1746,6 +1757,8 @@ pub enum EditableKind {
     Principal = 7,
     /// IVR flows.
     Flow = 8,
+    /// Agent scripts.
+    Script = 9,
 }
 impl EditableKind {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -1763,6 +1776,7 @@ impl EditableKind {
             Self::Disposition => "EDITABLE_KIND_DISPOSITION",
             Self::Principal => "EDITABLE_KIND_PRINCIPAL",
             Self::Flow => "EDITABLE_KIND_FLOW",
+            Self::Script => "EDITABLE_KIND_SCRIPT",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -1777,6 +1791,7 @@ impl EditableKind {
             "EDITABLE_KIND_DISPOSITION" => Some(Self::Disposition),
             "EDITABLE_KIND_PRINCIPAL" => Some(Self::Principal),
             "EDITABLE_KIND_FLOW" => Some(Self::Flow),
+            "EDITABLE_KIND_SCRIPT" => Some(Self::Script),
             _ => None,
         }
     }
@@ -2798,13 +2813,842 @@ impl IvrOutcome {
         }
     }
 }
+/// A command about a score card, a quality policy or a review.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct QualityCommand {
+    /// Required.
+    #[prost(
+        oneof = "quality_command::Command",
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11"
+    )]
+    pub command: ::core::option::Option<quality_command::Command>,
+}
+/// Nested message and enum types in `QualityCommand`.
+pub mod quality_command {
+    /// Creates or replaces a score card; at most 64. Existing reviews keep their revision.
+    #[derive(Clone, PartialEq, ::prost::Message)]
+    pub struct PutCard {
+        /// Required. Its revision is ignored.
+        #[prost(message, optional, tag = "1")]
+        pub card: ::core::option::Option<super::ScoreCard>,
+        /// The expected current revision, or 0 if the card must not exist.
+        #[prost(uint64, optional, tag = "2")]
+        pub if_revision: ::core::option::Option<u64>,
+    }
+    /// Deletes a score card that no policy uses.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct DeleteCard {
+        /// The card.
+        #[prost(string, tag = "1")]
+        pub id: ::prost::alloc::string::String,
+    }
+    /// Creates or replaces a queue's policy.
+    #[derive(Clone, PartialEq, ::prost::Message)]
+    pub struct PutPolicy {
+        /// Required. Its revision is ignored.
+        #[prost(message, optional, tag = "1")]
+        pub policy: ::core::option::Option<super::QualityPolicy>,
+        /// The expected current revision, or 0 if the policy must not exist.
+        #[prost(uint64, optional, tag = "2")]
+        pub if_revision: ::core::option::Option<u64>,
+    }
+    /// Deletes a queue's policy. Its reviews remain.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct DeletePolicy {
+        /// The queue.
+        #[prost(string, tag = "1")]
+        pub queue: ::prost::alloc::string::String,
+    }
+    /// Opens a hand-picked review or a calibration of a closed contact.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Open {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The agent to review. Defaults to the last agent who answered.
+        #[prost(string, optional, tag = "2")]
+        pub agent: ::core::option::Option<::prost::alloc::string::String>,
+        /// The score card. Defaults to the card of the queue's policy.
+        #[prost(string, optional, tag = "3")]
+        pub card: ::core::option::Option<::prost::alloc::string::String>,
+        /// Whether several reviewers score the contact independently.
+        #[prost(bool, tag = "4")]
+        pub calibration: bool,
+        /// Set by the receiving node from the contact's record, replacing what a client sends.
+        #[prost(message, optional, tag = "5")]
+        pub target: ::core::option::Option<super::ReviewTarget>,
+    }
+    /// Scores a pending review, or adds the sender's evaluation to a calibration.
+    #[derive(Clone, PartialEq, ::prost::Message)]
+    pub struct Score {
+        /// The review.
+        #[prost(uint64, tag = "1")]
+        pub review: u64,
+        /// One answer for each item of the card. Empty in audit entries.
+        #[prost(message, repeated, tag = "2")]
+        pub answers: ::prost::alloc::vec::Vec<super::ReviewAnswer>,
+        /// At most 50, with 16,000 bytes of text in total. Empty in audit entries.
+        #[prost(message, repeated, tag = "3")]
+        pub comments: ::prost::alloc::vec::Vec<super::ReviewComment>,
+    }
+    /// Disputes an item, once, within the dispute window. Sent by the reviewed agent.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Dispute {
+        /// The review.
+        #[prost(uint64, tag = "1")]
+        pub review: u64,
+        /// An item that has less than its maximum points.
+        #[prost(string, tag = "2")]
+        pub item: ::prost::alloc::string::String,
+        /// The agent's reason, at most 2,000 bytes. Absent in audit entries.
+        #[prost(string, optional, tag = "3")]
+        pub comment: ::core::option::Option<::prost::alloc::string::String>,
+    }
+    /// Decides a dispute. The sender must be neither the reviewer nor the agent.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Resolve {
+        /// The review.
+        #[prost(uint64, tag = "1")]
+        pub review: u64,
+        /// The disputed item.
+        #[prost(string, tag = "2")]
+        pub item: ::prost::alloc::string::String,
+        /// The corrected points, which must exceed the original points. Absent to reject the dispute.
+        #[prost(uint32, optional, tag = "3")]
+        pub points: ::core::option::Option<u32>,
+        /// The explanation, at most 2,000 bytes. Absent in audit entries.
+        #[prost(string, optional, tag = "4")]
+        pub comment: ::core::option::Option<::prost::alloc::string::String>,
+    }
+    /// Cancels a pending review, or ends a calibration and reveals its evaluations.
+    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Close {
+        /// The review.
+        #[prost(uint64, tag = "1")]
+        pub review: u64,
+    }
+    /// Opens the reviews that the leader sampled from one period. Rejected unless it continues the queue's `SamplingCursor`.
+    #[derive(Clone, PartialEq, ::prost::Message)]
+    pub struct Sample {
+        /// The queue.
+        #[prost(string, tag = "1")]
+        pub queue: ::prost::alloc::string::String,
+        /// The period's start, inclusive.
+        #[prost(uint64, tag = "2")]
+        pub from_ms: u64,
+        /// The period's end, exclusive.
+        #[prost(uint64, tag = "3")]
+        pub to_ms: u64,
+        /// At most 100, ordered by agent. An agent's targets are all in one command.
+        #[prost(message, repeated, tag = "4")]
+        pub targets: ::prost::alloc::vec::Vec<super::ReviewTarget>,
+        /// Whether this command completes the period.
+        #[prost(bool, tag = "5")]
+        pub is_last: bool,
+    }
+    /// Opens a review because of a phrase or a low CSAT score. Sent by nodes. Has no effect if the agent's part already
+    /// has an open review, or if the agent has 20 pending reviews for phrases or low CSAT.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Flag {
+        /// Required.
+        #[prost(message, optional, tag = "1")]
+        pub target: ::core::option::Option<super::ReviewTarget>,
+        /// The id of the phrase list that matched. Absent for a low CSAT score.
+        #[prost(string, optional, tag = "2")]
+        pub phrase_list: ::core::option::Option<::prost::alloc::string::String>,
+    }
+    /// Required.
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Command {
+        #[prost(message, tag = "1")]
+        PutCard(PutCard),
+        #[prost(message, tag = "2")]
+        DeleteCard(DeleteCard),
+        #[prost(message, tag = "3")]
+        PutPolicy(PutPolicy),
+        #[prost(message, tag = "4")]
+        DeletePolicy(DeletePolicy),
+        #[prost(message, tag = "5")]
+        Open(Open),
+        #[prost(message, tag = "6")]
+        Score(Score),
+        #[prost(message, tag = "7")]
+        Dispute(Dispute),
+        #[prost(message, tag = "8")]
+        Resolve(Resolve),
+        #[prost(message, tag = "9")]
+        Close(Close),
+        #[prost(message, tag = "10")]
+        Sample(Sample),
+        #[prost(message, tag = "11")]
+        Flag(Flag),
+    }
+}
+/// An evaluation form; at most 16 KiB.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ScoreCard {
+    /// The id.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The display name.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// 1-50 items, of which at least one has a weight and is not optional.
+    #[prost(message, repeated, tag = "3")]
+    pub items: ::prost::alloc::vec::Vec<ScoreItem>,
+    /// Assigned by the cluster. Increases with each change.
+    #[prost(uint64, tag = "4")]
+    pub revision: u64,
+}
+/// One criterion of a score card.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ScoreItem {
+    /// Unique within the card.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The criterion.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// The relative weight, 1-100. A critical item may have 0.
+    #[prost(uint32, tag = "3")]
+    pub weight: u32,
+    /// Whether 0 points make the whole score 0.
+    #[prost(bool, tag = "4")]
+    pub critical: bool,
+    /// Whether "not applicable" is a valid answer.
+    #[prost(bool, tag = "5")]
+    pub optional: bool,
+    /// 2-11 choices in strictly ascending order of points, starting at 0. Empty means no (0) or yes (1).
+    #[prost(message, repeated, tag = "6")]
+    pub choices: ::prost::alloc::vec::Vec<ScoreChoice>,
+}
+/// A possible answer to an item.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ScoreChoice {
+    /// The display name, unique within the item.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// 0-100.
+    #[prost(uint32, tag = "2")]
+    pub points: u32,
+}
+/// How a queue's contacts are reviewed and transcribed; at most 16 KiB.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct QualityPolicy {
+    /// The queue.
+    #[prost(string, tag = "1")]
+    pub queue: ::prost::alloc::string::String,
+    /// The score card. Required for sampling, `csat_below` and phrase lists.
+    #[prost(string, optional, tag = "2")]
+    pub card: ::core::option::Option<::prost::alloc::string::String>,
+    /// The contacts sampled per agent and period, 0-20.
+    #[prost(uint32, tag = "3")]
+    pub per_agent: u32,
+    /// The sampling period, from 1 s to 31 days. A period is sampled when it ends, and the first ends when sampling is enabled.
+    #[prost(uint64, tag = "4")]
+    pub period_ms: u64,
+    /// How long after scoring the agent can dispute; at most 30 days. 0 disables disputes.
+    #[prost(uint64, tag = "5")]
+    pub dispute_window_ms: u64,
+    /// A CSAT score below this value (1-100) opens a review of the last agent.
+    #[prost(uint32, optional, tag = "6")]
+    pub csat_below: ::core::option::Option<u32>,
+    /// The percentage of recorded calls to transcribe, 0-100.
+    #[prost(uint32, tag = "7")]
+    pub transcript_share: u32,
+    /// The calls' language as 2 or 3 lower-case letters (ISO 639). If absent, the transcription service detects it.
+    #[prost(string, optional, tag = "8")]
+    pub transcript_language: ::core::option::Option<::prost::alloc::string::String>,
+    /// At most 16.
+    #[prost(message, repeated, tag = "9")]
+    pub phrase_lists: ::prost::alloc::vec::Vec<PhraseList>,
+    /// Assigned by the cluster. Increases with each change.
+    #[prost(uint64, tag = "10")]
+    pub revision: u64,
+}
+/// Phrases that select a transcribed call for review.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PhraseList {
+    /// Unique within the policy.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// 1-50 phrases of 1-200 bytes.
+    #[prost(string, repeated, tag = "2")]
+    pub phrases: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whose speech is searched.
+    #[prost(enumeration = "PhraseSpeaker", tag = "3")]
+    pub speaker: i32,
+    /// Whether the list matches if none of the phrases was said, instead of any.
+    #[prost(bool, tag = "4")]
+    pub missing: bool,
+}
+/// One agent's part in a contact.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReviewTarget {
+    /// The contact.
+    #[prost(string, tag = "1")]
+    pub contact: ::prost::alloc::string::String,
+    /// The agent.
+    #[prost(string, tag = "2")]
+    pub agent: ::prost::alloc::string::String,
+    /// The queue from which the agent answered.
+    #[prost(string, tag = "3")]
+    pub queue: ::prost::alloc::string::String,
+    /// Required.
+    #[prost(enumeration = "Channel", tag = "4")]
+    pub channel: i32,
+    /// When the contact took place.
+    #[prost(uint64, tag = "5")]
+    pub at_ms: u64,
+}
+/// A review, without its comments. It contains no customer data.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Review {
+    /// Increases in the order of opening.
+    #[prost(uint64, tag = "1")]
+    pub id: u64,
+    /// Required.
+    #[prost(message, optional, tag = "2")]
+    pub target: ::core::option::Option<ReviewTarget>,
+    /// Required.
+    #[prost(enumeration = "ReviewKind", tag = "3")]
+    pub kind: i32,
+    /// Required.
+    #[prost(enumeration = "ReviewStatus", tag = "4")]
+    pub status: i32,
+    /// The score card.
+    #[prost(string, tag = "5")]
+    pub card: ::prost::alloc::string::String,
+    /// The card's revision when the review was opened.
+    #[prost(uint64, tag = "6")]
+    pub card_revision: u64,
+    /// When the review was opened.
+    #[prost(uint64, tag = "7")]
+    pub opened_ms: u64,
+    /// The supervisor who opened the review. Absent if it was opened automatically.
+    #[prost(string, optional, tag = "8")]
+    pub opened_by: ::core::option::Option<::prost::alloc::string::String>,
+    /// The phrase list that matched.
+    #[prost(string, optional, tag = "9")]
+    pub phrase_list: ::core::option::Option<::prost::alloc::string::String>,
+    /// When an open review closes automatically, or when a review closed.
+    #[prost(uint64, tag = "10")]
+    pub closes_ms: u64,
+    /// The end of the dispute window, once scored.
+    #[prost(uint64, optional, tag = "11")]
+    pub dispute_until_ms: ::core::option::Option<u64>,
+    /// The original evaluation, which never changes. A calibration has up to 16.
+    #[prost(message, repeated, tag = "12")]
+    pub evaluations: ::prost::alloc::vec::Vec<ReviewEvaluation>,
+    /// At most one per item.
+    #[prost(message, repeated, tag = "13")]
+    pub disputes: ::prost::alloc::vec::Vec<ReviewDispute>,
+    /// The score after corrections, 0-100. Absent until scored, and for calibrations.
+    #[prost(uint32, optional, tag = "14")]
+    pub score: ::core::option::Option<u32>,
+    /// Whether a critical item has 0 points after corrections.
+    #[prost(bool, tag = "15")]
+    pub critical_failure: bool,
+    /// Whether the agent had fewer eligible contacts in the period than the policy samples.
+    #[prost(bool, tag = "16")]
+    pub short_sample: bool,
+}
+/// One reviewer's answers.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ReviewEvaluation {
+    /// The reviewer.
+    #[prost(string, tag = "1")]
+    pub reviewer: ::prost::alloc::string::String,
+    /// The time of scoring.
+    #[prost(uint64, tag = "2")]
+    pub at_ms: u64,
+    /// In the order of the card's items.
+    #[prost(message, repeated, tag = "3")]
+    pub answers: ::prost::alloc::vec::Vec<ReviewAnswer>,
+    /// The weighted percentage of the applicable items' points, rounded; 0 after a critical failure.
+    #[prost(uint32, tag = "4")]
+    pub score: u32,
+    /// Whether a critical item has 0 points.
+    #[prost(bool, tag = "5")]
+    pub critical_failure: bool,
+}
+/// The answer to one item.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReviewAnswer {
+    /// The item.
+    #[prost(string, tag = "1")]
+    pub item: ::prost::alloc::string::String,
+    /// The points of one of the item's choices. Absent for "not applicable".
+    #[prost(uint32, optional, tag = "2")]
+    pub points: ::core::option::Option<u32>,
+}
+/// An agent's dispute of one item. It lapses if it is undecided 30 days after the dispute window.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReviewDispute {
+    /// The item.
+    #[prost(string, tag = "1")]
+    pub item: ::prost::alloc::string::String,
+    /// When the agent disputed the item.
+    #[prost(uint64, tag = "2")]
+    pub at_ms: u64,
+    /// The supervisor who decided. Absent while undecided.
+    #[prost(string, optional, tag = "3")]
+    pub resolved_by: ::core::option::Option<::prost::alloc::string::String>,
+    /// The time of the decision.
+    #[prost(uint64, optional, tag = "4")]
+    pub resolved_ms: ::core::option::Option<u64>,
+    /// The corrected points, if the dispute was upheld.
+    #[prost(uint32, optional, tag = "5")]
+    pub points: ::core::option::Option<u32>,
+}
+/// A comment on a review.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReviewComment {
+    /// Plain text of 1-2,000 bytes, which may have line breaks.
+    #[prost(string, tag = "1")]
+    pub text: ::prost::alloc::string::String,
+    /// The item that the comment concerns.
+    #[prost(string, optional, tag = "2")]
+    pub item: ::core::option::Option<::prost::alloc::string::String>,
+    /// The recording part that the comment concerns, identified by its start time.
+    #[prost(uint64, optional, tag = "3")]
+    pub part: ::core::option::Option<u64>,
+    /// The position within that part.
+    #[prost(uint64, optional, tag = "4")]
+    pub offset_ms: ::core::option::Option<u64>,
+    /// The author. Set by the cluster.
+    #[prost(string, tag = "5")]
+    pub author: ::prost::alloc::string::String,
+    /// When the comment was written. Set by the cluster.
+    #[prost(uint64, tag = "6")]
+    pub at_ms: u64,
+    /// The step at which the comment was written. Set by the cluster.
+    #[prost(enumeration = "ReviewStep", tag = "7")]
+    pub step: i32,
+}
+/// The event of a step of a review. Calibrations have no events.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReviewNotice {
+    /// The review.
+    #[prost(uint64, tag = "1")]
+    pub review: u64,
+    /// Required.
+    #[prost(enumeration = "ReviewStep", tag = "2")]
+    pub step: i32,
+    /// Required.
+    #[prost(enumeration = "ReviewKind", tag = "3")]
+    pub kind: i32,
+    /// The reviewed agent.
+    #[prost(string, tag = "4")]
+    pub agent: ::prost::alloc::string::String,
+    /// The queue from which the agent answered.
+    #[prost(string, tag = "5")]
+    pub queue: ::prost::alloc::string::String,
+    /// The score card.
+    #[prost(string, tag = "6")]
+    pub card: ::prost::alloc::string::String,
+    /// The score after this step, 0-100.
+    #[prost(uint32, tag = "7")]
+    pub score: u32,
+    /// Whether a critical item has 0 points.
+    #[prost(bool, tag = "8")]
+    pub critical_failure: bool,
+    /// The disputed item.
+    #[prost(string, optional, tag = "9")]
+    pub item: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// The record of a closed review. It expires with the statistics, and survives the customer's erasure.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ReviewRecord {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub review: ::core::option::Option<Review>,
+    /// The revision of the card that the review used. Required.
+    #[prost(message, optional, tag = "2")]
+    pub card: ::core::option::Option<ScoreCard>,
+}
+/// The record of the comments of one step. It expires with contact records, and is erased with its contact.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ReviewComments {
+    /// The review.
+    #[prost(uint64, tag = "1")]
+    pub review: u64,
+    /// The reviewed contact.
+    #[prost(string, tag = "2")]
+    pub contact: ::prost::alloc::string::String,
+    /// The comments.
+    #[prost(message, repeated, tag = "3")]
+    pub comments: ::prost::alloc::vec::Vec<ReviewComment>,
+}
+/// A revision of a score card in a snapshot.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ScoreCardRevision {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub card: ::core::option::Option<ScoreCard>,
+    /// False if the card was replaced or deleted, and only open reviews use this revision.
+    #[prost(bool, tag = "2")]
+    pub is_current: bool,
+}
+/// How far a queue has been sampled. It outlives the queue's policy, so that no period is sampled twice.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SamplingCursor {
+    /// The queue.
+    #[prost(string, tag = "1")]
+    pub queue: ::prost::alloc::string::String,
+    /// The start of the next period.
+    #[prost(uint64, tag = "2")]
+    pub from_ms: u64,
+    /// The end of that period, if it is partly sampled.
+    #[prost(uint64, optional, tag = "3")]
+    pub to_ms: ::core::option::Option<u64>,
+    /// The last agent sampled from that period, if it is partly sampled.
+    #[prost(string, optional, tag = "4")]
+    pub last_agent: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// The counters of quality management in a snapshot.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReviewCounters {
+    /// The id of the latest review.
+    #[prost(uint64, tag = "1")]
+    pub last_review: u64,
+    /// The latest revision of any card or policy.
+    #[prost(uint64, tag = "2")]
+    pub last_revision: u64,
+}
+/// The side of a call to which a phrase list applies.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum PhraseSpeaker {
+    /// Either side.
+    Unspecified = 0,
+    Customer = 1,
+    Agent = 2,
+}
+impl PhraseSpeaker {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "PHRASE_SPEAKER_UNSPECIFIED",
+            Self::Customer => "PHRASE_SPEAKER_CUSTOMER",
+            Self::Agent => "PHRASE_SPEAKER_AGENT",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "PHRASE_SPEAKER_UNSPECIFIED" => Some(Self::Unspecified),
+            "PHRASE_SPEAKER_CUSTOMER" => Some(Self::Customer),
+            "PHRASE_SPEAKER_AGENT" => Some(Self::Agent),
+            _ => None,
+        }
+    }
+}
+/// Why a review was opened. Only sampled reviews count in means.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum ReviewKind {
+    /// Rejected.
+    Unspecified = 0,
+    Sampled = 1,
+    Manual = 2,
+    LowCsat = 3,
+    Phrase = 4,
+    Calibration = 5,
+}
+impl ReviewKind {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "REVIEW_KIND_UNSPECIFIED",
+            Self::Sampled => "REVIEW_KIND_SAMPLED",
+            Self::Manual => "REVIEW_KIND_MANUAL",
+            Self::LowCsat => "REVIEW_KIND_LOW_CSAT",
+            Self::Phrase => "REVIEW_KIND_PHRASE",
+            Self::Calibration => "REVIEW_KIND_CALIBRATION",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "REVIEW_KIND_UNSPECIFIED" => Some(Self::Unspecified),
+            "REVIEW_KIND_SAMPLED" => Some(Self::Sampled),
+            "REVIEW_KIND_MANUAL" => Some(Self::Manual),
+            "REVIEW_KIND_LOW_CSAT" => Some(Self::LowCsat),
+            "REVIEW_KIND_PHRASE" => Some(Self::Phrase),
+            "REVIEW_KIND_CALIBRATION" => Some(Self::Calibration),
+            _ => None,
+        }
+    }
+}
+/// The stage of a review. Pending, scored and disputed reviews are open.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum ReviewStatus {
+    /// Rejected.
+    Unspecified = 0,
+    /// Awaits a reviewer. A calibration is pending until it is closed.
+    Pending = 1,
+    /// Scored, and within the dispute window.
+    Scored = 2,
+    /// A dispute awaits a decision.
+    Disputed = 3,
+    /// The score can no longer change.
+    Final = 4,
+    /// Closed without a score, by a supervisor or by the customer's erasure.
+    Cancelled = 5,
+    /// Not scored within 30 days.
+    Expired = 6,
+}
+impl ReviewStatus {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "REVIEW_STATUS_UNSPECIFIED",
+            Self::Pending => "REVIEW_STATUS_PENDING",
+            Self::Scored => "REVIEW_STATUS_SCORED",
+            Self::Disputed => "REVIEW_STATUS_DISPUTED",
+            Self::Final => "REVIEW_STATUS_FINAL",
+            Self::Cancelled => "REVIEW_STATUS_CANCELLED",
+            Self::Expired => "REVIEW_STATUS_EXPIRED",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "REVIEW_STATUS_UNSPECIFIED" => Some(Self::Unspecified),
+            "REVIEW_STATUS_PENDING" => Some(Self::Pending),
+            "REVIEW_STATUS_SCORED" => Some(Self::Scored),
+            "REVIEW_STATUS_DISPUTED" => Some(Self::Disputed),
+            "REVIEW_STATUS_FINAL" => Some(Self::Final),
+            "REVIEW_STATUS_CANCELLED" => Some(Self::Cancelled),
+            "REVIEW_STATUS_EXPIRED" => Some(Self::Expired),
+            _ => None,
+        }
+    }
+}
+/// A user's action on a review.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum ReviewStep {
+    /// Only in commands.
+    Unspecified = 0,
+    Scored = 1,
+    Disputed = 2,
+    Resolved = 3,
+}
+impl ReviewStep {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "REVIEW_STEP_UNSPECIFIED",
+            Self::Scored => "REVIEW_STEP_SCORED",
+            Self::Disputed => "REVIEW_STEP_DISPUTED",
+            Self::Resolved => "REVIEW_STEP_RESOLVED",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "REVIEW_STEP_UNSPECIFIED" => Some(Self::Unspecified),
+            "REVIEW_STEP_SCORED" => Some(Self::Scored),
+            "REVIEW_STEP_DISPUTED" => Some(Self::Disputed),
+            "REVIEW_STEP_RESOLVED" => Some(Self::Resolved),
+            _ => None,
+        }
+    }
+}
+/// A branching conversation guide for agents, at most 32 KiB.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Script {
+    /// A slug of 1-63 bytes.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The display name.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// The queues whose contacts use the script.
+    #[prost(string, repeated, tag = "3")]
+    pub queues: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The campaigns whose calls use the script instead of their queue's. They need not exist.
+    #[prost(string, repeated, tag = "4")]
+    pub campaigns: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// 1-100 steps. The script starts at the first.
+    #[prost(message, repeated, tag = "5")]
+    pub steps: ::prost::alloc::vec::Vec<ScriptStep>,
+    /// Replies that the agent can look up at any step.
+    #[prost(message, repeated, tag = "6")]
+    pub objections: ::prost::alloc::vec::Vec<ScriptObjection>,
+}
+/// One step of a script: a text to say and, optionally, a field or choices.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ScriptStep {
+    /// A slug that is unique within the script. It names the answer in exports and webhooks.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// Plain text, in which `{name}` stands for an earlier answer or a contact attribute.
+    #[prost(string, tag = "2")]
+    pub say: ::prost::alloc::string::String,
+    /// The type of the answer. Absent in a step that has choices or records nothing.
+    #[prost(enumeration = "ScriptField", optional, tag = "3")]
+    pub field: ::core::option::Option<i32>,
+    /// Whether the field may stay empty.
+    #[prost(bool, tag = "4")]
+    pub is_optional: bool,
+    /// The contact attribute that prefills the field.
+    #[prost(string, optional, tag = "5")]
+    pub prefill: ::core::option::Option<::prost::alloc::string::String>,
+    /// The possible answers of a step without a field.
+    #[prost(message, repeated, tag = "6")]
+    pub choices: ::prost::alloc::vec::Vec<ScriptChoice>,
+    /// The following step, unless the choice has its own `next` or `end`.
+    #[prost(string, optional, tag = "7")]
+    pub next: ::core::option::Option<::prost::alloc::string::String>,
+    /// Instead of `next`: the disposition with which the script ends.
+    #[prost(string, optional, tag = "8")]
+    pub end: ::core::option::Option<::prost::alloc::string::String>,
+    /// Links to a knowledge base.
+    #[prost(message, repeated, tag = "9")]
+    pub links: ::prost::alloc::vec::Vec<ScriptLink>,
+}
+/// A possible answer to a step.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ScriptChoice {
+    /// A slug that is unique within the step. It is stored as the answer.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The display name.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// The following step.
+    #[prost(string, optional, tag = "3")]
+    pub next: ::core::option::Option<::prost::alloc::string::String>,
+    /// Instead of `next`: the disposition with which the script ends.
+    #[prost(string, optional, tag = "4")]
+    pub end: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// A link to a knowledge base article.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ScriptLink {
+    /// The display name.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// An HTTP or HTTPS URL.
+    #[prost(string, tag = "2")]
+    pub url: ::prost::alloc::string::String,
+}
+/// A customer's objection and the reply to it.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ScriptObjection {
+    /// The objection.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The reply, like `ScriptStep.say`.
+    #[prost(string, tag = "2")]
+    pub say: ::prost::alloc::string::String,
+}
+/// One revision of a script.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ScriptRevision {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub script: ::core::option::Option<Script>,
+    /// The revision.
+    #[prost(uint64, tag = "2")]
+    pub revision: u64,
+    /// Whether the script has since been changed or deleted. The revision is kept for the contacts that use it.
+    #[prost(bool, tag = "3")]
+    pub is_retired: bool,
+}
+/// The answer to one step.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ScriptAnswer {
+    /// The step's id.
+    #[prost(string, tag = "1")]
+    pub step: ::prost::alloc::string::String,
+    /// The field's value or the choice's id. Empty if the step records nothing or was skipped.
+    #[prost(string, tag = "2")]
+    pub value: ::prost::alloc::string::String,
+}
+/// A contact's path through a script.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ScriptProgress {
+    /// The script's id.
+    #[prost(string, tag = "1")]
+    pub script: ::prost::alloc::string::String,
+    /// The script's revision.
+    #[prost(uint64, tag = "2")]
+    pub revision: u64,
+    /// The completed steps, in order.
+    #[prost(message, repeated, tag = "3")]
+    pub answers: ::prost::alloc::vec::Vec<ScriptAnswer>,
+    /// The first unanswered step. Absent if the script has ended.
+    #[prost(string, optional, tag = "4")]
+    pub step: ::core::option::Option<::prost::alloc::string::String>,
+    /// The disposition of the ending, if the script has ended.
+    #[prost(string, optional, tag = "5")]
+    pub ending: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// The type of a step's answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum ScriptField {
+    /// Invalid.
+    Unspecified = 0,
+    /// One line of text.
+    Text = 1,
+    /// A decimal number, such as `-12.5`.
+    Number = 2,
+    /// A date as `YYYY-MM-DD`.
+    Date = 3,
+    /// 3-15 digits, optionally after a `+`.
+    Phone = 4,
+}
+impl ScriptField {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "SCRIPT_FIELD_UNSPECIFIED",
+            Self::Text => "SCRIPT_FIELD_TEXT",
+            Self::Number => "SCRIPT_FIELD_NUMBER",
+            Self::Date => "SCRIPT_FIELD_DATE",
+            Self::Phone => "SCRIPT_FIELD_PHONE",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "SCRIPT_FIELD_UNSPECIFIED" => Some(Self::Unspecified),
+            "SCRIPT_FIELD_TEXT" => Some(Self::Text),
+            "SCRIPT_FIELD_NUMBER" => Some(Self::Number),
+            "SCRIPT_FIELD_DATE" => Some(Self::Date),
+            "SCRIPT_FIELD_PHONE" => Some(Self::Phone),
+            _ => None,
+        }
+    }
+}
 /// A configuration command.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ConfigCommand {
     /// Required.
     #[prost(
         oneof = "config_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 43"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 43, 44"
     )]
     pub command: ::core::option::Option<config_command::Command>,
 }
@@ -2820,7 +3664,7 @@ pub mod config_command {
         #[prost(uint64, optional, tag = "2")]
         pub expected: ::core::option::Option<u64>,
         /// Required.
-        #[prost(oneof = "put::Object", tags = "3, 4, 5, 6, 7, 8, 9, 10, 22")]
+        #[prost(oneof = "put::Object", tags = "3, 4, 5, 6, 7, 8, 9, 10, 22, 23, 24, 25")]
         pub object: ::core::option::Option<put::Object>,
     }
     /// Nested message and enum types in `Put`.
@@ -2847,7 +3691,26 @@ pub mod config_command {
             /// Since feature level 5.
             #[prost(message, tag = "22")]
             Flow(super::super::Flow),
+            /// Since feature level 5.
+            #[prost(message, tag = "23")]
+            Script(super::super::Script),
+            /// Since feature level 5.
+            #[prost(message, tag = "24")]
+            ScoreCard(super::super::ScoreCard),
+            /// Since feature level 5.
+            #[prost(message, tag = "25")]
+            QualityPolicy(super::super::QualityPolicy),
         }
+    }
+    /// Deletes an agent script. Contacts that have started it keep it. Since feature level 5.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct DeleteScript {
+        /// The script.
+        #[prost(string, tag = "1")]
+        pub script: ::prost::alloc::string::String,
+        /// The expected revision. If absent, the revision is not checked.
+        #[prost(uint64, optional, tag = "2")]
+        pub expected: ::core::option::Option<u64>,
     }
     /// Deletes an IVR flow. Callers who are in it complete it. Since feature level 5.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -3281,6 +4144,8 @@ pub mod config_command {
         Put(Put),
         #[prost(message, tag = "43")]
         DeleteFlow(DeleteFlow),
+        #[prost(message, tag = "44")]
+        DeleteScript(DeleteScript),
     }
 }
 /// A command that an ingress sends about a contact. Contact ids are 1-128 printable ASCII bytes; a token identifies an
@@ -3290,7 +4155,7 @@ pub struct ContactCommand {
     /// Required.
     #[prost(
         oneof = "contact_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 31, 37, 38, 39, 40, 41"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 31, 37, 38, 39, 40, 41, 42"
     )]
     pub command: ::core::option::Option<contact_command::Command>,
 }
@@ -3359,6 +4224,19 @@ pub mod contact_command {
         /// 0-100.
         #[prost(uint32, tag = "2")]
         pub score: u32,
+    }
+    /// Records a customer's answers to a survey. Since feature level 5.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct RecordSurvey {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The customer satisfaction (CSAT) score, 0-100.
+        #[prost(uint32, optional, tag = "2")]
+        pub csat: ::core::option::Option<u32>,
+        /// The answer to the Net Promoter Score (NPS) question, 0-10.
+        #[prost(uint32, optional, tag = "3")]
+        pub nps: ::core::option::Option<u32>,
     }
     /// Reports that an ingress has opened a stream to a node.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -3609,6 +4487,8 @@ pub mod contact_command {
         Annotate(Annotate),
         #[prost(message, tag = "41")]
         Discard(Discard),
+        #[prost(message, tag = "42")]
+        RecordSurvey(RecordSurvey),
     }
 }
 /// Enqueues a contact.
@@ -5957,6 +6837,9 @@ pub struct Details {
     /// The 16-byte hash of a customer who was erased while the contact was live. Its record will be anonymised.
     #[prost(bytes = "bytes", optional, tag = "14")]
     pub erased: ::core::option::Option<::prost::bytes::Bytes>,
+    /// The answers to the agent script. Since feature level 5.
+    #[prost(message, optional, tag = "15")]
+    pub script: ::core::option::Option<ScriptProgress>,
 }
 /// The engagement of an agent who transferred the contact.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -6060,7 +6943,7 @@ pub struct FirstAnswer {
     #[prost(message, optional, tag = "22")]
     pub charge: ::core::option::Option<first_answer::Charge>,
     /// The answer. Required.
-    #[prost(oneof = "first_answer::Answer", tags = "3, 4, 5, 6, 7, 8, 20, 21")]
+    #[prost(oneof = "first_answer::Answer", tags = "3, 4, 5, 6, 7, 8, 20, 21, 24")]
     pub answer: ::core::option::Option<first_answer::Answer>,
 }
 /// Nested message and enum types in `FirstAnswer`.
@@ -6142,6 +7025,9 @@ pub mod first_answer {
         DrillStarted(DrillStarted),
         #[prost(message, tag = "21")]
         Elevated(super::Elevation),
+        /// The new review's id.
+        #[prost(uint64, tag = "24")]
+        ReviewOpened(u64),
     }
 }
 /// A queue's or site's counters over time. An absent set is all zeros.
@@ -9165,7 +10051,7 @@ pub struct WorkCommand {
     /// Required.
     #[prost(
         oneof = "work_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18"
     )]
     pub command: ::core::option::Option<work_command::Command>,
 }
@@ -9325,6 +10211,26 @@ pub mod work_command {
         #[prost(uint64, tag = "4")]
         pub id: u64,
     }
+    /// Replaces the answers to the contact's script, during the conversation or wrap-up. Reaching an ending sets the
+    /// disposition. Since feature level 5.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct AnswerScript {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The offer's fencing token.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+        /// The id of the contact's script.
+        #[prost(string, tag = "3")]
+        pub script: ::prost::alloc::string::String,
+        /// The revision of the contact's script.
+        #[prost(uint64, tag = "4")]
+        pub revision: u64,
+        /// One value per completed step, from the first step on, as in `ScriptAnswer.value`. At most 4,000 bytes in all.
+        #[prost(string, repeated, tag = "5")]
+        pub answers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    }
     /// Reports a softphone's audio quality during the conversation or wrap-up, replacing the connection's earlier report.
     /// A report for a closed contact is ignored. Since feature level 5.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -9440,6 +10346,8 @@ pub mod work_command {
         SendDtmf(SendDtmf),
         #[prost(message, tag = "17")]
         ReportQuality(ReportQuality),
+        #[prost(message, tag = "18")]
+        AnswerScript(AnswerScript),
     }
 }
 /// The target of a transfer or consultation.
@@ -9629,7 +10537,7 @@ pub struct Submission {
     /// The command. Required.
     #[prost(
         oneof = "submission::Command",
-        tags = "4, 5, 6, 7, 8, 9, 11, 12, 13, 17, 18, 19, 25, 26, 27, 28, 30"
+        tags = "4, 5, 6, 7, 8, 9, 11, 12, 13, 17, 18, 19, 25, 26, 27, 28, 30, 31"
     )]
     pub command: ::core::option::Option<submission::Command>,
 }
@@ -9672,6 +10580,8 @@ pub mod submission {
         DoNotCall(super::DoNotCallCommand),
         #[prost(message, tag = "30")]
         Conversation(super::ConversationCommand),
+        #[prost(message, tag = "31")]
+        Quality(super::QualityCommand),
     }
 }
 /// A command of any group.
@@ -9680,7 +10590,7 @@ pub struct AnyCommand {
     /// Required.
     #[prost(
         oneof = "any_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 18, 19, 20, 21, 22"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 18, 19, 20, 21, 22, 23"
     )]
     pub command: ::core::option::Option<any_command::Command>,
 }
@@ -9723,6 +10633,8 @@ pub mod any_command {
         DoNotCall(super::DoNotCallCommand),
         #[prost(message, tag = "22")]
         Conversation(super::ConversationCommand),
+        #[prost(message, tag = "23")]
+        Quality(super::QualityCommand),
     }
 }
 /// One item of a snapshot, at most 128 KiB.
@@ -9731,7 +10643,7 @@ pub struct SnapshotItem {
     /// Required.
     #[prost(
         oneof = "snapshot_item::Item",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 43, 44, 45, 49, 50, 51, 52, 53, 54, 55, 56, 57, 58, 59, 60, 61, 62, 14"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 43, 44, 45, 49, 50, 51, 52, 53, 54, 55, 56, 57, 58, 59, 60, 61, 62, 63, 64, 65, 66, 67, 70, 14"
     )]
     pub item: ::core::option::Option<snapshot_item::Item>,
 }
@@ -9899,6 +10811,24 @@ pub mod snapshot_item {
         /// By inbox, oldest first.
         #[prost(message, tag = "62")]
         MessageReceipt(super::MessageReceipt),
+        /// At most once.
+        #[prost(message, tag = "63")]
+        ReviewCounters(super::ReviewCounters),
+        /// By revision, at most 256.
+        #[prost(message, tag = "64")]
+        ScoreCardRevision(super::ScoreCardRevision),
+        /// By queue.
+        #[prost(message, tag = "65")]
+        QualityPolicy(super::QualityPolicy),
+        /// By queue.
+        #[prost(message, tag = "66")]
+        SamplingCursor(super::SamplingCursor),
+        /// By id, at most 20,000.
+        #[prost(message, tag = "67")]
+        Review(super::Review),
+        /// By id and revision.
+        #[prost(message, tag = "70")]
+        ScriptRevision(super::ScriptRevision),
         /// Last, once.
         #[prost(message, tag = "14")]
         Trailer(super::SnapshotTrailer),
@@ -9946,7 +10876,7 @@ pub struct Record {
     #[prost(uint32, tag = "1")]
     pub format_version: u32,
     /// Required.
-    #[prost(oneof = "record::Record", tags = "2, 3, 4, 5, 6, 7")]
+    #[prost(oneof = "record::Record", tags = "2, 3, 4, 5, 6, 7, 8, 9")]
     pub record: ::core::option::Option<record::Record>,
 }
 /// Nested message and enum types in `Record`.
@@ -9972,6 +10902,12 @@ pub mod record {
         /// A message of a conversation, or its delivery result. Since feature level 5.
         #[prost(message, tag = "7")]
         Message(super::MessageRecord),
+        /// A closed quality review. Since feature level 5.
+        #[prost(message, tag = "8")]
+        Review(super::ReviewRecord),
+        /// Comments on a quality review. Since feature level 5.
+        #[prost(message, tag = "9")]
+        ReviewComments(super::ReviewComments),
     }
 }
 /// Contact data stored outside the contact's record: later updates, and the earlier chunks of a long history.
@@ -9981,7 +10917,7 @@ pub struct Amendment {
     #[prost(string, tag = "1")]
     pub contact: ::prost::alloc::string::String,
     /// Required.
-    #[prost(oneof = "amendment::What", tags = "2, 3, 4, 5, 6, 7, 8, 9, 10")]
+    #[prost(oneof = "amendment::What", tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11")]
     pub what: ::core::option::Option<amendment::What>,
 }
 /// Nested message and enum types in `Amendment`.
@@ -10026,6 +10962,9 @@ pub mod amendment {
         /// responses merge this into `way`.
         #[prost(bool, tag = "10")]
         ServedOnIsland(bool),
+        /// The answer to the NPS question, 0-10. Since feature level 5.
+        #[prost(uint32, tag = "11")]
+        Nps(u32),
     }
 }
 /// A history chunk that does not fit in the contact's record.
@@ -10158,6 +11097,9 @@ pub struct ContactRecord {
     /// Present if the contact came from an inbox. Since feature level 5.
     #[prost(message, optional, tag = "32")]
     pub conversation: ::core::option::Option<ConversationSummary>,
+    /// The answers to the agent script, if any. Since feature level 5.
+    #[prost(message, optional, tag = "33")]
+    pub script: ::core::option::Option<ScriptProgress>,
 }
 /// An audit entry: one administrative command, whether applied or rejected.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -10474,7 +11416,7 @@ pub struct ContactEvent {
     /// Required.
     #[prost(
         oneof = "contact_event::Event",
-        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39, 40, 41, 42, 43, 44"
+        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 50"
     )]
     pub event: ::core::option::Option<contact_event::Event>,
 }
@@ -10841,6 +11783,12 @@ pub mod contact_event {
         Annotated(Nothing),
         #[prost(message, tag = "44")]
         RingAgain(RingAgain),
+        /// An answer to the NPS question was received: 0-10. Since feature level 5.
+        #[prost(uint32, tag = "45")]
+        NpsReceived(u32),
+        /// A review of the contact was scored or disputed, or a dispute was decided. Since feature level 5.
+        #[prost(message, tag = "50")]
+        Reviewed(super::ReviewNotice),
     }
 }
 /// An event about an agent.
@@ -10942,6 +11890,8 @@ pub enum ObjectKind {
     Webhook = 10,
     /// An IVR flow. Since feature level 5.
     Flow = 22,
+    /// An agent script. Since feature level 5.
+    Script = 23,
 }
 impl ObjectKind {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -10962,6 +11912,7 @@ impl ObjectKind {
             Self::Disposition => "OBJECT_KIND_DISPOSITION",
             Self::Webhook => "OBJECT_KIND_WEBHOOK",
             Self::Flow => "OBJECT_KIND_FLOW",
+            Self::Script => "OBJECT_KIND_SCRIPT",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -10979,6 +11930,7 @@ impl ObjectKind {
             "OBJECT_KIND_DISPOSITION" => Some(Self::Disposition),
             "OBJECT_KIND_WEBHOOK" => Some(Self::Webhook),
             "OBJECT_KIND_FLOW" => Some(Self::Flow),
+            "OBJECT_KIND_SCRIPT" => Some(Self::Script),
             _ => None,
         }
     }
@@ -11077,6 +12029,128 @@ pub struct StoredMembership {
     /// The membership.
     #[prost(message, optional, tag = "2")]
     pub membership: ::core::option::Option<Membership>,
+}
+/// One agent's stretch of a recorded call. `contact` and `started_ms` identify it.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RecordingPart {
+    /// The contact.
+    #[prost(string, tag = "1")]
+    pub contact: ::prost::alloc::string::String,
+    /// When the audio starts, in ms since 1970-01-01T00:00:00Z. Retention counts from this time.
+    #[prost(uint64, tag = "2")]
+    pub started_ms: u64,
+    /// The length of the audio.
+    #[prost(uint64, tag = "3")]
+    pub duration_ms: u64,
+    /// The queue whose recording rules apply.
+    #[prost(string, tag = "4")]
+    pub queue: ::prost::alloc::string::String,
+    /// The agent. Empty if unknown.
+    #[prost(string, tag = "5")]
+    pub agent: ::prost::alloc::string::String,
+    /// The contact's recording reference, as in `SetRecording`: the PBX's site, a colon, and the connector's id.
+    #[prost(string, tag = "6")]
+    pub reference: ::prost::alloc::string::String,
+    /// 1, or 2 with the customer on the left and the agent on the right.
+    #[prost(uint32, tag = "7")]
+    pub channels: u32,
+    /// The stretches in which recording was paused, in order; at most 256.
+    #[prost(message, repeated, tag = "8")]
+    pub pauses: ::prost::alloc::vec::Vec<RecordingPause>,
+    /// The size of the WAV file; at most 256 MiB.
+    #[prost(uint64, tag = "9")]
+    pub bytes: u64,
+}
+/// A stretch in which recording was paused.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RecordingPause {
+    /// The offset in the audio.
+    #[prost(uint64, tag = "1")]
+    pub start_ms: u64,
+    /// The length of the pause.
+    #[prost(uint64, tag = "2")]
+    pub duration_ms: u64,
+}
+/// The text of a recording part; at most 1 MiB.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RecordingTranscript {
+    /// The language code, at most 16 bytes. Empty if unknown.
+    #[prost(string, tag = "1")]
+    pub language: ::prost::alloc::string::String,
+    /// In order of time. Empty if nobody spoke.
+    #[prost(message, repeated, tag = "2")]
+    pub segments: ::prost::alloc::vec::Vec<TranscriptSegment>,
+    /// Whether the audio cannot be transcribed. The part is then not retried.
+    #[prost(bool, tag = "3")]
+    pub failed: bool,
+}
+/// One utterance.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TranscriptSegment {
+    /// The side that spoke.
+    #[prost(enumeration = "Speaker", tag = "1")]
+    pub speaker: i32,
+    /// The offset of its start in the audio.
+    #[prost(uint64, tag = "2")]
+    pub start_ms: u64,
+    /// The offset of its end in the audio.
+    #[prost(uint64, tag = "3")]
+    pub end_ms: u64,
+    /// The words, with digit sequences masked; at most 4,096 bytes.
+    #[prost(string, tag = "4")]
+    pub text: ::prost::alloc::string::String,
+}
+/// The file beside a part's audio. On disk, its XXH3-64 checksum precedes it, in little-endian order.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RecordingMetadata {
+    /// Version of the format: 1.
+    #[prost(uint32, tag = "1")]
+    pub format_version: u32,
+    /// Required.
+    #[prost(message, optional, tag = "2")]
+    pub part: ::core::option::Option<RecordingPart>,
+    /// The XXH3-64 checksum of each 64 KiB of the WAV file.
+    #[prost(fixed64, repeated, tag = "3")]
+    pub checksums: ::prost::alloc::vec::Vec<u64>,
+    /// Absent until the part is transcribed.
+    #[prost(message, optional, tag = "4")]
+    pub transcript: ::core::option::Option<RecordingTranscript>,
+    /// A Bloom filter of the transcript's word beginnings.
+    #[prost(bytes = "bytes", tag = "5")]
+    pub word_filter: ::prost::bytes::Bytes,
+}
+/// A side of a call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum Speaker {
+    /// Either side: the recording is mono.
+    Unspecified = 0,
+    /// The left channel.
+    Customer = 1,
+    /// The right channel.
+    Agent = 2,
+}
+impl Speaker {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "SPEAKER_UNSPECIFIED",
+            Self::Customer => "SPEAKER_CUSTOMER",
+            Self::Agent => "SPEAKER_AGENT",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "SPEAKER_UNSPECIFIED" => Some(Self::Unspecified),
+            "SPEAKER_CUSTOMER" => Some(Self::Customer),
+            "SPEAKER_AGENT" => Some(Self::Agent),
+            _ => None,
+        }
+    }
 }
 /// Identifies the node that owns the disk.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -182,6 +182,7 @@ fn new_enum_values_require_later_feature_level() {
     let gated = [
         // Except for the role, no command has these: the state machine records them from level 5.
         "22 OBJECT_KIND_FLOW",
+        "23 OBJECT_KIND_SCRIPT",
         "18 OUTCOME_REDIALLED",
         "19 OUTCOME_DISCARDED",
         "7 OVERFLOW_CAUSE_SITE_LOST",

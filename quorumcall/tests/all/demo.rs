@@ -253,6 +253,7 @@ fn generated_history_is_labelled_reported_and_planned() {
     let run = |args: &[&str]| operator.run_ok(args);
     let csv = run(&["report", "contacts", "--from", "yesterday", "--to", "today", "--file", "-"]);
     assert!(csv.contains("generated=demo history") && csv.contains("the doorbell is broken."));
+    assert!(csv.contains(",nps\r\n") && csv.contains(",10\r\n"), "some customers are promoters");
     let plan = run(&["plan", "yesterday"]);
     assert!(plan.to_lowercase().contains("billing"), "{plan}");
     // Replaying half the day unchanged reproduces them, and agrees with the whole day's replay.
@@ -270,6 +271,8 @@ fn generated_history_is_labelled_reported_and_planned() {
     let (_, rest) = printed.split_once("Chat as a customer: ").expect("a link");
     let sample_page = rest.lines().next().expect("a URL");
     web_app::demo::browse_history(&directory, web_app_address(&printed), sample_page);
+    // Sampling starts once the recordings are uploaded.
+    operator.watch_until(&["review", "list"], |json| json["reviews"][0]["queue"] == "billing");
 
     kill_process(Pid::from_child(&demo), Signal::INT).expect("the process is running");
     stderr.read_to_string(&mut printed).expect("UTF-8");

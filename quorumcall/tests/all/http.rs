@@ -53,6 +53,7 @@ const EXPECTED_ROLES: &str = "
     DELETE /v1/contacts/{contact}          ingress gateway
     PATCH  /v1/contacts/{contact}          ingress gateway
     POST   /v1/contacts/{contact}/annotate ingress gateway
+    POST   /v1/contacts/{contact}/survey   ingress gateway
     POST   /v1/contacts/{contact}/discard  ingress gateway
     GET    /v1/customers/{customer}/contacts viewer supervisor operator admin gateway
     GET    /v1/contacts/{contact}/records  viewer supervisor operator admin gateway
@@ -76,8 +77,27 @@ const EXPECTED_ROLES: &str = "
     GET    /v1/reports/agents              viewer supervisor operator admin gateway
     GET    /v1/reports/sites               viewer supervisor operator admin gateway
     GET    /v1/reports/dispositions        viewer supervisor operator admin gateway
+    GET    /v1/reports/surveys             viewer supervisor operator admin gateway
     GET    /v1/reports/contacts            viewer supervisor operator admin gateway
     GET    /v1/reports/ivr                 viewer supervisor operator admin gateway
+    GET    /v1/contacts/{contact}/recordings listener
+    GET    /v1/contacts/{contact}/recordings/audio listener
+    GET    /v1/contacts/{contact}/recordings/transcript listener
+    GET    /v1/transcripts                 listener
+    GET    /v1/score-cards                 viewer supervisor operator admin gateway
+    POST   /v1/score-cards                 supervisor admin
+    DELETE /v1/score-cards/{card}          supervisor admin
+    GET    /v1/quality-policies            viewer supervisor operator admin gateway
+    POST   /v1/quality-policies            supervisor admin
+    DELETE /v1/quality-policies/{queue}    supervisor admin
+    GET    /v1/reviews                     viewer supervisor operator admin gateway
+    POST   /v1/reviews                     supervisor
+    GET    /v1/reviews/{review}            viewer supervisor operator admin gateway
+    POST   /v1/reviews/{review}/score      supervisor
+    POST   /v1/reviews/{review}/dispute
+    POST   /v1/reviews/{review}/resolve    supervisor
+    POST   /v1/reviews/{review}/close      supervisor
+    GET    /v1/reports/quality             viewer supervisor operator admin gateway
     GET    /v1/contacts/{contact}/voicemail listener
     GET    /v1/contacts/{contact}/messages viewer supervisor operator admin gateway
     GET    /v1/contacts/{contact}/original viewer supervisor operator admin gateway
@@ -628,7 +648,7 @@ fn every_route_admits_only_its_intended_roles() {
         let needed = expected.get(&(*method, *path));
         let needed = needed.unwrap_or_else(|| panic!("{method} {path} has no permitted role"));
         for (role, key) in &keys {
-            let path = path.replace("{incident}", "1");
+            let path = path.replace("{incident}", "1").replace("{review}", "1");
             let path = path.replace('{', "").replace('}', &format!("-{role}"));
             let path = path.replace("/attachment", &format!("/attachment?asset={:064}&size=1", 0));
             let once = format!("Idempotency-Key: {role}\r\n");
@@ -648,8 +668,16 @@ fn every_route_admits_only_its_intended_roles() {
                 }
                 "POST" if path.ends_with("/deliveries") => r#"{"contact":"c","seq":1}"#,
                 "POST" if path.ends_with("/lease") => r#"{"holder":"a"}"#,
+                "POST" if path == "/v1/score-cards" => {
+                    r#"{"id":"a","name":"A","items":[{"id":"a","name":"A","weight":1}]}"#
+                }
+                "POST" if path == "/v1/quality-policies" => r#"{"queue":"support"}"#,
+                "POST" if path == "/v1/reviews" => r#"{"contact":"c"}"#,
+                "POST" if path == "/v1/reviews/1/score" => r#"{"answers":[]}"#,
+                "POST" if path == "/v1/reviews/1/close" => "{}",
+                "POST" if path.starts_with("/v1/reviews/") => r#"{"item":"a"}"#,
                 "PATCH" => "{}",
-                "POST" if path.ends_with("/annotate") => "{}",
+                "POST" if path.ends_with("/annotate") || path.ends_with("/survey") => "{}",
                 "POST" if path.contains("campaign") => "{}",
                 "POST" if path.contains("callback") => r#"{"number":"12","queue":"support"}"#,
                 "POST" if path.contains("do-not-call") => r#"{"number":"+380670000001"}"#,

@@ -157,6 +157,7 @@ fn examples_run_against_sandbox() {
     let rows = sandbox.run(&format!(r#"python3 -c '{script}' "$DATABASE" "{query}""#));
     assert_eq!(rows, "('discarded',) ('handled',)\n");
 
+    check_survey(&sandbox, &chat);
     check_closed_annotations(&sandbox, &chat);
     check_audit_and_erasure(&sandbox, &chat);
 }
@@ -175,6 +176,9 @@ fn check_help_desk(sandbox: &Sandbox) {
         ("PATCH /v1/contacts/missing", "{}", 404),
         ("POST /v1/contacts/missing/annotate", r#"{"notes":"a"}"#, 404),
         ("POST /v1/contacts/missing/discard", "", 404),
+        ("POST /v1/contacts/missing/survey", r#"{"nps":9}"#, 404),
+        ("POST /v1/contacts/ticket-9.1/survey", r#"{"nps":11}"#, 422),
+        ("POST /v1/contacts/ticket-9.1/survey", r#"{"csat":101}"#, 422),
     ] {
         let response = sandbox.request(request, body);
         assert_eq!(response.0, status, "{request} {body}: {}", response.1);
@@ -231,6 +235,18 @@ fn check_crm(sandbox: &Sandbox) -> String {
 }
 
 /// Checks that annotations of closed contacts are idempotent, bounded and limited to the owner.
+fn check_survey(sandbox: &Sandbox, chat: &str) {
+    for body in [r#"{"nps":0}"#, r#"{"nps":10}"#, r#"{"nps":10,"csat":75}"#] {
+        assert_eq!(sandbox.request(&format!("POST /v1/contacts/{chat}/survey"), body).0, 204);
+    }
+    let answers = |contact: &Value, question: &str| -> Vec<u64> {
+        let amendments = contact["amendments"].as_array().into_iter().flatten();
+        amendments.filter_map(|amendment| amendment[question].as_u64()).collect()
+    };
+    let rated = sandbox.get_when(&format!("/v1/contacts/{chat}"), |it| answers(it, "csat") == [75]);
+    assert_eq!(answers(&rated, "nps"), [0], "only the first answer is recorded");
+}
+
 fn check_closed_annotations(sandbox: &Sandbox, chat: &str) {
     let annotate = |id: &str, body: Value| {
         sandbox.request(&format!("POST /v1/contacts/{id}/annotate"), &body.to_string())
@@ -270,4 +286,6 @@ fn check_audit_and_erasure(sandbox: &Sandbox, chat: &str) {
     sandbox.get_when(HISTORY, |page| page["contacts"] == json!([]));
     let annotate = format!("POST /v1/contacts/{chat}/annotate");
     assert_eq!(sandbox.request(&annotate, r#"{"notes":"a"}"#).0, 404);
+    let survey = format!("POST /v1/contacts/{chat}/survey");
+    assert_eq!(sandbox.request(&survey, r#"{"nps":9}"#).0, 404);
 }

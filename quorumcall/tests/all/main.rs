@@ -32,6 +32,7 @@ mod messaging;
 mod probes;
 mod prompts;
 mod proxies;
+mod quality;
 mod receiver;
 mod recovery;
 mod released;
@@ -39,6 +40,7 @@ mod replay_cluster;
 mod restore;
 mod roles;
 mod s3;
+mod scripts;
 mod sites;
 mod slow_link;
 #[cfg(target_os = "linux")]

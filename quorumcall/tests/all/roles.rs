@@ -57,7 +57,9 @@ const DIR_PLACEHOLDER: &str = "FOLDER/";
 /// The roles that may read statistics.
 const STATS_ROLES: &[Role] = &[Viewer, Supervisor, Operator, Admin, Gateway, Wallboard];
 const READ_ROLES: &[Role] = &[Viewer, Supervisor, Operator, Admin, Gateway];
-const READS: [(&str, &[Role]); 16] = [
+const READS: [(&str, &[Role]); 18] = [
+    ("recording search refund", &[Listener]),
+    ("review list", READ_ROLES),
     ("inbox list", &[Operator, Admin]),
     ("message search refund", READ_ROLES),
     ("incident list", READ_ROLES),

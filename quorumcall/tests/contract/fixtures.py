@@ -19,6 +19,7 @@ IDS = {
     "agent": "anna",
     "announcement": "welcome",
     "campaign": "renewals",
+    "card": "mail",
     "code": "not-found",
     "contact": "handled",
     "customer": "4711",
@@ -27,6 +28,7 @@ IDS = {
     "principal": "vera",
     "prompt": "greeting",
     "queue": "sales",
+    "review": "1",
     "site": "kyiv",
     "webhook": "crm",
 }
@@ -103,6 +105,12 @@ def populate() -> None:
     withdraw("abandoned")
     send("POST", "/v1/announcements", {"id": "welcome", "audience": {"queue": "sales"}, "text": "Welcome"})
     send("POST", "/v1/inboxes/viber/messages", {"thread": "1", "id": "1", "text": "Hello", "queue": "sales"})
+    items = [{"id": "solved", "name": "Solved", "weight": 1}]
+    send("POST", "/v1/score-cards", {"id": "mail", "name": "Mail", "items": items})
+    send("POST", "/v1/quality-policies", {"queue": "billing", "card": "mail"})
+    review = send("POST", "/v1/reviews", {"contact": "handled"})["id"]
+    evaluation = {"answers": [{"item": "solved", "points": 1}], "comments": [{"text": "Clear"}]}
+    send("POST", f"/v1/reviews/{review}/score", evaluation)
     send("POST", "/v1/prompts/greeting/audio", tone())
     send("POST", "/v1/do-not-call/lists/national", b"number\n+380440000001\n")
     parts = send("POST", "/v1/call-lists", b"number\n+380440000002\n")["list"]

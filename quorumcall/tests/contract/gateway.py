@@ -102,7 +102,7 @@ def user(name: str) -> Caller:
 
 def caller_of(operation: dict[str, Any]) -> Caller:
     """Returns a caller that is permitted to perform the operation."""
-    if operation.get("security") == [{"session": []}] or operation["operationId"] == "getVoicemailAudio":
+    if operation.get("security") == [{"session": []}] or "listener role" in operation.get("description", ""):
         return user("olena")
     # Only the integration that enqueued a contact may withdraw it.
     return integration("crm" if operation["path"].startswith("/v1/contacts") else "setup")

@@ -18,7 +18,8 @@ from gateway import DOCUMENT, OPERATIONS, STREAMS, URL, caller_of, integration, 
 
 # These reads have their own tests: they need a PBX, an outage, a particular audit entry, a mailbox or an agent's file.
 WITHOUT_FIXTURE = {"getVoicemailAudio", "getIncident", "previewUndo", "getOriginal", "getOutboxAttachment"}
-REQUIRED_QUERIES = {"searchMessages": {"text": "hello"}}
+WITHOUT_FIXTURE |= {"getRecordingAudio", "getRecordingTranscript"}
+REQUIRED_QUERIES = {"searchMessages": {"text": "hello"}, "searchTranscripts": {"text": "hello"}}
 READS = [it for it in OPERATIONS if it["method"] == "get" and it["operationId"] not in STREAMS | WITHOUT_FIXTURE]
 
 
@@ -86,7 +87,7 @@ class ClientTests(TestCase):
         self.assertEqual(result, {"state": "queued", "outcome": "abandoned", "customer": "4711", "error": "not-found"})
 
     def test_every_list_is_paged_alike(self) -> None:
-        unpaged = {"listRecords", "listErasures"}
+        unpaged = {"listRecords", "listRecordings", "listErasures"}
         for operation in READS:
             name = operation["operationId"]
             if (name.startswith("list") or name == "reportContacts") and name not in unpaged:
@@ -95,7 +96,7 @@ class ClientTests(TestCase):
                     # Other audit entries, such as those of these reads, are still being added.
                     query = {"subject": "sales"} if name == "listAudit" else {}
                     whole = caller.send("GET", path, **query)
-                    field = {"listAudit": "entries"}.get(name, path.rsplit("/", 1)[1])
+                    field = {"listAudit": "entries"}.get(name, re.split("[/-]", path)[-1])
                     pages = [page[field] for page in caller.pages(path, limit=1, **query)]
                     self.assertEqual(sum(map(len, pages)), len(whole[field]))
                     if len(whole[field]) > 2:

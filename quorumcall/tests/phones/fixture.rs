@@ -114,6 +114,24 @@ impl PhoneFixture {
         Self::configure_cluster(sites::start(cluster), queues_and_agents)
     }
 
+    /// Bootstraps a contact centre with a node that holds recordings at each of `sites`.
+    pub fn with_recording_store(sites: &[&str], name: &str, queues_and_agents: &str) -> Self {
+        let cluster = sites::set_up(sites, &format!("phones-{name}"), "wan");
+        for node in cluster.nodes() {
+            let (path, dir) =
+                (cluster.data_dir(node).join("node.toml"), holder_dir(&cluster, node));
+            fs::create_dir_all(&dir).expect("writable");
+            let settings = fs::read_to_string(&path).expect("settings");
+            fs::write(&path, format!("recordings_dir = {dir:?}\n{settings}")).expect("writable");
+        }
+        Self::configure_cluster(sites::start(cluster), queues_and_agents)
+    }
+
+    /// Returns the recordings directory of a node of [`Self::with_recording_store`].
+    pub fn holder_dir(&self, node: u64) -> PathBuf {
+        holder_dir(&self.cluster, node)
+    }
+
     fn configure_cluster(
         (cluster, operator): (LocalCluster, Operator),
         queues_and_agents: &str,
@@ -462,6 +480,10 @@ impl PhoneFixture {
             self.cluster.kill(node);
         }
     }
+}
+
+fn holder_dir(cluster: &LocalCluster, node: u64) -> PathBuf {
+    cluster.dir().join(format!("recordings-{node}"))
 }
 
 /// Runs `quorumcall node recover` or `restore`.

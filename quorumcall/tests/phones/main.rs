@@ -13,11 +13,13 @@ mod gateway_check;
 mod load;
 #[path = "../all/receiver.rs"]
 mod receiver;
+mod recording_store;
 mod setup;
 #[allow(dead_code, reason = "the tests of the program need more of it")]
 #[path = "../all/sites/mod.rs"]
 mod sites;
 mod softphone;
+mod transcripts;
 
 use std::time::{Duration, Instant};
 

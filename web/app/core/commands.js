@@ -6,6 +6,7 @@ const NAMED = new Set(
   `agent-put agent-delete agent-move agent-end-move agent-ready agent-not-ready agent-log-out
   agent-listen principal-put principal-delete skill-put skill-delete queue-put queue-delete
   queue-close queue-reopen calendar-put calendar-delete timetable-put break-put break-delete
+  script-put script-delete
   flow-put flow-delete prompt-upload prompt-delete prompt-record prompt-play prompt-emergency
   disposition-put disposition-delete settings-put site-put site-drain site-cancel-drain
   identity-invite identity-delete-password identity-revoke identity-issue identity-key-add
@@ -15,7 +16,9 @@ const NAMED = new Set(
   snapshot-save drill-run identity-reactivate elevate agent-teams site-delete site-return
   site-failover cluster-transfer-leader cluster-finalize-upgrade node-add node-remove
   queue-callbacks principal-limit campaign-create campaign-set campaign-pause campaign-resume
-  campaign-end campaign-delete campaign-export dnc-add dnc-remove dnc-import dnc-delete inbox-delete`.split(/\s+/),
+  campaign-end campaign-delete campaign-export dnc-add dnc-remove dnc-import dnc-delete inbox-delete
+  score-card-put score-card-delete quality-policy-put quality-policy-delete review-open review-score
+  review-dispute review-resolve review-close recording-download recording-transcript recording-search`.split(/\s+/),
 )
 
 /** @param {string} command A command's name, such as `agent put`. */

@@ -14,6 +14,9 @@ const variablesOf = message =>
 /** The message files of modules that do not rely on a route's, by a part of the modules' paths. */
 const OWN_MESSAGES = {
   softphone: ['softphone'],
+  'components/recording/': ['recording'],
+  'components/script/': ['script'],
+  'agent/script-card': ['script'],
   'components/transcript': ['transcript'],
   'agent/conversation/': ['conversation', 'transcript'],
 }

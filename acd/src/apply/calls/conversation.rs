@@ -130,6 +130,10 @@ impl Centre {
                 self.require_live(slot)?;
                 self.schedule_agent_callback(slot, engagement, callback, at, number)
             }
+            WorkCommand::AnswerScript { script, revision, answers, .. } => {
+                self.require_live(slot)?;
+                self.answer_script(slot, &script, revision, answers)
+            }
             WorkCommand::EndConsult { consult, .. } => self.end_consult(slot, &consult),
             WorkCommand::SendDtmf { digits, id, .. } => self.request_dtmf(slot, digits, id),
             WorkCommand::ReportQuality { quality, .. } => self.record_quality(slot, quality),

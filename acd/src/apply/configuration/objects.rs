@@ -154,6 +154,7 @@ impl Centre {
             ConfigCommand::PutWebhook { .. }
             | ConfigCommand::DeleteWebhook { .. }
             | ConfigCommand::ReportWebhook { .. }
+            | ConfigCommand::DeleteScript { .. }
             | ConfigCommand::DeleteFlow { .. } => dispatch::misrouted(),
         }
     }

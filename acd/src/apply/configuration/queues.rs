@@ -170,6 +170,8 @@ impl Centre {
     ) -> Outcome {
         let slot = self.find_queue(id)?;
         check_revision(id.as_str(), expected, Some(self.queues.get(slot).revision))?;
+        let script = self.queue_script(id).map(|it| alloc::format!("script {}", it.script.id));
+        check_unused(id.as_str(), script.into_iter())?;
         let flows = self.describe_flows(|flow| flow.queues().any(|used| used == id));
         check_unused(id.as_str(), self.describe_island_calls().chain(flows))?;
         match successor {

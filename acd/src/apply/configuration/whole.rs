@@ -27,7 +27,10 @@ impl Centre {
             Object::Agent(agent) => self.put_whole_agent(level, *agent, expected),
             Object::Choice(choice) => self.put_code(level, *choice, expected),
             Object::Principal(principal) => self.put_whole_principal(level, *principal, expected),
+            Object::Script(script) => self.put_script(*script, expected),
             Object::Flow(flow) => self.put_flow(*flow, expected),
+            Object::ScoreCard(card) => self.put_score_card(*card, expected),
+            Object::QualityPolicy(policy) => self.put_quality_policy(*policy, expected),
             Object::Settings(settings) => self.put_whole_settings(level, *settings, expected),
         }
     }

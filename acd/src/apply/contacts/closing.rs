@@ -114,6 +114,7 @@ impl Centre {
             targets: Vec::new(),
             about: Attributes::default(),
             conversation,
+            script: None,
         });
         let input = contact.details.map(|details| self.add_details(&mut record, *details));
         if self.supports_level(level::INTERVAL_STATISTICS) {
@@ -160,6 +161,7 @@ impl Centre {
             origin,
             about,
             erased,
+            script,
         } = details;
         record.wrap_up.0 = record.wrap_up.0.saturating_add(self.total_wrap_up(&earlier).0);
         // The last agent's disposition wins.
@@ -168,7 +170,7 @@ impl Centre {
         let mut input = earlier.iter().rev();
         record.resolved = resolved.or_else(|| input.find_map(|e| e.resolved));
         (record.recording, record.consult_of) = (recording, consult_of);
-        (record.origin, record.about) = (origin, about);
+        (record.origin, record.about, record.script) = (origin, about, script);
         let others = disposition_amendments(earlier, record.disposition.as_ref(), record.resolved);
         if let Some(customer) = erased {
             self.anonymise_record(record, customer);

@@ -72,6 +72,7 @@ impl Centre {
         record.attributes = Attributes::default();
         record.about = Attributes::default();
         record.notes = None;
+        record.script = None;
         let recordings = record.recording.take().into_iter().collect();
         let contacts = Vec::from([record.contact.clone()]);
         if let Some(index) = self.erasures.of(customer) {

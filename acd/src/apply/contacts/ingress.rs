@@ -59,7 +59,10 @@ impl Centre {
                 self.set_recording(principal, &contact, reference)
             }
             ContactCommand::RecordCsat { contact, score } => {
-                self.record_csat(principal, contact, score)
+                self.record_survey(principal, &contact, Some(score), None)
+            }
+            ContactCommand::RecordSurvey { contact, csat, nps } => {
+                self.record_survey(principal, &contact, csat, nps)
             }
             ContactCommand::Attach { ingress, node } => self.attach(principal, ingress, node),
             ContactCommand::Detach { ingress, node } => self.detach(principal, ingress, node),
@@ -217,17 +220,28 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Records a customer satisfaction (CSAT) score from 0 to 100. A score can arrive long after
-    /// its contact has closed, so it is stored only in the records ([`crate::record::of_entry`]),
-    /// not in the replicated state.
-    fn record_csat(&mut self, principal: &PrincipalId, contact: ContactId, score: u8) -> Outcome {
-        if score > 100 {
-            let value = u64::from(score);
+    /// Records a CSAT score from 0 to 100 and an NPS answer from 0 to 10. Answers can arrive long
+    /// after their contact has closed, so they are stored only in the records
+    /// ([`crate::record::of_entry`]), not in the replicated state.
+    fn record_survey(
+        &mut self,
+        principal: &PrincipalId,
+        contact: &ContactId,
+        csat: Option<u8>,
+        nps: Option<u8>,
+    ) -> Outcome {
+        if let Some(value @ 101..) = csat.map(u64::from) {
             return Err(Rejection::OutOfRange { what: "CSAT score", value, min: 0, max: 100 });
         }
-        self.find_own_contact(principal, &contact)?;
-        let what = ContactEvent::CsatReceived { score };
-        self.events.push(Event::Contact { contact, what });
+        if let Some(value @ 11..) = nps.map(u64::from) {
+            return Err(Rejection::OutOfRange { what: "NPS answer", value, min: 0, max: 10 });
+        }
+        self.find_own_contact(principal, contact)?;
+        let csat = csat.map(|score| ContactEvent::CsatReceived { score });
+        let nps = nps.map(|score| ContactEvent::NpsReceived { score });
+        for what in csat.into_iter().chain(nps) {
+            self.events.push(Event::Contact { contact: contact.clone(), what });
+        }
         Ok(Reply::Done)
     }
 

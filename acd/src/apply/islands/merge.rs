@@ -111,6 +111,9 @@ impl Centre {
                 Record::Audit(entry) => self.merge_audit_entry(&progress.island, entry),
                 Record::Tally(stats) => Arc::make_mut(&mut self.stats).add_from_island(&stats),
                 Record::Message(_) => return Err(malformed("an island has no messages".into())),
+                Record::Review(_) | Record::ReviewComments(_) => {
+                    return Err(malformed("an island has no reviews".into()));
+                }
             },
             Item::ClosedContact(closed) => {
                 self.remember_closed(Stored::from_stored(closed, "IslandItem.closed_contact")?);
@@ -230,6 +233,9 @@ impl Centre {
         let merged = Merged::ClosedContact { record: &record, copy: local.as_ref() };
         dispatch::on_island_merge(self, island, merged);
         let input = local.as_ref().and_then(|local| self.remote_agent_input(local));
+        if erased.is_none() {
+            self.merge_script_progress(local.as_ref(), &mut record.script);
+        }
         let input = input.map(|input| without_recorded(input, &record));
         let recorded = record.notes.clone().unwrap_or_default();
         let added = integration_notes(local.as_ref()).and_then(|it| it.beyond(&recorded).written());
@@ -318,6 +324,9 @@ impl Centre {
         let resumed = contact.stage.engagement().filter(was_released);
         if let Some(input) = local.as_ref().and_then(|local| self.remote_agent_input(local)) {
             add_remote_input(&mut contact, input);
+        }
+        if local.as_ref().is_some_and(|local| local.script_progress().is_some()) {
+            self.merge_script_progress(local.as_ref(), &mut contact.details_mut().script);
         }
         if let Some(notes) = integration_notes(local.as_ref()) {
             // If the notes of both sides do not fit together, those of the island's agent win.

@@ -14,6 +14,7 @@ use crate::command::{
     MonitorMode, TransferTarget, WorkCommand,
 };
 use crate::config::{Priority, Requirements};
+use crate::features::scripts::{ScriptId, ScriptText};
 use crate::ids::{ContactId, NodeId, OfferToken};
 use crate::text::{Attributes, DtmfDigits, Notes};
 
@@ -89,6 +90,7 @@ pub(super) fn contacts() -> Vec<ContactCommand> {
             resolved: Some(false),
         },
         C::Discard { contact: self::contact() },
+        C::RecordSurvey { contact: self::contact(), csat: Some(100), nps: Some(10) },
         C::OnTheLine { contact: self::contact(), number: number(), stays: true },
     ]
 }
@@ -136,6 +138,13 @@ pub(super) fn work() -> Vec<WorkCommand> {
         call_back(None),
         call_back(Some(number())),
         W::EndConsult { contact: contact.clone(), token, consult: consult.clone() },
+        W::AnswerScript {
+            contact: contact.clone(),
+            token,
+            script: ScriptId::new("late").unwrap(),
+            revision: crate::ids::Revision(3),
+            answers: ["", "yes"].map(|value| ScriptText::new(value).unwrap()).into(),
+        },
         W::ReportQuality {
             contact: contact.clone(),
             token,

@@ -57,6 +57,7 @@ pub(crate) fn contact_records() -> Vec<ContactRecord> {
         targets: vec![],
         about: Attributes::default(),
         conversation: None,
+        script: None,
     };
     let target =
         |ms| ServiceTarget { percent: 80, within: Millis(ms), short_abandon: Millis::ZERO };

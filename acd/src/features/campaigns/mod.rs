@@ -131,6 +131,11 @@ impl Centre {
         self.features.campaigns.by_id.get(id)
     }
 
+    /// Returns the campaign that placed the call `contact`, if any.
+    pub(crate) fn campaign_of_call(&self, contact: &ContactId) -> Option<&CampaignId> {
+        self.features.campaigns.calls.get(contact).map(|call| &call.campaign)
+    }
+
     /// Returns the list assets that were replaced or deleted last. They are customer data, so nodes
     /// delete them sooner than other unreferenced assets.
     pub fn discarded_lists(&self) -> impl Iterator<Item = Asset> {

@@ -376,4 +376,13 @@ pub enum ContactEvent {
     AttributesChanged,
     /// An integration added notes or set the disposition. The contact may already be closed.
     Annotated,
+    /// The customer answered the Net Promoter Score (NPS) question about the contact, which may
+    /// have closed long ago.
+    NpsReceived {
+        /// How likely the customer is to recommend the company, from 0 to 10.
+        score: u8,
+    },
+    /// A review of the contact was scored or disputed, or a dispute was decided. The contact has
+    /// usually closed long before.
+    Reviewed(Box<proto::stored::v1::ReviewNotice>),
 }

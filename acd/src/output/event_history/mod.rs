@@ -175,7 +175,8 @@ impl HistoryEvent {
             E::RecordingSet { .. } | E::CsatReceived { .. } | E::Ring { .. } => return None,
             E::Overheard { .. } | E::RecordingPlayed { .. } | E::NotesSet { .. } => return None,
             E::RecordingAsked { .. } | E::ListenerCalled { .. } => return None,
-            E::UnverifiedCaller | E::RingAgain { .. } => return None,
+            E::Reviewed(_) => return None,
+            E::UnverifiedCaller | E::RingAgain { .. } | E::NpsReceived { .. } => return None,
         })
     }
 

@@ -87,7 +87,7 @@ pub struct ReportSpec {
 
 impl ReportSpec {
     /// Returns the report interval that contains `time`.
-    fn interval(&self, time: LogTime) -> Range<LogTime> {
+    pub fn interval(&self, time: LogTime) -> Range<LogTime> {
         for starts in [&self.weeks, &self.parts] {
             let next = starts.partition_point(|start| *start <= time);
             if next > 0 && next < starts.len() {
@@ -318,7 +318,11 @@ impl Report {
             }
             Record::Agent(state) => self.add_state(state),
             Record::Tally(stats) => self.add_tally(stats),
-            Record::Contact(_) | Record::Audit(_) | Record::Message(_) => {}
+            Record::Contact(_)
+            | Record::Audit(_)
+            | Record::Message(_)
+            | Record::Review(_)
+            | Record::ReviewComments(_) => {}
         }
     }
 

@@ -1,8 +1,10 @@
 //! Rarely used fields of a contact.
 
+use alloc::boxed::Box;
 use alloc::vec::Vec;
 
 use crate::collections::digest::Digest;
+use crate::features::scripts::ScriptProgress;
 use crate::ids::{ContactId, OfferToken};
 use crate::limits;
 use crate::rejection::Rejection;
@@ -55,6 +57,8 @@ pub struct Details {
     /// The keyed hash of the customer's id, if the customer's data was erased while the contact was
     /// live. The contact's record must then be anonymised.
     pub erased: Option<u128>,
+    /// The answers to the agent script. After a transfer, the next agent continues them.
+    pub script: Option<Box<ScriptProgress>>,
 }
 
 impl Details {
@@ -135,6 +139,7 @@ impl Details {
             origin,
             about,
             erased,
+            script,
         } = self;
         for label in [disposition, recording] {
             out.option(label.as_ref(), |out, l| {
@@ -196,6 +201,9 @@ impl Details {
         }
         if let Some(customer) = erased {
             out.u128(*customer);
+        }
+        if let Some(progress) = script {
+            progress.digest(out);
         }
     }
 }

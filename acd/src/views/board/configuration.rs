@@ -134,7 +134,11 @@ impl Configuration {
                     Configured::Principal(Principal { id, roles, site, revision, scope, options })
                 }
                 Object::Settings(settings) => Configured::Settings(settings.config),
-                Object::Choice(_) | Object::Flow(_) => return None,
+                Object::Choice(_)
+                | Object::Flow(_)
+                | Object::ScoreCard(_)
+                | Object::QualityPolicy(_)
+                | Object::Script(_) => return None,
             };
             Some((object, revision))
         })

@@ -22,6 +22,7 @@ use acd::time::{LogTime, Millis};
 use crate::features::campaigns;
 use crate::features::conversations;
 use crate::features::prompts::{asset, put, record, welcome};
+use crate::features::quality;
 use crate::scene::*;
 
 const USER_ROLES: [Role; 4] = [Viewer, Supervisor, Operator, Admin];
@@ -56,6 +57,7 @@ use acd::features::conversations::ConversationCommand as Cv;
 use acd::features::do_not_call::DoNotCallCommand as Dn;
 use acd::features::incidents::IncidentCommand as X;
 use acd::features::prompts::{PromptCallStatus, PromptCommand as P};
+use acd::features::quality::QualityCommand as Q;
 use acd::features::workforce::WorkforceCommand as Wf;
 
 const TOKEN: OfferToken = OfferToken(1);
@@ -115,6 +117,28 @@ table! {
         text: AnnouncementText::new("Hello").ok(), duration: Millis::hours(1),
     } => [Supervisor];
     C::Announcement(N::Withdraw { .. }) => N::Withdraw { id: announcement() } => [Supervisor];
+    // Quality management.
+    C::Quality(Q::PutCard { .. }) => quality::put_card(|_| {}) => [Supervisor, Admin];
+    C::Quality(Q::DeleteCard { .. }) => quality::delete_card() => [Supervisor, Admin];
+    C::Quality(Q::PutPolicy { .. }) => quality::put_policy(|_| {}) => [Supervisor, Admin];
+    C::Quality(Q::DeletePolicy { .. }) =>
+        Q::DeletePolicy { queue: queue("billing") } => [Supervisor, Admin];
+    C::Quality(Q::Open { .. }) => quality::pick("c1", false) => [Supervisor];
+    C::Quality(Q::Score { .. }) => quality::score(1, &[]) => [Supervisor];
+    C::Quality(Q::Dispute { .. }) => quality::dispute(1, "solved") => [Agent];
+    C::Quality(Q::Resolve { .. }) => quality::resolve(1, "solved", None) => [Supervisor];
+    C::Quality(Q::Close { .. }) => Q::Close { review: 1 } => [Supervisor];
+    C::Quality(Q::Sample { .. }) => Q::Sample {
+        queue: queue("billing"), from: LogTime(0), to: LogTime(1), targets: vec![], is_last: true,
+    } => [Node];
+    C::Quality(Q::Flag { .. }) => quality::flag("c1") => [Node];
+    // Scripts.
+    C::Config(G::DeleteScript { .. }) =>
+        G::DeleteScript { script: crate::features::scripts::id(), expected: None } => [Supervisor];
+    C::Work(W::AnswerScript { .. }) => W::AnswerScript {
+        contact: c1(), token: TOKEN, script: crate::features::scripts::id(),
+        revision: Default::default(), answers: vec![],
+    } => [Agent, Gateway];
     // Prompts.
     C::Prompt(P::Put { .. }) => put("welcome", None, 1) => [Supervisor, Admin];
     C::Prompt(P::Delete { .. }) => P::Delete { prompt: welcome() } => [Supervisor, Admin];
@@ -251,6 +275,8 @@ table! {
         contact: c1(), notes: notes("refund"), disposition: None, resolved: None,
     } => [Ingress, Gateway];
     C::Contact(K::Discard { .. }) => K::Discard { contact: c1() } => [Ingress, Gateway];
+    C::Contact(K::RecordSurvey { .. }) =>
+        K::RecordSurvey { contact: c1(), csat: None, nps: Some(9) } => [Ingress, Gateway];
     C::Contact(K::OnTheLine { .. }) => K::OnTheLine {
         contact: c1(), number: PhoneNumber::new("+380441234567").unwrap(), stays: true,
     } => [Ingress, Gateway];

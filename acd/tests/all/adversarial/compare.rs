@@ -234,6 +234,7 @@ fn contacts(centre: &Centre, is: &Contact, should: &entities::Contact) -> CheckR
         origin: should.origin.clone(),
         about: should.about.clone(),
         erased: should.erased,
+        script: None,
     };
     check_eq("details", details, expected)?;
     check_eq("passages", is.way.chunk_summary().cloned(), should.chunk_summary())?;

@@ -150,6 +150,23 @@ fn csat_is_accepted_long_after_close() {
 }
 
 #[test]
+fn survey_is_recorded_only_if_every_answer_is_valid() {
+    let mut s = one_agent();
+    s.call("c1", "billing", "kyiv");
+    s.connect("c1");
+    s.complete("c1");
+    let survey = |csat, nps| ContactCommand::RecordSurvey { contact: contact("c1"), csat, nps };
+    assert!(s.try_as("edge-kyiv", survey(Some(50), Some(11))).is_err());
+    assert!(s.try_as("edge-kyiv", survey(Some(101), Some(10))).is_err());
+    s.apply_ok("edge-kyiv", survey(Some(75), Some(0)));
+    let amendments = s.records.iter().filter_map(|record| match record {
+        Record::Amendment(amendment) => Some(&amendment.what),
+        _ => None,
+    });
+    assert_eq!(amendments.collect::<Vec<_>>(), [&Amended::Csat(75), &Amended::Nps(0)]);
+}
+
+#[test]
 fn recording_reference_is_accepted_long_after_close() {
     let mut s = one_agent();
     s.call("c1", "billing", "kyiv");

@@ -10,6 +10,8 @@ mod elevations_and_alarms;
 mod incidents;
 pub mod ivr;
 pub mod prompts;
+pub mod quality;
+pub mod scripts;
 pub mod voicemail;
 mod webhooks;
 mod workforce;

@@ -94,6 +94,7 @@ impl Model {
             targets: Vec::new(),
             about: contact.about,
             conversation: None,
+            script: None,
         };
         if let Some(who) = contact.erased {
             self.anonymise(&mut record, who);

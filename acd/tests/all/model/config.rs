@@ -208,6 +208,7 @@ impl Model {
                 self.timetables.extend(rules.map(|rules| (of, (rules, true))));
                 Ok(Reply::Done)
             }
+            C::DeleteScript { .. } => unreachable!("the model has no scripts"),
             C::DeleteFlow { .. } => unreachable!("the model has no IVR"),
             C::PutChoice { config, expected } => self.put_code(config, expected),
             C::DeleteChoice { list, choice, expected } => self.delete_code(list, choice, expected),
@@ -302,6 +303,10 @@ impl Model {
     fn put_object(&mut self, Put { rules: _, object, expected }: Put) -> Outcome {
         use ConfigCommand as C;
         match object {
+            Object::Script(_) => unreachable!("the model has no scripts"),
+            Object::ScoreCard(_) | Object::QualityPolicy(_) => {
+                unreachable!("the model has no reviews")
+            }
             Object::Flow(_) => unreachable!("the model has no IVR"),
             Object::Queue(queue) => {
                 let WholeQueue { config, callbacks, recording, card: screen_pop, options, .. } =

@@ -109,7 +109,9 @@ impl Model {
                 self.update(who, &contact, priority, queue)
             }
             ContactCommand::Discard { contact } => self.discard(who, &contact),
-            ContactCommand::Annotate { .. } => unreachable!("annotations do not affect routing"),
+            ContactCommand::Annotate { .. } | ContactCommand::RecordSurvey { .. } => {
+                unreachable!("annotations and surveys do not affect routing")
+            }
             ContactCommand::PickUp { .. } | ContactCommand::SetQueueOpen { .. } => {
                 unreachable!("the generator sends no phone features")
             }

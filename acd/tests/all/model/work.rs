@@ -65,6 +65,7 @@ impl Model {
             WorkCommand::Record { on, .. } => self.request_recording(id, on),
             WorkCommand::Conference { consult, .. } => self.start_conference(id, consult),
             WorkCommand::EndConsult { consult, .. } => self.end_consult(id, &consult),
+            WorkCommand::AnswerScript { .. } => unreachable!("the model has no scripts"),
             WorkCommand::ReportQuality { .. } => unreachable!("the model has no softphones"),
             WorkCommand::SendDtmf { digits, id: request, .. } => {
                 self.request_dtmf(id, digits, request)

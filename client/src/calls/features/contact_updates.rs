@@ -1,7 +1,7 @@
 //! Changes that integrations make to contacts.
 
 use proto::api::v1::contact_updates_client::ContactUpdatesClient;
-use proto::stored::v1::contact_command::{Annotate, Discard, Update};
+use proto::stored::v1::contact_command::{Annotate, Discard, RecordSurvey, Update};
 
 use super::level_5::explain_missing_service;
 use crate::secrets::bearer::{Bearer, on_behalf_of};
@@ -30,6 +30,20 @@ impl Client {
         self.command(|channel| async move {
             let request = on_behalf_of(owner, command.clone());
             explain_missing_service(ContactUpdatesClient::new(channel).annotate(request).await)
+        })
+        .await
+    }
+
+    /// Records a customer's survey answers about a live or closed contact, on behalf of `owner` if
+    /// given. Questions that the customer has already answered are ignored.
+    pub async fn record_survey(
+        &self,
+        owner: Option<&Bearer>,
+        command: &RecordSurvey,
+    ) -> Result<Committed, ClientError> {
+        self.command(|channel| async move {
+            let request = on_behalf_of(owner, command.clone());
+            explain_missing_service(ContactUpdatesClient::new(channel).record_survey(request).await)
         })
         .await
     }

@@ -16,6 +16,9 @@ mod ivr;
 mod level_5;
 pub(crate) mod messages;
 mod prompts;
+mod quality;
+mod recordings;
+mod scripts;
 mod voicemail;
 mod workforce;
 
@@ -55,5 +58,6 @@ features!(
     inboxes(Conversation),
     incidents(Incident),
     prompts(Prompt),
+    quality(Quality),
     workforce(Workforce)
 );

@@ -16,9 +16,14 @@ pub enum ObjectKind {
     Calendar,
     Queue,
     Flow,
+    Script,
     Agent,
     Break,
     Disposition,
+    #[serde(rename = "score_card")]
+    ScoreCard,
+    #[serde(rename = "quality_policy")]
+    QualityPolicy,
     Principal,
 }
 
@@ -32,9 +37,12 @@ impl ObjectKind {
             Self::Calendar => "calendar",
             Self::Queue => "queue",
             Self::Flow => "flow",
+            Self::Script => "script",
             Self::Agent => "agent",
             Self::Break => "break",
             Self::Disposition => "disposition",
+            Self::ScoreCard => "score_card",
+            Self::QualityPolicy => "quality_policy",
             Self::Principal => "principal",
         }
     }
@@ -48,9 +56,12 @@ impl ObjectKind {
             Self::Calendar => tr!("config-kind-calendars"),
             Self::Queue => tr!("config-kind-queues"),
             Self::Flow => tr!("config-kind-flows"),
+            Self::Script => tr!("config-kind-scripts"),
             Self::Agent => tr!("config-kind-agents"),
             Self::Break => tr!("config-kind-breaks"),
             Self::Disposition => tr!("config-kind-dispositions"),
+            Self::ScoreCard => tr!("config-kind-score-cards"),
+            Self::QualityPolicy => tr!("config-kind-quality-policies"),
             Self::Principal => tr!("config-kind-principals"),
         }
     }
@@ -73,6 +84,7 @@ impl Object {
             O::Calendar(calendar) => (ObjectKind::Calendar, calendar.config.id.as_str()),
             O::Queue(queue) => (ObjectKind::Queue, queue.config.id.as_str()),
             O::Flow(flow) => (ObjectKind::Flow, flow.id.as_str()),
+            O::Script(script) => (ObjectKind::Script, script.id.as_str()),
             O::Agent(agent) => (ObjectKind::Agent, agent.config.id.as_str()),
             O::Choice(choice) => {
                 let kind = match choice.config.list {
@@ -81,6 +93,8 @@ impl Object {
                 };
                 (kind, choice.config.id.as_str())
             }
+            O::ScoreCard(card) => (ObjectKind::ScoreCard, card.id.as_str()),
+            O::QualityPolicy(policy) => (ObjectKind::QualityPolicy, policy.queue.as_str()),
             O::Principal(principal) => (ObjectKind::Principal, principal.id.as_str()),
             O::Settings(_) => (ObjectKind::Settings, "settings"),
         };
@@ -98,9 +112,12 @@ impl fmt::Display for Object {
             ObjectKind::Calendar => tr!("apply-object-calendar", id),
             ObjectKind::Queue => tr!("apply-object-queue", id),
             ObjectKind::Flow => tr!("apply-object-flow", id),
+            ObjectKind::Script => tr!("apply-object-script", id),
             ObjectKind::Agent => tr!("apply-object-agent", id),
             ObjectKind::Break => tr!("apply-object-break", id),
             ObjectKind::Disposition => tr!("apply-object-disposition", id),
+            ObjectKind::ScoreCard => tr!("apply-object-score-card", id),
+            ObjectKind::QualityPolicy => tr!("apply-object-quality-policy", id),
             ObjectKind::Principal => tr!("apply-object-principal", id),
         })
     }

@@ -4,8 +4,8 @@
 //! sites, skills, calendars
 //!   → new queues, without references to other new ones
 //!     → queues in their final form, those that do not overflow into another first
-//!       → flows, agents, breaks and dispositions, principals, settings
-//!         → deletions: flows, agents, breaks and dispositions, principals, queues,
+//!       → flows, agents, breaks and dispositions, principals, settings → score cards → policies
+//!         → deletions: policies, cards, flows, agents, breaks and dispositions, principals, queues,
 //!           calendars and skills, sites
 //!           → the principal who applies the plan, whose roles may be needed until then
 //! ```
@@ -78,6 +78,7 @@ pub(super) fn plan_waves(
     waves.extend(queue_waves(of(&[ObjectKind::Queue], false), changes, running)?);
     let rest = [
         ObjectKind::Flow,
+        ObjectKind::Script,
         ObjectKind::Agent,
         ObjectKind::Break,
         ObjectKind::Disposition,
@@ -85,8 +86,18 @@ pub(super) fn plan_waves(
         ObjectKind::Settings,
     ];
     waves.push(of(&rest, false));
+    waves.push(of(&[ObjectKind::ScoreCard], false));
+    waves.push(of(&[ObjectKind::QualityPolicy], false));
+    waves.push(of(&[ObjectKind::QualityPolicy], true));
+    waves.push(of(&[ObjectKind::ScoreCard], true));
     waves.push(of(
-        &[ObjectKind::Flow, ObjectKind::Agent, ObjectKind::Break, ObjectKind::Disposition],
+        &[
+            ObjectKind::Flow,
+            ObjectKind::Script,
+            ObjectKind::Agent,
+            ObjectKind::Break,
+            ObjectKind::Disposition,
+        ],
         true,
     ));
     waves.push(of(&[ObjectKind::Principal], true));

@@ -37,6 +37,7 @@ impl From<EditableKind> for ObjectKind {
             EditableKind::Break => Self::Break,
             EditableKind::Disposition => Self::Disposition,
             EditableKind::Principal => Self::Principal,
+            EditableKind::Script => Self::Script,
             EditableKind::Flow => Self::Flow,
         }
     }
@@ -125,6 +126,7 @@ pub(super) fn without_kinds(file: &CentreFile, kinds: &BTreeSet<ObjectKind>) -> 
             EditableKind::Break => file.breaks.clear(),
             EditableKind::Disposition => file.dispositions.clear(),
             EditableKind::Principal => file.principals.clear(),
+            EditableKind::Script => file.scripts.clear(),
             EditableKind::Flow => file.flows.clear(),
         }
     }

@@ -39,7 +39,7 @@ pub enum PlanError {
 impl Plan {
     /// Plans the changes that `caller` must send. With `prune`, objects that are not in the file
     /// are removed. The kinds that the web app owns are left alone, and the file may refer to their
-    /// running objects.
+    /// running objects. So are score cards and quality policies, if the file has none of the kind.
     ///
     /// # Errors
     ///
@@ -52,7 +52,12 @@ impl Plan {
     ) -> Result<Self, PlanError> {
         let web_owned = running.web_owned();
         let file = &without_kinds(file, &web_owned);
-        let external = running.objects.keys().filter(|object| web_owned.contains(&object.kind));
+        let is_unmanaged = |object: &Object| match object.kind {
+            ObjectKind::ScoreCard => file.score_cards.is_empty(),
+            ObjectKind::QualityPolicy => file.quality_policies.is_empty(),
+            kind => web_owned.contains(&kind),
+        };
+        let external = running.objects.keys().filter(|object| is_unmanaged(object));
         let external: Vec<_> = external.cloned().collect();
         let wanted =
             crate::plan::objects(file, running.now, &external, &deleted_in_scopes(running))
@@ -69,7 +74,8 @@ impl Plan {
             && !is_named
             && !web_owned.contains(&own.kind)
             && running.objects.contains_key(&own);
-        let changes = differences(wanted, running, prune, caller);
+        let mut changes = differences(wanted, running, prune, caller);
+        changes.retain(|change| !is_unmanaged(&change.object));
         let plan = Self::of_changes(changes, running, caller).map_err(PlanError::Cycle)?;
         Ok(Self { kept: keeps_own.then_some(own).into_iter().collect(), ..plan })
     }

@@ -72,9 +72,12 @@ impl fmt::Display for Removal {
             ObjectKind::Calendar => tr!("apply-removed-calendars", gone, all),
             ObjectKind::Queue => tr!("apply-removed-queues", gone, all),
             ObjectKind::Flow => tr!("apply-removed-flows", gone, all),
+            ObjectKind::Script => tr!("apply-removed-scripts", gone, all),
             ObjectKind::Agent => tr!("apply-removed-agents", gone, all),
             ObjectKind::Break => tr!("apply-removed-breaks", gone, all),
             ObjectKind::Disposition => tr!("apply-removed-dispositions", gone, all),
+            ObjectKind::ScoreCard => tr!("apply-removed-score-cards", gone, all),
+            ObjectKind::QualityPolicy => tr!("apply-removed-quality-policies", gone, all),
             ObjectKind::Principal => tr!("apply-removed-principals", gone, all),
         });
         f.write_str(&parts.collect::<Vec<_>>().join(", "))

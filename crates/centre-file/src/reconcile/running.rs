@@ -1,11 +1,13 @@
 //! The configuration of a running centre.
 
 use std::collections::BTreeMap;
+use std::mem;
 use std::sync::Arc;
 
 use acd::codec::put_from_stored;
 use acd::config::Object as Whole;
 use acd::features::ivr::FlowEntry;
+use acd::features::scripts::ScriptRevision;
 use acd::ids::Revision;
 use acd::time::LogTime;
 use acd::{level, limits};
@@ -151,6 +153,27 @@ impl RunningConfig {
                 let FlowEntry { flow, revision, .. } = FlowEntry::try_from(stored)
                     .map_err(|_| ReadError::Malformed(tr!("response-unknown-object")))?;
                 let whole = Whole::from(Arc::unwrap_or_clone(flow));
+                objects.insert(Object::of(&whole), VersionedObject { revision, whole });
+            }
+        }
+        if feature_level >= level::SCRIPTS {
+            let request = api::ListScriptsRequest { linearizable: true };
+            for stored in cluster.query(request).await?.scripts {
+                let ScriptRevision { script, revision, .. } = ScriptRevision::try_from(stored)
+                    .map_err(|_| ReadError::Malformed(tr!("response-unknown-object")))?;
+                let whole = Whole::from(Arc::unwrap_or_clone(script));
+                objects.insert(Object::of(&whole), VersionedObject { revision, whole });
+            }
+        }
+        if feature_level >= level::QUALITY {
+            let config = cluster.query(api::GetQualityConfigRequest { linearizable: true }).await?;
+            // An object's revision must not take part in its comparison with a file.
+            let cards =
+                config.cards.into_iter().map(|mut it| (mem::take(&mut it.revision), it.into()));
+            let policies =
+                config.policies.into_iter().map(|mut it| (mem::take(&mut it.revision), it.into()));
+            for (revision, whole) in cards.chain(policies) {
+                let revision = Revision(revision);
                 objects.insert(Object::of(&whole), VersionedObject { revision, whole });
             }
         }

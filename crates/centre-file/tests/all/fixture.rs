@@ -3,7 +3,8 @@
 use acd::Centre;
 use acd::command::{ClusterCommand, Command, Submission};
 use acd::config::EditableKind;
-use acd::ids::{PrincipalId, SiteId};
+use acd::features::quality::{QualityPolicy, ScoreCard};
+use acd::ids::{PrincipalId, Revision, SiteId};
 use acd::level;
 use acd::rejection::Rejection;
 use acd::text::Label;
@@ -65,7 +66,10 @@ impl Fixture {
 
     pub fn running(&self) -> RunningConfig {
         let flows = self.centre.flows().map(|entry| ((*entry.flow).clone().into(), entry.revision));
-        let objects = self.centre.configuration().wholes().chain(flows);
+        let scripts = self.centre.scripts().map(|it| ((*it.script).clone().into(), it.revision));
+        let cards = self.centre.score_cards().map(|it| (ScoreCard { revision: 0, ..it.clone() }.into(), Revision(it.revision)));
+        let policies = self.centre.quality_policies().map(|it| (QualityPolicy { revision: 0, ..it.clone() }.into(), Revision(it.revision)));
+        let objects = self.centre.configuration().wholes().chain(flows).chain(cards).chain(policies).chain(scripts);
         let objects = objects
             .map(|(whole, revision)| (Object::of(&whole), VersionedObject { revision, whole }));
         RunningConfig {

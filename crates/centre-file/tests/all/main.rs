@@ -7,3 +7,5 @@ mod flows;
 mod opening_hours;
 mod people;
 mod pooling;
+mod quality;
+mod scripts;

@@ -12,6 +12,7 @@ use acd::features::campaigns::CampaignCommand;
 use acd::features::conversations::ConversationCommand;
 use acd::features::do_not_call::DoNotCallCommand;
 use acd::features::incidents::IncidentCommand;
+use acd::features::quality::QualityCommand as Q;
 use acd::features::prompts::{PromptAudio, PromptCommand};
 use acd::features::workforce::WorkforceCommand;
 use acd::site::NodeRole;
@@ -249,6 +250,10 @@ fn describe_target(command: &Command) -> String {
         Command::Incident(IncidentCommand::Note { incident, .. }) => incident.to_string(),
         Command::Incident(IncidentCommand::Record { incident, .. }) => incident.id.to_string(),
         Command::Prompt(command) => describe_prompt_command(command),
+        Command::Quality(Q::Score { review, .. } | Q::Close { review }) => review.to_string(),
+        Command::Quality(Q::Dispute { review, item, .. } | Q::Resolve { review, item, .. }) => {
+            format!("{review}: {item}")
+        }
         Command::Workforce(command) => describe_workforce_command(command),
         Command::Duty(D::Elevate { duration: ms }) => {
             tr!("duration-for", duration = duration(ms.0))

@@ -32,6 +32,7 @@ mod queue;
 pub mod rebalance;
 mod recording;
 pub(crate) mod report;
+mod review;
 pub mod schedule;
 mod site;
 mod snapshot;
@@ -65,6 +66,7 @@ use self::queue::QueueVerb;
 use self::rebalance::RebalanceArgs;
 use self::recording::RecordingVerb;
 use self::report::ReportVerb;
+use self::review::ReviewVerb;
 use self::schedule::ScheduleVerb;
 use self::site::SiteVerb;
 use self::webhook::WebhookVerb;
@@ -150,6 +152,9 @@ nouns! {
     /// Access call recordings.
     #[command(subcommand)]
     Recording(RecordingVerb),
+    /// List, show and export quality reviews.
+    #[command(subcommand)]
+    Review(ReviewVerb),
     /// Manage the audio that callers hear, and the emergency message.
     #[command(subcommand)]
     Prompt(PromptVerb),

@@ -1,7 +1,9 @@
 //! Parsers for argument values.
 
+use std::borrow::Borrow;
+
 use acd::config::PhoneName;
-use acd::ids::{AgentId, CampaignId, ContactId, QueueId, SiteId, SkillId};
+use acd::ids::{AgentId, CampaignId, ContactId, QueueId, SiteId, SkillId, TeamId};
 use acd::site::NodeRole;
 use acd::text::{Address, Label};
 use acd::time::Millis;
@@ -66,13 +68,13 @@ pub(crate) fn parse_ttl(text: &str) -> Result<Millis, String> {
 }
 
 /// Parses an enum value from its printed label.
-fn parse_enum<T: Copy + TryFrom<i32>>(
+pub(crate) fn parse_enum<T: Copy + TryFrom<i32>, L: Borrow<str>>(
     text: &str,
-    label_of: impl Fn(T) -> &'static str,
+    label_of: impl Fn(T) -> L,
 ) -> Result<T, String> {
     let mut labels = Vec::new();
     for one in all() {
-        if label_of(one) == text {
+        if label_of(one).borrow() == text {
             return Ok(one);
         }
         labels.push(label_of(one));
@@ -106,6 +108,10 @@ pub(crate) fn parse_queue(text: &str) -> Result<QueueId, String> {
 
 pub(crate) fn parse_campaign(text: &str) -> Result<CampaignId, String> {
     CampaignId::new(text).map_err(|why| format!("{}: {}", format_rejection(&why), slug_format()))
+}
+
+pub(crate) fn parse_team(text: &str) -> Result<TeamId, String> {
+    TeamId::new(text).map_err(|why| format!("{}: {}", format_rejection(&why), slug_format()))
 }
 
 pub(crate) fn parse_skill(text: &str) -> Result<SkillId, String> {

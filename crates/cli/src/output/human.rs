@@ -96,6 +96,11 @@ pub fn estimate(share: Option<f64>) -> String {
     share.map_or_else(|| "–".to_owned(), |share| format!("{:.0} %", share * 100.0))
 }
 
+/// Formats a position in a recording as minutes and seconds, such as `3:07`.
+pub(crate) fn playback_position(ms: u64) -> String {
+    format!("{}:{:02}", ms / 60_000, ms / 1_000 % 60)
+}
+
 /// Formats the local time of day, such as `14:30`.
 pub(crate) fn clock(ms: u64) -> String {
     let at = Timestamp::from_millisecond(ms.cast_signed()).unwrap_or_default();

@@ -27,7 +27,7 @@ pub(crate) use self::counters::OutgoingMetrics;
 pub use self::counters::{AgentCounts, AgentMetrics, BusyCounts, QueueMetrics};
 pub(crate) use self::freshness::incomplete_warning;
 pub use self::freshness::{Freshness, missing_field_failure};
-pub(crate) use self::human::{clock, decimal_mark, format_future, format_past};
+pub(crate) use self::human::{clock, decimal_mark, format_future, format_past, playback_position};
 pub use self::human::{decimal, duration, estimate, percent, round_for_display, time};
 pub use self::sheet::Separator;
 pub(crate) use self::sheet::{Cell, ColumnType, CsvStyle, Heading, Sheet, SheetFormat};

@@ -35,7 +35,7 @@ impl Sheet {
                 ColumnType::Count | ColumnType::Time => {
                     write::<Int64Type>(&mut column, cells, whole)?
                 }
-                ColumnType::Duration | ColumnType::Ratio => {
+                ColumnType::Duration | ColumnType::Ratio | ColumnType::Decimal => {
                     write::<DoubleType>(&mut column, cells, decimal)?
                 }
             }
@@ -51,7 +51,7 @@ fn field(heading: &Heading) -> Result<TypePtr, ParquetError> {
         ColumnType::Text => (Physical::BYTE_ARRAY, Some(LogicalType::String)),
         ColumnType::Count => (Physical::INT64, None),
         ColumnType::Time => (Physical::INT64, Some(LogicalType::timestamp(true, TimeUnit::MILLIS))),
-        ColumnType::Duration | ColumnType::Ratio => (Physical::DOUBLE, None),
+        ColumnType::Duration | ColumnType::Ratio | ColumnType::Decimal => (Physical::DOUBLE, None),
     };
     let field = Type::primitive_type_builder(&heading.name, physical)
         .with_repetition(Repetition::OPTIONAL)
@@ -84,7 +84,7 @@ fn whole(cell: &Cell) -> Option<i64> {
 fn decimal(cell: &Cell) -> Option<f64> {
     match cell {
         Cell::Duration(ms) => Some(seconds(*ms)),
-        Cell::Ratio(share) => Some(*share),
+        Cell::Ratio(number) | Cell::Decimal(number) => Some(*number),
         _ => None,
     }
 }

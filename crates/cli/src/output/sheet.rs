@@ -26,6 +26,8 @@ pub(crate) enum Cell {
     Duration(u64),
     /// A ratio from 0 to 1.
     Ratio(f64),
+    /// A number without a unit, such as a score.
+    Decimal(f64),
     /// An instant in milliseconds since the Unix epoch, exported in the sheet's time zone.
     Time(u64),
 }
@@ -44,6 +46,7 @@ pub(crate) enum ColumnType {
     Count,
     Duration,
     Ratio,
+    Decimal,
     Time,
 }
 
@@ -156,7 +159,7 @@ impl Sheet {
             Cell::Text(text) | Cell::Id(text) => escape_formulas(text),
             Cell::Count(count) => count.to_string(),
             Cell::Duration(ms) => decimal(seconds(*ms).to_string()),
-            Cell::Ratio(share) => decimal(share.to_string()),
+            Cell::Ratio(number) | Cell::Decimal(number) => decimal(number.to_string()),
             Cell::Time(ms) => {
                 let time = self.civil(*ms);
                 time.map_or_else(String::new, |time| time.strftime(TIME_FORMAT).to_string())
@@ -190,6 +193,7 @@ impl Sheet {
                     Cell::Text(text) | Cell::Id(text) => sheet.write_string(row, column, text)?,
                     Cell::Count(count) => sheet.write_number(row, column, *count as f64)?,
                     Cell::Duration(ms) => sheet.write_number(row, column, seconds(*ms))?,
+                    Cell::Decimal(number) => sheet.write_number(row, column, *number)?,
                     Cell::Ratio(part) => {
                         sheet.write_number_with_format(row, column, *part, &share)?
                     }

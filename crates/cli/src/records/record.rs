@@ -20,6 +20,7 @@ pub(crate) fn is_already_applied(amendment: &Amendment, record: &ClosedContact) 
         amendment.is_none() || amendment == recorded
     };
     amendment.csat.is_none()
+        && amendment.nps.is_none()
         && amendment.passed_out.is_none()
         && is_covered(&record.disposition, &amendment.disposition)
         && is_covered(&record.recording, &amendment.recording)
@@ -32,6 +33,9 @@ pub(crate) fn format_amendment(amendment: &Amendment) -> String {
     let mut facts = PropertyList::default();
     if let Some(score) = amendment.csat {
         facts.fact("customer rating", tr!("contact-survey-score", score));
+    }
+    if let Some(score) = amendment.nps {
+        facts.fact("NPS answer", tr!("survey-nps-score", score));
     }
     if let Some(number) = &amendment.passed_out {
         facts.fact("transferred to", number);
@@ -240,6 +244,12 @@ impl Record {
         }
         if let Some(notes) = &contact.notes {
             add_multiline_property(&mut facts, tr!("label-notes"), notes);
+        }
+        if let Some(script) = &contact.script {
+            add_translated_property(&mut facts, tr!("script-kind"), &script.id);
+            for (step, value) in &script.answers {
+                add_translated_property(&mut facts, &tr!("script-answer", step), value);
+            }
         }
         add_attribute_facts(&mut facts, &self.attributes);
         add_history_properties(&mut facts, &self.way);

@@ -21,6 +21,7 @@ use serde::Deserialize;
 use settings::{Overlay, OverlayError};
 use softphone::SoftphoneToml;
 use telephony::{AriLogin, ConnectorConfig, PhoneRoutes, RecordingsConfig, WaitingConfig};
+use transcription::{TranscriptionConfig, TranscriptionToml};
 use upstream::numbers::{NumberPlan, is_keypad_number};
 use upstream::outbound::Secret;
 use web_chat::ChatToml;
@@ -36,8 +37,8 @@ const VARIABLE_PREFIX: &str = "QUORUMCALL_GATEWAY";
 /// The maximum size in bytes of `gateway.toml`, and of each password file that it refers to.
 const FILE_BYTES_MAX: u64 = 1 << 20;
 
-/// The services of a site's gateway: any of an Asterisk connector, the HTTP API and written
-/// channels.
+/// The services of a site's gateway: any of an Asterisk connector, the HTTP API, written
+/// channels and transcription.
 #[derive(Clone)]
 pub struct ServicesConfig {
     /// The path of the identity file that authenticates the gateway to the cluster. Its principal
@@ -54,6 +55,8 @@ pub struct ServicesConfig {
     pub http: Option<HttpConfig>,
     /// The chat widget, mailboxes and bots.
     pub channels: ChannelsConfig,
+    /// The transcription service, or `None` if this gateway does not transcribe.
+    pub transcription: Option<TranscriptionConfig>,
     /// The plain-HTTP address for metrics and probes, or `None` if it is disabled.
     pub metrics: Option<SocketAddr>,
     /// The sites and queues named in `gateway.toml`. The gateway checks that they exist in the
@@ -105,6 +108,7 @@ struct GatewayToml {
     mailbox: Vec<MailboxToml>,
     #[serde(default)]
     telegram: Vec<TelegramToml>,
+    transcription: Option<TranscriptionToml>,
     #[serde(default)]
     numbers: NumberPlan,
     #[serde(default)]
@@ -194,6 +198,7 @@ struct RecordingsToml {
     copy_to: Option<PathBuf>,
     record_key: String,
     pause_key: String,
+    stereo: bool,
 }
 
 impl Default for RecordingsToml {
@@ -203,20 +208,22 @@ impl Default for RecordingsToml {
             copy_to: None,
             record_key: "*2".to_owned(),
             pause_key: "*3".to_owned(),
+            stereo: false,
         }
     }
 }
 
 impl RecordingsToml {
     fn validate(self, dir: &Path) -> Result<RecordingsConfig, String> {
-        let Self { folder: own, copy_to, record_key, pause_key } = self;
+        let Self { folder: own, copy_to, record_key, pause_key, stereo } = self;
         for (name, keys) in [("record_key", &record_key), ("pause_key", &pause_key)] {
             if keys.len() > 4 || !keys.chars().all(is_dtmf_digit) {
                 return Err(format!("`recordings.{name}` must be up to 4 DTMF keys: 0-9, * or #"));
             }
         }
         let copy_to = copy_to.map(|copies| dir.join(copies));
-        Ok(RecordingsConfig { folder: dir.join(own), copy_to, record_key, pause_key })
+        let (folder, upload_journal) = (dir.join(own), None);
+        Ok(RecordingsConfig { folder, copy_to, record_key, pause_key, stereo, upload_journal })
     }
 }
 
@@ -291,6 +298,8 @@ impl ServicesConfig {
         let (mailboxes, bots) = (take(&mut written.mailbox), take(&mut written.telegram));
         let channels = ChannelsConfig::validate(written.chat.take(), mailboxes, bots, dir);
         let channels = channels.map_err(invalid)?;
+        let transcription = written.transcription.take().map(|table| table.validate(dir));
+        let transcription = transcription.transpose().map_err(invalid)?;
         let references = written.references(&channels).map_err(invalid)?;
         let pages = written.pages.take();
         if pages.is_some() && written.http.is_none() {
@@ -328,9 +337,9 @@ impl ServicesConfig {
         });
         let (identity, source) = (dir.join(&written.identity), written.source);
         let connector = match written.asterisk.take() {
-            None if http.is_none() && channels.is_empty() => {
+            None if http.is_none() && channels.is_empty() && transcription.is_none() => {
                 let what = "at least one of [asterisk] (telephony), [http] (HTTP API), [chat], \
-                            [[mailbox]] and [[telegram]] is required";
+                            [[mailbox]], [[telegram]] and [transcription] is required";
                 return Err(invalid(what.to_owned()));
             }
             None => None,
@@ -364,7 +373,17 @@ impl ServicesConfig {
                 })
             }
         };
-        Ok(Self { identity, source, site, connector, http, channels, metrics, references })
+        Ok(Self {
+            identity,
+            source,
+            site,
+            connector,
+            http,
+            channels,
+            transcription,
+            metrics,
+            references,
+        })
     }
 }
 

@@ -1,4 +1,4 @@
-//! Changes that integrations make to contacts: updates, annotations and discards.
+//! Changes that integrations make to contacts: updates, annotations, surveys and discards.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use client::{ClientError, Committed};
 use hyper::Response;
 use prost::Message;
 use proto::stored::v1 as stored;
-use proto::stored::v1::contact_command::{Annotate, Discard, Update};
+use proto::stored::v1::contact_command::{Annotate, Discard, RecordSurvey, Update};
 use schemars::JsonSchema;
 use serde::Deserialize;
 
@@ -50,6 +50,19 @@ struct ContactAnnotation {
     resolved: Option<bool>,
 }
 
+/// A customer's answers about a live or closed contact. Questions that the customer has already
+/// answered are ignored.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct SurveyAnswers {
+    /// Customer satisfaction. Send a five-point scale as 0, 25, 50, 75 and 100.
+    #[schemars(range(max = 100))]
+    csat: Option<u32>,
+    /// How likely the customer is to recommend the company.
+    #[schemars(range(max = 10))]
+    nps: Option<u32>,
+}
+
 pub(super) fn routes() -> Vec<Route> {
     vec![
         Route::patch("/v1/contacts/{contact}", Access::Key, update_contact)
@@ -65,6 +78,11 @@ pub(super) fn routes() -> Vec<Route> {
             .calls("ContactUpdates/Annotate")
             .with_docs("annotateContact", "Add notes or a disposition to a contact", OWNER_ROLES)
             .with_body::<ContactAnnotation>()
+            .with_statuses(STATUSES),
+        Route::post("/v1/contacts/{contact}/survey", Access::Key, record_survey)
+            .calls("ContactUpdates/RecordSurvey")
+            .with_docs("recordSurvey", "Record a customer's CSAT and NPS answers", OWNER_ROLES)
+            .with_body::<SurveyAnswers>()
             .with_statuses(STATUSES),
         Route::post("/v1/contacts/{contact}/discard", Access::Key, discard_contact)
             .calls("ContactUpdates/Discard")
@@ -99,6 +117,15 @@ async fn annotate_contact(
     let ContactAnnotation { notes, disposition, resolved } = annotation;
     let command = Annotate { contact, notes: notes.unwrap_or_default(), disposition, resolved };
     respond(context.client.annotate_contact(Some(&context.key), &command).await, command.contact)
+}
+
+async fn record_survey(
+    context: RequestContext,
+    ResourceId(contact): ResourceId,
+    Json(SurveyAnswers { csat, nps }): Json<SurveyAnswers>,
+) -> Result<Response<Body>, Problem> {
+    let command = RecordSurvey { contact, csat, nps };
+    respond(context.client.record_survey(Some(&context.key), &command).await, command.contact)
 }
 
 async fn discard_contact(

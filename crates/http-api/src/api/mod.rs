@@ -13,10 +13,13 @@ mod errors;
 pub(crate) mod events;
 mod incidents;
 mod messages;
+mod open_period;
 mod outbound;
 mod planning;
 mod prompts;
+mod quality;
 mod rebalancing;
+mod recordings;
 mod reports;
 pub(crate) mod supervision;
 mod time_series;
@@ -56,7 +59,9 @@ pub(crate) fn routes() -> impl Iterator<Item = Route> {
         outbound::routes(),
         planning::routes(),
         prompts::routes(),
+        quality::routes(),
         rebalancing::routes(),
+        recordings::routes(),
         reports::routes(),
         supervision::routes(),
         time_series::routes(),

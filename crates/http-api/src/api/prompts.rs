@@ -224,7 +224,7 @@ pub(super) fn audio_response(content: Bytes, request_headers: &HeaderMap) -> Res
 
 /// Parses `bytes=FIRST-` or `bytes=FIRST-LAST`. A server may ignore any other range (RFC 9110,
 /// section 14.2).
-fn parse_range(header: &str, length: usize) -> Option<Range<usize>> {
+pub(super) fn parse_range(header: &str, length: usize) -> Option<Range<usize>> {
     let (first, last) = header.strip_prefix("bytes=")?.split_once('-')?;
     let end = if last.is_empty() { length } else { last.parse::<usize>().ok()?.saturating_add(1) };
     Some(first.parse().ok()?..end.min(length)).filter(|range| !range.is_empty())

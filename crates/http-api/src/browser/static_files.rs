@@ -80,7 +80,7 @@ impl StaticFiles {
         let others: String =
             pages.gateways().iter().skip(1).map(|other| format!(" {other}")).collect();
         let csp = format!(
-            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; media-src 'self' blob:; \
+            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; media-src 'self' blob:{others}; \
              connect-src 'self'{others}; manifest-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; \
              frame-src 'self'{others}"
         );

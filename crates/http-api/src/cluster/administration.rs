@@ -39,6 +39,8 @@ pub(crate) struct Idempotency {
     deadline_ms: Option<u64>,
     /// The command's number, if the request consists of several commands.
     part: u64,
+    /// Whether agents may send the request, although their role cannot look up outcomes.
+    admits_agents: bool,
 }
 
 impl Idempotency {
@@ -48,13 +50,19 @@ impl Idempotency {
             format!("{key}\0{} {}\0{}", head.method, head.uri, String::from_utf8_lossy(body))
         });
         let deadline_ms = key.and_then(|key| key.rsplit_once(DEADLINE_PARAMETER)?.1.parse().ok());
-        Ok(Self { fingerprint, deadline_ms, part: 0 })
+        Ok(Self { fingerprint, deadline_ms, part: 0, admits_agents: false })
     }
 
     /// Returns the key for one of several commands of the request. Their request ids share a
     /// prefix, so the audit log shows them as one action.
     pub fn part(&self, part: u64) -> Self {
-        Self { fingerprint: self.fingerprint.clone(), deadline_ms: self.deadline_ms, part }
+        Self { fingerprint: self.fingerprint.clone(), part, ..*self }
+    }
+
+    /// Lets the gateway look up a retry's outcome for an agent. The request id is derived from the
+    /// agent's secret, so the lookup can find only that agent's own request.
+    pub fn admitting_agents(self) -> Self {
+        Self { admits_agents: true, ..self }
     }
 
     /// Derives a cluster request id from the idempotency key and the client's credentials, `owner`.
@@ -158,7 +166,12 @@ impl RequestContext {
         idempotency: &Idempotency,
     ) -> Result<Option<CommittedChange>, ClientError> {
         let Some(id) = idempotency.id(&self.key) else { return Ok(None) };
-        let found = self.client.outcome_for(&self.key, id).await;
+        let found = match self.client.outcome_for(&self.key, id.clone()).await {
+            Err(ClientError::NotPermitted { .. }) if idempotency.admits_agents => {
+                self.client.outcome_of(id).await
+            }
+            found => found,
+        };
         let first = found.map_err(|error| match error {
             // The lookup failed, so the original request may or may not have been committed.
             ClientError::Unavailable { last, .. } => ClientError::Unknown { last },

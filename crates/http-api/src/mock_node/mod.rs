@@ -444,7 +444,8 @@ impl MockNode {
             }
             "Reads/GetReport" => {
                 let dispositions = Some(api::DispositionReport::default());
-                reply(&api::GetReportResponse { dispositions, ..Default::default() })
+                let surveys = Some(api::SurveyReport::default());
+                reply(&api::GetReportResponse { dispositions, surveys, ..Default::default() })
             }
             "Desktop/Session" => self.open_session(messages),
             "Watches/Watch" => {

@@ -314,7 +314,7 @@ fn status_of(code: &str) -> StatusCode {
         | "named-twice" | "reserved-name" | "invalid-config" | "unknown" | "no-site"
         | "channel-not-taken" | "incomplete-number" => StatusCode::UNPROCESSABLE_ENTITY,
         "do-not-call-stale" => StatusCode::SERVICE_UNAVAILABLE,
-        "not-permitted" | "out-of-scope" => StatusCode::FORBIDDEN,
+        "not-permitted" | "out-of-scope" | "own-review" => StatusCode::FORBIDDEN,
         _ => StatusCode::CONFLICT,
     }
 }

@@ -72,6 +72,24 @@ fn events_match_released_format() {
     let (from, to) = (text("support"), text("sales"));
     let moved = Overflowed { from: from.clone(), to: to.clone(), cause: 0 };
     let noted = DispositionSet { disposition: text("solved"), resolved: true };
+    let review = |step: stored::ReviewStep, kind| {
+        let notice = stored::ReviewNotice {
+            review: 7,
+            step: step.into(),
+            kind: stored::ReviewKind::LowCsat.into(),
+            agent: text("anna"),
+            queue: text("support"),
+            card: text("calls"),
+            score: 75,
+            critical_failure: false,
+            item: None,
+        };
+        let data = json!({
+            "review": 7, "kind": "low-csat", "agent": "anna", "queue": "support", "card": "calls",
+            "score": 75, "critical_failure": false,
+        });
+        (OfContact::Reviewed(notice), kind, data)
+    };
     let of_contacts = [
         (
             OfContact::Enqueued(enqueued),
@@ -130,7 +148,11 @@ fn events_match_released_format() {
         ),
         (OfContact::AttributesChanged(Nothing {}), "attributes-changed", json!({})),
         (OfContact::Annotated(Nothing {}), "annotated", json!({})),
+        review(stored::ReviewStep::Scored, "review-scored"),
+        review(stored::ReviewStep::Disputed, "review-disputed"),
+        review(stored::ReviewStep::Resolved, "review-resolved"),
         (OfContact::CsatReceived(80), "csat-received", json!({ "csat": 80 })),
+        (OfContact::NpsReceived(9), "nps-received", json!({ "nps": 9 })),
         (
             OfContact::Closed(closed()),
             "closed",

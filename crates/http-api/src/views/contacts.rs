@@ -1,6 +1,6 @@
 //! Views of live and closed contacts.
 
-use client::record::{Amendment, Channel, Moment, Outcome};
+use client::record::{Amendment, Channel, Moment, Outcome, ScriptResult};
 use proto::api::v1 as api;
 use proto::api::v1::watch_response::OfferedContact;
 use proto::stored::v1 as stored;
@@ -187,6 +187,9 @@ pub(crate) struct Record {
     /// Location of the recording.
     recording: Option<String>,
     attributes: Attributes,
+    /// Answers to the agent script. Omitted if no script was started.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    script: Option<ScriptResult>,
     #[serde(flatten)]
     written: Option<Written>,
 }
@@ -344,6 +347,7 @@ pub(crate) fn record_view(record: &stored::ContactRecord) -> Record {
         resolved: record.resolved,
         recording: record.recording.clone(),
         attributes: Attributes(decode_attributes(&record.attributes)),
+        script: ScriptResult::of(record),
         written: None,
     }
 }

@@ -143,6 +143,14 @@ pub(super) enum AgentAction {
         token: u64,
         notes: String,
     },
+    /// The whole path through the contact's script: one value per completed step.
+    AnswerScript {
+        contact: String,
+        token: u64,
+        script: String,
+        revision: u64,
+        answers: Vec<String>,
+    },
     Transfer {
         contact: String,
         token: u64,
@@ -272,6 +280,10 @@ impl AgentAction {
             }
             Self::Notes { contact, token, notes } => {
                 Command::SetNotes(work::SetNotes { contact, token, notes })
+            }
+            Self::AnswerScript { contact, token, script, revision, answers } => {
+                let command = work::AnswerScript { contact, token, script, revision, answers };
+                Command::AnswerScript(command)
             }
             Self::Transfer { contact, token, to } => {
                 Command::Transfer(work::Transfer { contact, token, to: to.into_stored() })

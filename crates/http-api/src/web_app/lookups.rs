@@ -4,7 +4,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use acd::features::scripts::ScriptRevision;
 use axum::extract::State;
+use centre_file::ObjectEntry;
 use hyper::Response;
 use proto::api::v1 as api;
 use proto::api::v1::card::{Past, Why};
@@ -202,7 +204,7 @@ fn screen_pop_json(pages: &WebAppConfig, screen_pop: &api::Card) -> Value {
             "not showing the queue's `card_url`: its server would receive users' session cookies"
         );
     }
-    json!({
+    let mut shown = json!({
         "queue_name": screen_pop.queue_name,
         "why": why,
         "waited_ms": screen_pop.waited_ms,
@@ -210,7 +212,25 @@ fn screen_pop_json(pages: &WebAppConfig, screen_pop: &api::Card) -> Value {
         "more": screen_pop.more,
         "incomplete": screen_pop.incomplete,
         "page": page.map(|url| json!({ "url": url, "framed": screen_pop.framed, "by_hand": screen_pop.by_hand })),
-    })
+    });
+    if let Some(script) = script_json(pages, screen_pop) {
+        shown["script"] = script;
+    }
+    shown
+}
+
+/// Returns the contact's script in its `centre.toml` form, with the answers so far. Omits links to
+/// servers that would receive the agent's session cookie.
+fn script_json(pages: &WebAppConfig, screen_pop: &api::Card) -> Option<Value> {
+    let ScriptRevision { script, revision, .. } = screen_pop.script.clone()?.try_into().ok()?;
+    let mut script = Arc::unwrap_or_clone(script);
+    for step in &mut script.steps {
+        step.links.retain(|link| !pages.is_in_cookie_scope(link.url.as_str()));
+    }
+    let answers = screen_pop.script_progress.iter().flat_map(|progress| &progress.answers);
+    let answers: BTreeMap<_, _> = answers.map(|answer| (&answer.step, &answer.value)).collect();
+    let entry = ObjectEntry::of(&script.into())?;
+    Some(json!({ "entry": entry, "revision": revision.0, "answers": answers }))
 }
 
 fn returned_json(returned: &api::Returned) -> Value {

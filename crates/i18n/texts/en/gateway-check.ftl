@@ -29,3 +29,4 @@ gateway-check-turn-forbidden = the server does not relay to the media address; a
 gateway-check-server-unreachable = the connection failed ({ $error }); check the URL, the server and the firewall
 gateway-check-server-unexpected = the response is not valid STUN; check the URL's port and transport
 gateway-check-server-rejected = the server responded with error { $code }; check its log, quotas and relay ports
+gateway-check-transcription-ok = the service accepted a test tone

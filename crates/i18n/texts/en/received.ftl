@@ -1258,3 +1258,5 @@ write-access-read-only = this console is read-only
     .released = this console only looks
 wrong-node-retiring = it is being retired
 wrong-node-witness = it is a witness
+recording-store-inaccessible = cannot access the recordings directory: { $why }
+recording-store-site-unavailable = the recordings at site { $site } are unavailable: { $why }

@@ -141,3 +141,7 @@ rejection-do-not-call-stale = the do-not-call list is being loaded; try again in
 rejection-incomplete-number = not a complete telephone number: write it with + and its country code
 rejection-lease-lost = the lease on the inbox was lost
 rejection-unread-messages = the customer has sent a new message
+rejection-own-review = you cannot review your own contact or decide a dispute of your own review
+rejection-review-state = the review does not allow this action in its current state
+rejection-review-exists = this agent's part of the contact already has an open review
+review-rejected-answer = item { $item } must be answered with one of its choices

@@ -29,3 +29,4 @@ gateway-check-turn-forbidden = сервер не ретранслирует тр
 gateway-check-server-unreachable = не удалось подключиться ({ $error }); проверьте URL, сервер и межсетевой экран
 gateway-check-server-unexpected = получен некорректный ответ STUN; проверьте порт и транспорт в URL
 gateway-check-server-rejected = сервер вернул ошибку { $code }; проверьте его журнал, квоты и порты ретрансляции
+gateway-check-transcription-ok = сервис принял тестовый сигнал

@@ -721,3 +721,5 @@ write-access-other-user = право на изменения выдано дру
 write-access-read-only = эта консоль работает только для чтения
 wrong-node-retiring = он выводится из кластера
 wrong-node-witness = он свидетель
+recording-store-inaccessible = нет доступа к каталогу записей: { $why }
+recording-store-site-unavailable = записи на площадке { $site } недоступны: { $why }

@@ -87,6 +87,11 @@ rejection-unknown = { $kind ->
     [conversation] переписка { $id } не найдена
     [campaign] кампания { $id } не найдена
     [do-not-call-list] стоп-лист { $id } не найден
+    [score-card] форма оценки { $id } не найдена
+    [score-card-item] критерий { $id } не найден
+    [quality-policy] политика качества очереди { $id } не найдена
+    [review] оценка { $id } не найдена
+    [reviewable-contact] завершённое обращение { $id } с участием оператора не найдено
     [time-zone] часовой пояс { $id } не найден
     [asset] ресурс { $id } не найден
     [incident] инцидент { $id } не найден
@@ -135,3 +140,7 @@ rejection-do-not-call-stale = стоп-лист загружается; повт
 rejection-incomplete-number = неполный номер телефона: укажите его с + и кодом страны
 rejection-lease-lost = аренда ящика потеряна
 rejection-unread-messages = клиент отправил новое сообщение
+rejection-own-review = нельзя оценивать своё обращение или рассматривать апелляцию на свою оценку
+rejection-review-state = текущее состояние оценки не допускает этого действия
+rejection-review-exists = у части обращения этого оператора уже есть открытая оценка
+review-rejected-answer = для критерия { $item } выберите один из его вариантов

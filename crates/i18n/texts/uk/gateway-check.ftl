@@ -29,3 +29,4 @@ gateway-check-turn-forbidden = сервер не ретранслює трафі
 gateway-check-server-unreachable = не вдалося підключитися ({ $error }); перевірте URL, сервер і брандмауер
 gateway-check-server-unexpected = отримано некоректну відповідь STUN; перевірте порт і транспорт в URL
 gateway-check-server-rejected = сервер повернув помилку { $code }; перевірте його журнал, квоти й порти ретрансляції
+gateway-check-transcription-ok = сервіс прийняв тестовий сигнал

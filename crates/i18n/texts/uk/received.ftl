@@ -721,3 +721,5 @@ write-access-other-user = право на зміни надано іншому �
 write-access-read-only = ця консоль працює лише для читання
 wrong-node-retiring = його виводять із кластера
 wrong-node-witness = він свідок
+recording-store-inaccessible = немає доступу до каталогу записів: { $why }
+recording-store-site-unavailable = записи на майданчику { $site } недоступні: { $why }

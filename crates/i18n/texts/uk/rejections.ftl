@@ -87,6 +87,11 @@ rejection-unknown = { $kind ->
     [conversation] листування { $id } не знайдено
     [campaign] кампанію { $id } не знайдено
     [do-not-call-list] стоп-лист { $id } не знайдено
+    [score-card] форму оцінювання { $id } не знайдено
+    [score-card-item] критерій { $id } не знайдено
+    [quality-policy] політику якості черги { $id } не знайдено
+    [review] оцінювання { $id } не знайдено
+    [reviewable-contact] завершене звернення { $id } за участю оператора не знайдено
     [time-zone] часовий пояс { $id } не знайдено
     [asset] ресурс { $id } не знайдено
     [incident] інцидент { $id } не знайдено
@@ -135,3 +140,7 @@ rejection-do-not-call-stale = стоп-лист завантажується; п
 rejection-incomplete-number = неповний номер телефону: вкажіть його з + і кодом країни
 rejection-lease-lost = оренду скриньки втрачено
 rejection-unread-messages = клієнт надіслав нове повідомлення
+rejection-own-review = не можна оцінювати власне звернення або розглядати апеляцію на власну оцінку
+rejection-review-state = поточний стан оцінки не дозволяє цієї дії
+rejection-review-exists = частина звернення цього оператора вже має відкриту оцінку
+review-rejected-answer = для критерію { $item } виберіть один із його варіантів

@@ -21,6 +21,7 @@ mod floor;
 mod history;
 mod ivr_traffic;
 mod progress;
+mod quality;
 mod report;
 mod run;
 mod scenario;
@@ -128,18 +129,20 @@ async fn run_demo(
         stage = setup::set_up(&dir, args.profile, history, phones.pbx(), progress) => stage,
         () = stop.requested() => Err(interrupted()),
     };
-    let (machines, badges, places) = stage.map_err(|failure| with_logs(failure, &dir))?;
+    let setup::DemoCluster { processes: machines, identities, addresses, recorded_calls } =
+        stage.map_err(|failure| with_logs(failure, &dir))?;
     let run = DemoRun {
         args,
         duration,
         is_headless,
         history,
+        recorded_calls,
         dir: &dir,
         telephony: &phones,
         stop: &stop,
     };
     let done = tokio::select! {
-        done = run.run(&machines, &badges, places, deeds, out, progress) => done,
+        done = run.run(&machines, &identities, addresses, deeds, out, progress) => done,
         // The first Ctrl-C stops the run gracefully; the second stops it immediately.
         () = stop.forced() => Err(interrupted()),
     };

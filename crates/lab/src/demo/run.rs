@@ -19,9 +19,10 @@ use super::floor::{ClientIdentities, Floor, FloorError, NodeAddress};
 use super::history::History;
 use super::ivr_traffic;
 use super::progress::{Progress, output_failure};
+use super::quality::RecordedCall;
 use super::report::{DemoReport, ReportInputs};
 use super::scenario::args::{DemoArgs, SiteTarget};
-use super::scenario::{campaign, flow, headset};
+use super::scenario::{campaign, flow, headset, script};
 use super::status_line::status_text;
 use super::telephony::Telephony;
 use super::tracking::failover::ScheduledAction;
@@ -69,6 +70,7 @@ pub(super) struct DemoRun<'a> {
     pub duration: Option<Duration>,
     pub is_headless: bool,
     pub history: Option<History>,
+    pub recorded_calls: Vec<RecordedCall>,
     pub dir: &'a DemoDir,
     pub telephony: &'a Telephony,
     pub stop: &'a StopSignals,
@@ -96,6 +98,11 @@ impl DemoRun<'_> {
         };
         let terms = floor.shared.terms();
         floor.start_arrivals();
+        if self.history.is_some() {
+            floor
+                .install_quality(badges, self.recorded_calls.clone())
+                .map_err(|error| not_open(&error))?;
+        }
         tokio::spawn(ivr_traffic::run(badges.clone(), self.args.seed, floor.phase()));
         if let Some(pbx) = self.telephony.pbx() {
             pbx.start_echo_caller(floor.client.clone(), floor.phase());
@@ -223,6 +230,9 @@ impl DemoRun<'_> {
                 .map_err(|error| not_open(&FloorError::Client { what, error }))?;
         }
         flow::install(&floor.client, pbx.is_some())
+            .await
+            .map_err(|error| not_open(&FloorError::Client { what, error }))?;
+        script::install(&floor.client, pbx.is_some())
             .await
             .map_err(|error| not_open(&FloorError::Client { what, error }))?;
         campaign::install(&floor.client, agents, now)

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use acd::ids::SiteId;
+use acd::record::Record;
 use cli::process::Daemon;
 use cli::{ErrorCode, Failure};
 use i18n::tr;
@@ -16,6 +17,7 @@ use super::faults::kills::NodeProcesses;
 use super::floor::{ClientIdentities, FloorError, NodeAddress};
 use super::history::{self, History};
 use super::progress::Progress;
+use super::quality::RecordedCall;
 use super::scenario::plan::{NODES, SITES};
 use super::telephony::Pbx;
 use super::timing;
@@ -25,6 +27,18 @@ use crate::local::{LocalCluster, LocalError, LocalPlan};
 const LISTEN_TIMEOUT: Duration = Duration::from_secs(30);
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
+/// Makes a node a holder of recordings.
+const HOLDER_SETTINGS: &str = "recordings_dir = \"recordings\"\n";
+
+/// A started demo cluster.
+pub(super) struct DemoCluster {
+    pub processes: NodeProcesses,
+    pub identities: Arc<ClientIdentities>,
+    pub addresses: Vec<NodeAddress>,
+    /// The calls of the generated history whose recordings have yet to be uploaded.
+    pub recorded_calls: Vec<RecordedCall>,
+}
+
 /// Bootstraps the cluster and starts its nodes. The cluster's name includes the SIP address to
 /// call, if any.
 pub(super) async fn set_up(
@@ -33,7 +47,7 @@ pub(super) async fn set_up(
     history: Option<History>,
     pbx: Option<&Pbx>,
     progress: &mut Progress<'_>,
-) -> Result<(NodeProcesses, Arc<ClientIdentities>, Vec<NodeAddress>), Failure> {
+) -> Result<DemoCluster, Failure> {
     let daemon =
         Daemon::for_current_exe().map_err(|error| local_failure(&LocalError::CurrentExe(error)))?;
     progress.say(tr!("demo-progress-bootstrap"));
@@ -51,16 +65,21 @@ pub(super) async fn set_up(
             nodes: sites,
             profile: profile.unwrap_or_else(timing::choose_profile),
             replay: false,
-            settings: String::new(),
+            settings: history.map_or("", |_| HOLDER_SETTINGS).to_owned(),
         };
         let cluster = LocalCluster::bootstrap(daemon, &path, &plan)?;
         let badges = ClientIdentities::issue(&cluster, call.is_some())?;
         Ok::<_, FloorError>((cluster, badges))
     });
     let (mut cluster, badges) = bootstrapped.await?.map_err(|error| not_open(&error))?;
+    let mut recorded_calls = Vec::new();
     if let Some(generating) = generating {
         progress.say(tr!("demo-progress-history"));
         let records = generating.await.map_err(task_failure)?;
+        recorded_calls.extend(records.iter().flatten().filter_map(|logged| match &logged.record {
+            Record::Contact(contact) => RecordedCall::of(contact),
+            _ => None,
+        }));
         let scratch = dir.path().join("history");
         let data_dirs: Vec<_> = cluster.nodes().map(|node| cluster.data_dir(node)).collect();
         let installed = blocking(move || history::install(records?, &scratch, &data_dirs)).await?;
@@ -86,7 +105,7 @@ pub(super) async fn set_up(
         let endpoint = cluster.endpoint(node).unwrap_or_default().to_owned();
         addresses.push(NodeAddress { site, endpoint });
     }
-    Ok((machines, Arc::new(badges), addresses))
+    Ok(DemoCluster { processes: machines, identities: Arc::new(badges), addresses, recorded_calls })
 }
 
 /// Runs a closure on the blocking thread pool.

@@ -73,8 +73,8 @@ pub(super) type RecordErasure = ErasureProgress<RecordErasureScan>;
 /// scan finds the contacts again. [`OrphanScan`] finds amendments whose contact record a peer had
 /// deleted before sending its records.
 ///
-/// Messages are deleted like amendments. They also name their customer, because the record of a
-/// contact that was live during the erasure is anonymous.
+/// Messages and review comments are deleted like amendments. Messages also name their customer,
+/// because the record of a contact that was live during the erasure is anonymous.
 pub(super) struct RecordErasureScan {
     erased: ErasedCustomers,
     phase: RecordErasurePhase,
@@ -130,7 +130,7 @@ impl RecordErasureScan {
     /// Returns whether the erasure scan's current phase deletes this record.
     fn is_erased(&self, logged: &LoggedRecord) -> bool {
         match &logged.record {
-            Record::Amendment(_) | Record::Message(_)
+            Record::Amendment(_) | Record::Message(_) | Record::ReviewComments(_)
                 if self.phase == RecordErasurePhase::Amendments =>
             {
                 let period = logged.record.contact().and_then(|contact| self.contacts.get(contact));

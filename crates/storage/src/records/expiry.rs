@@ -47,9 +47,12 @@ impl Expiry {
     /// Returns whether a record predates the cutoff for its kind.
     fn is_before_cutoff(&self, logged: &LoggedRecord) -> bool {
         let before = match &logged.record {
-            Record::Contact(_) | Record::Amendment(_) | Record::Message(_) => self.contacts,
+            Record::Contact(_)
+            | Record::Amendment(_)
+            | Record::Message(_)
+            | Record::ReviewComments(_) => self.contacts,
             Record::Audit(_) => self.audit,
-            Record::Agent(_) | Record::Tally(_) => self.counters,
+            Record::Agent(_) | Record::Tally(_) | Record::Review(_) => self.counters,
         };
         logged.timestamp < before
     }
@@ -66,14 +69,16 @@ impl Expiry {
             | SearchKey::Incidents
             | SearchKey::Incident(_)
             | SearchKey::IncidentNotes(_) => audit,
-            SearchKey::States(_) | SearchKey::Stats { .. } | SearchKey::LateStats { .. } => {
-                counters
-            }
+            SearchKey::States(_)
+            | SearchKey::Stats { .. }
+            | SearchKey::LateStats { .. }
+            | SearchKey::Reviews(_) => counters,
             SearchKey::Contact(_)
             | SearchKey::HistoryChunks(_)
             | SearchKey::Messages
             | SearchKey::Transcript(_)
             | SearchKey::Thread(..)
+            | SearchKey::ReviewComments(_)
             | SearchKey::Queue(_)
             | SearchKey::Agent(_)
             | SearchKey::Customer(_)

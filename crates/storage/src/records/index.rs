@@ -33,7 +33,7 @@ use crate::error::StorageError;
 /// The key by which to search for records.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SearchKey {
-    /// All records except messages, which would crowd out the contacts in a bounded scan.
+    /// All records except messages and reviews, which would crowd out contacts in a bounded scan.
     Time,
     /// All messages.
     Messages,
@@ -41,6 +41,10 @@ pub enum SearchKey {
     Transcript(ContactId),
     /// A thread's messages. The key is hashed, so readers must verify the thread in the record.
     Thread(InboxId, ThreadKey),
+    /// Closed quality reviews.
+    Reviews(ReviewKey),
+    /// The comments on the review with this id.
+    ReviewComments(u64),
     /// A contact's record and its associated records, except history chunks and messages.
     Contact(ContactId),
     /// A contact's history chunks. Searches by time, queue, agent, site and contact flag also find
@@ -89,6 +93,32 @@ pub enum SearchKey {
     LateStats {
         agents: bool,
     },
+}
+
+/// Selects closed quality reviews.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ReviewKey {
+    All,
+    Id(u64),
+    Agent(String),
+    Contact(String),
+}
+
+impl ReviewKey {
+    /// Returns the search term. Like messages, reviews share the key kind of contacts, whose ids
+    /// contain no spaces. The leading space keeps these terms apart from those that start with an id.
+    fn name(&self) -> String {
+        match self {
+            Self::All => " reviews".to_owned(),
+            Self::Id(id) => format!(" review {id}"),
+            Self::Agent(agent) => format!(" reviewed agent {agent}"),
+            Self::Contact(contact) => format!(" reviewed contact {contact}"),
+        }
+    }
+}
+
+fn review_comments_key_name(review: u64) -> String {
+    format!(" review {review} comments")
 }
 
 /// The first byte of each kind of record index key. A new kind takes the next number and must be
@@ -224,6 +254,14 @@ impl SearchKey {
             }
             Self::Thread(inbox, thread) => {
                 text = thread_key_name(inbox, thread);
+                (kind::CONTACT, text.as_str())
+            }
+            Self::Reviews(key) => {
+                text = key.name();
+                (kind::CONTACT, text.as_str())
+            }
+            Self::ReviewComments(review) => {
+                text = review_comments_key_name(*review);
                 (kind::CONTACT, text.as_str())
             }
             Self::Contact(id) => (kind::CONTACT, id.as_str()),
@@ -413,7 +451,7 @@ impl SegmentKeys {
             [timestamp.0, *index, (*ordinal).into(), offset],
             visit.map_or(0, QueueVisit::bits),
         );
-        if !matches!(record, Record::Message(_)) {
+        if !matches!(record, Record::Message(_) | Record::Review(_) | Record::ReviewComments(_)) {
             self.push(kind::TIME, "");
         }
         match record {
@@ -448,6 +486,20 @@ impl SegmentKeys {
                 }
                 _ => self.push_uninterned(kind::CONTACT, amendment.contact.as_str()),
             },
+            Record::Review(closed) => {
+                let target = closed.review.target();
+                for key in [
+                    ReviewKey::All,
+                    ReviewKey::Id(closed.review.id),
+                    ReviewKey::Agent(target.agent.clone()),
+                    ReviewKey::Contact(target.contact.clone()),
+                ] {
+                    self.push_uninterned(kind::CONTACT, &key.name());
+                }
+            }
+            Record::ReviewComments(comments) => {
+                self.push_uninterned(kind::CONTACT, &review_comments_key_name(comments.review));
+            }
             Record::Agent(state) => self.push(kind::STATES, state.agent.as_str()),
             Record::Tally(written) => {
                 let name = stats_key_name(written.is_of_agents());

@@ -4,6 +4,7 @@ mod expiring;
 mod history_chunks;
 mod indexing;
 mod messages;
+mod reviews;
 
 use std::fs;
 use std::path::PathBuf;
@@ -111,7 +112,9 @@ fn matches_scan(store: &RecordStore, records: &[LoggedRecord]) -> bool {
             | Record::Amendment(_)
             | Record::Agent(_)
             | Record::Tally(_)
-            | Record::Message(_) => true,
+            | Record::Message(_)
+            | Record::Review(_)
+            | Record::ReviewComments(_) => true,
         })
 }
 

@@ -47,6 +47,7 @@ pub fn contact(n: u64) -> ContactRecord {
         targets: Vec::new(),
         about: Attributes::default(),
         conversation: None,
+        script: None,
     }
 }
 

@@ -5,3 +5,4 @@
 mod durability;
 mod errors;
 mod log_suite;
+mod recordings;

@@ -14,6 +14,9 @@ use super::http::{self, BoxError};
 use super::request::encode_segment;
 
 const TIMEOUT: Duration = Duration::from_secs(10);
+/// The largest call recording to download: 4 h 39 min, which in stereo G.711 is the store's limit.
+const CALL_BYTES_MAX: usize = 256 << 20;
+const CALL_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// The recordings of one Asterisk.
 pub struct RecordingFiles<'a>(pub &'a AriLogin);
@@ -46,6 +49,15 @@ impl RecordingFiles<'_> {
             let samples = samples.iter().take(samples_max).copied().map(i16::from_le_bytes);
             wav::encode(&samples.collect::<Vec<_>>())
         }))
+    }
+
+    /// Downloads a call recording's 16-bit little-endian samples, or none if it does not exist.
+    pub async fn fetch_pcm(&self, name: &str) -> Result<Bytes, BoxError> {
+        let resource = format!("/recordings/stored/{}/file", encode_segment(name));
+        let file = http::send_limited(self.0, Method::GET, &resource, CALL_TIMEOUT, CALL_BYTES_MAX);
+        let file = file.await?.unwrap_or_default();
+        // The length in the header is ignored: it is missing if Asterisk crashed.
+        Ok(file.slice(wav::HEADER_BYTES.min(file.len())..))
     }
 
     /// Deletes the recording `name`, if it exists.

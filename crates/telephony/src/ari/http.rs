@@ -34,6 +34,17 @@ pub(super) async fn send(
     resource: &str,
     limit: Duration,
 ) -> Result<Option<Bytes>, BoxError> {
+    send_limited(login, method, resource, limit, RESPONSE_BYTES_MAX).await
+}
+
+/// Like [`send`], for a response of up to `bytes_max`.
+pub(super) async fn send_limited(
+    login: &AriLogin,
+    method: Method,
+    resource: &str,
+    limit: Duration,
+    bytes_max: usize,
+) -> Result<Option<Bytes>, BoxError> {
     let AriLogin { address, path, user, password, .. } = login;
     let credentials = BASE64.encode(format!("{user}:{password}").as_bytes());
     let request = hyper::Request::builder()
@@ -51,7 +62,7 @@ pub(super) async fn send(
         match response.status() {
             StatusCode::NOT_FOUND => Ok(None),
             status if status.is_success() => {
-                let body = Limited::new(response.into_body(), RESPONSE_BYTES_MAX);
+                let body = Limited::new(response.into_body(), bytes_max);
                 Ok(Some(body.collect().await?.to_bytes()))
             }
             status => Err(BoxError::from(format!("Asterisk responded with {status}"))),

@@ -390,12 +390,17 @@ impl Request {
             .with("ifExists", "fail")
     }
 
-    /// Builds a request that records `channel` to the file `name` until its party presses `#`.
-    pub fn record_until_hash(channel: &str, name: &str, duration_max: Duration) -> Self {
+    /// Builds a request that records `channel` to the file `name` until the channel ends.
+    pub fn record_channel(channel: &str, name: &str) -> Self {
         Self::new("POST", format!("channels/{}/record", encode_segment(channel)))
             .with("name", name)
             .with("format", "wav")
             .with("ifExists", "overwrite")
+    }
+
+    /// Builds a request that records `channel` to the file `name` until its party presses `#`.
+    pub fn record_until_hash(channel: &str, name: &str, duration_max: Duration) -> Self {
+        Self::record_channel(channel, name)
             .with("terminateOn", "#")
             .with("maxDurationSeconds", duration_max.as_secs().to_string())
     }
@@ -427,12 +432,18 @@ impl Request {
     /// Builds a request that creates the snoop channel `snoop`, which receives the audio of
     /// `channel`. If `whispers` is set, `channel` also hears the snoop channel.
     pub fn snoop(channel: &str, snoop: &str, application: &str, whispers: bool) -> Self {
+        Self::spy(channel, snoop, application, "both")
+            .with("whisper", if whispers { "out" } else { "none" })
+    }
+
+    /// Builds a request that creates the snoop channel `snoop`, which receives what the party on
+    /// `channel` says (direction `in`), hears (`out`), or `both`.
+    pub fn spy(channel: &str, snoop: &str, application: &str, direction: &str) -> Self {
         Self::new(
             "POST",
             format!("channels/{}/snoop/{}", encode_segment(channel), encode_segment(snoop)),
         )
-        .with("spy", "both")
-        .with("whisper", if whispers { "out" } else { "none" })
+        .with("spy", direction)
         .with("app", application)
         .with("appArgs", "snoop")
     }

@@ -10,6 +10,7 @@ use proto::stored::v1::work_command::Command as WorkCommand;
 use super::Call;
 use super::{Arrival, LineTimer, NewPart, PromptTimer, ReplacementTimer};
 use crate::ari::Request;
+use crate::recording_upload::PartEvent;
 
 /// An action that a call requests from the connector.
 #[derive(Clone, Debug, PartialEq)]
@@ -64,8 +65,8 @@ pub enum CallAction {
     /// Look up whether to record a new segment of the conversation. A segment lasts as long as one
     /// bridge between customer and agent. The result goes to `Call::on_recording_decision`.
     LookUpRecording(NewPart),
-    /// Notify the connector that the call recording with this name has ended.
-    RecordingEnded(String),
+    /// Notify the connector of a change in the call recording with this name.
+    Recording(String, PartEvent),
     /// Ask the cluster for the contact's authoritative state, so that the call can be reconciled
     /// with it.
     Claim,
@@ -99,6 +100,8 @@ pub enum RequestPurpose {
     ListenerChannel(u32),
     /// The request starts recording a conversation.
     Recording,
+    /// The request starts, mutes or unmutes one side of a stereo recording.
+    Stereo,
 }
 
 /// A timer set by a call. Timers are never cancelled, so the call checks on expiry whether the

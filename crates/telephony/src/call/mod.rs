@@ -44,6 +44,7 @@ mod reconcile;
 mod recording;
 mod resume;
 mod ring_all;
+mod stereo;
 mod verdict;
 
 #[cfg(test)]
@@ -209,6 +210,7 @@ pub struct Call {
     /// The legs of the supervisors who are monitoring the call.
     monitors: Vec<Monitor>,
     recording: Recording,
+    stereo: Option<stereo::StereoCapture>,
     prompts: PromptState,
     /// The last known state of the call's channels and bridges in Asterisk.
     pbx: PbxState,
@@ -243,6 +245,7 @@ impl Call {
             replacements: Replacements::default(),
             monitors: Vec::new(),
             recording: Recording::default(),
+            stereo: None,
             prompts: PromptState::default(),
             pbx: PbxState::default(),
             deferred: Vec::new(),

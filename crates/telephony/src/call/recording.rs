@@ -13,6 +13,7 @@ use proto::stored::v1::contact_command::{Command, SetRecording};
 
 use super::{Call, CallAction, CallTimer, RequestPurpose};
 use crate::ari::Request;
+use crate::recording_upload::{PartEvent, PartOrigin};
 
 /// Maximum number of an agent's recent DTMF digits to keep. They are matched against the key
 /// sequences that start and pause recording, which are shorter than this limit.
@@ -162,6 +163,15 @@ impl Call {
         self.active_part().is_some_and(|part| part.recorder == RecorderState::Running)
     }
 
+    pub(super) fn is_recording_paused(&self) -> bool {
+        self.recording.is_paused
+    }
+
+    /// Returns the name under which the cluster knows all of the call's recording files.
+    fn recording_reference(&self) -> Option<String> {
+        Some(format!("{}:{}-*", self.context.config.site, self.recording.prefix()?))
+    }
+
     /// Requests recording of the current segment of the conversation, at its start or on the
     /// agent's request.
     pub(super) fn request_recording(&mut self) {
@@ -175,6 +185,18 @@ impl Call {
                 prefix,
                 is_wanted,
             }));
+        }
+    }
+
+    /// Makes the next reconciliation open a new bridge if the current one was recorded for the
+    /// previous agent. A colleague who takes over a conference thus gets a separate part.
+    pub(super) fn leave_inherited_part(&mut self) {
+        let last = self.recording.last_part.as_deref().and_then(split_part_name);
+        if let (Some((_, number)), Some(bridge), Some(leg)) = (last, self.talk_bridge(), &self.leg)
+            && self.recording.current_part.is_none()
+            && bridge.rsplit('-').next() == Some(number)
+        {
+            self.pbx.remove(&leg.channel);
         }
     }
 
@@ -253,14 +275,17 @@ impl Call {
             }
             return self.beep(false);
         }
-        if let Some(place) = self.recording.prefix() {
-            let reference = format!("{}:{place}-*", self.context.config.site);
+        if let Some(reference) = self.recording_reference() {
             let contact = self.contact.clone();
             self.submit(Command::SetRecording(SetRecording { contact, reference }));
         }
         // Joining the recorder stops any hold music that Asterisk was playing.
-        if let Some(part) = &mut self.recording.current_part {
+        if let Some(part) = &mut self.recording.current_part
+            && part.recorder == RecorderState::Requested
+        {
             part.recorder = RecorderState::Running;
+            self.start_stereo();
+            self.report_part_start();
         }
         match self.recording_name().filter(|_| self.recording.is_paused) {
             // The agent's pause may have preceded the recording's start, or may have been lost.
@@ -316,12 +341,35 @@ impl Call {
         }
     }
 
+    /// Notifies the connector of the recording in progress, if any.
+    pub(super) fn report_part_start(&mut self) {
+        let (Some(leg), Some(reference)) = (&self.leg, self.recording_reference()) else { return };
+        self.report_part_event(PartEvent::Started(PartOrigin {
+            contact: self.contact.clone(),
+            queue: self.arrival.queue.clone(),
+            agent: leg.agent.clone(),
+            reference,
+            has_sides: self.stereo.is_some(),
+        }));
+        self.report_pause_state();
+    }
+
+    fn report_pause_state(&mut self) {
+        let is_paused = self.recording.is_paused;
+        self.report_part_event(if is_paused { PartEvent::Paused } else { PartEvent::Resumed });
+    }
+
+    fn report_part_event(&mut self, event: PartEvent) {
+        if let Some(part) = &self.recording.current_part {
+            self.actions.push(CallAction::Recording(part.name.clone(), event));
+        }
+    }
+
     /// Notifies the connector that the recording in progress has ended. Asterisk sends no events
     /// for a recording once its bridge is destroyed.
     fn report_part_end(&mut self) {
-        if let Some(ActivePart { name, .. }) = self.recording.current_part.take() {
-            self.actions.push(CallAction::RecordingEnded(name));
-        }
+        self.report_part_event(PartEvent::Ended);
+        self.recording.current_part = None;
     }
 
     /// Clears the agent's record and pause requests, so that they do not apply to the next agent.
@@ -363,7 +411,10 @@ impl Call {
         self.recording.beeps.is_requested = true;
         let was_paused = std::mem::replace(&mut self.recording.is_paused, true);
         if let Some(name) = self.recording_name().filter(|_| !was_paused) {
+            // The sides go first, so that they never contain more than the mono recording.
+            self.update_stereo_mutes();
             self.request(Request::pause_recording(&name, true));
+            self.report_pause_state();
         }
         self.save_recording_state();
         self.beep(false);
@@ -378,6 +429,7 @@ impl Call {
         let was_paused = std::mem::take(&mut self.recording.is_paused);
         if let Some(name) = recorded.as_ref().filter(|_| was_paused) {
             self.request(Request::pause_recording(name, false));
+            self.report_pause_state();
         }
         self.save_recording_state();
         match recorded {

@@ -116,6 +116,8 @@ impl Call {
             };
         let line = call.leg.as_ref().and_then(|leg| inventory.channels.get(&leg.channel));
         call.recover_recording(line.and_then(|line| line.variable("QC_RECORDING")));
+        call.recover_stereo(inventory);
+        call.report_part_start();
         call.query_phone_holds();
         // Start bridge and playback ids at the connector's start time, so that they are unique
         // across connectors.
@@ -225,6 +227,7 @@ impl Call {
     pub fn owns_channel(&self, channel: &str) -> bool {
         self.expected_channels().iter().any(|line| line == channel)
             || self.is_monitor_channel(channel)
+            || self.is_stereo_channel(channel)
     }
 
     /// Reconciles the call with Asterisk's list of channels and bridges (`inventory`), to make up
@@ -254,6 +257,7 @@ impl Call {
             let contact = self.contact.clone();
             self.submit(Command::Bridged(Bridged { contact, token }));
             self.resend_record_request();
+            self.invalidate_stereo_mutes();
             self.query_phone_holds();
         }
     }

@@ -112,10 +112,14 @@ impl Directory {
 
     /// Returns the names of the call recordings at `site` whose customers' data has been erased.
     /// The names have no site prefix.
-    pub async fn erased_recordings(&self, site: &str) -> Result<Vec<String>, ClientError> {
+    pub async fn erased_recordings(
+        &self,
+        site: &str,
+        linearizable: bool,
+    ) -> Result<Vec<String>, ClientError> {
         let (mut places, mut after) = (Vec::new(), None);
         loop {
-            let request = api::ListErasuresRequest { linearizable: false, after };
+            let request = api::ListErasuresRequest { linearizable, after };
             let page = self.client.ask(request).await?;
             let references = page.customers.into_iter().flat_map(|erasure| erasure.recordings);
             places.extend(references.filter_map(|reference| {

@@ -411,8 +411,8 @@ async fn send_with_age(
         WorkCommand::CallBackAt(command) => work.call_back_at(command).await,
         WorkCommand::EndConsult(command) => work.end_consult(command).await,
         WorkCommand::SendDtmf(command) => work.send_dtmf(command).await,
-        WorkCommand::ReportQuality(_) => {
-            Err(tonic::Status::invalid_argument("only desktops report call quality"))
+        WorkCommand::ReportQuality(_) | WorkCommand::AnswerScript(_) => {
+            Err(tonic::Status::invalid_argument("only desktops send this command"))
         }
     }
 }

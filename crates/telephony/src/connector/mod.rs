@@ -49,6 +49,7 @@ use crate::config::ConnectorConfig;
 use crate::error::ConnectorError;
 use crate::prompts::PromptService;
 use crate::queue_log::QueueLog;
+use crate::recording_upload::{PartEvent, RecordingUploader};
 use crate::recordings::Archive;
 use crate::status::ConnectorStatus;
 use crate::voicemail::VoicemailSpool;
@@ -153,6 +154,7 @@ pub struct Connector {
     queue_lamps: queue_closures::QueueLamps,
     queue_log: Option<QueueLog>,
     archive: Archive,
+    uploader: RecordingUploader,
     prompt_service: PromptService,
     voicemail_spool: VoicemailSpool,
     background: BackgroundRequests,
@@ -200,6 +202,7 @@ impl Connector {
             queue_lamps: queue_closures::QueueLamps::default(),
             queue_log: QueueLog::open(&config, &cluster.client),
             archive: recording::open_archive(&config, background.sender.clone()),
+            uploader: RecordingUploader::start(&config, prompt_service.client()),
             voicemail_spool: VoicemailSpool::start(&config, prompt_service.client()),
             prompt_service,
             background,
@@ -220,7 +223,7 @@ impl Connector {
         let mut stop = pin!(stop);
         loop {
             let is_connected = matches!(self.asterisk.state, AsteriskState::Connected);
-            status.publish(is_connected, self.calls.len());
+            status.publish(is_connected, self.calls.len(), self.uploader.backlog());
             tokio::select! {
                 message = self.asterisk.link.next() => self.on_asterisk_message(message)?,
                 // The first stream claims the recovered calls, so reconciliation must finish first.
@@ -331,11 +334,12 @@ impl Connector {
                 self.unowned.pairs.add(&bridge, channels);
             }
             CallAction::LookUpRecording(part) => self.look_up_recording(contact, part),
-            CallAction::RecordingEnded(name) => {
-                self.timeline.schedule(
-                    Instant::now() + RECORDING_WRITE_DELAY,
-                    Scheduled::CopyRecording(name),
-                );
+            CallAction::Recording(name, event) => {
+                if event == PartEvent::Ended {
+                    let copy = Scheduled::CopyRecording(name.clone());
+                    self.timeline.schedule(Instant::now() + RECORDING_WRITE_DELAY, copy);
+                }
+                self.uploader.on_event(name, event);
             }
             CallAction::Claim => {
                 let token = self.calls.get(contact).and_then(Call::bridged_token);

@@ -225,8 +225,8 @@ impl Connector {
                 if self.reconciliation.reason == ReconcileReason::Reconnection {
                     self.on_flow_caller(&args, channel);
                 }
-            } else if args.first().is_some_and(|kind| kind == "csat") {
-                self.on_csat_rating(&args, channel);
+            } else if args.first().is_some_and(|kind| kind == "csat" || kind == "nps") {
+                self.on_survey_answer(&args, channel);
             } else if args.first().is_some_and(|kind| kind == "left") {
                 self.on_local_phone_gone(channel);
             } else if args.first().is_some_and(|kind| kind == "duty") {

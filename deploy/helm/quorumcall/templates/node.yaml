@@ -3,6 +3,7 @@
 {{- fail "the release name must start with a letter, and have at most 38 letters, digits and hyphens" }}
 {{- end }}
 {{- $component := list . "node" }}
+{{- $recordings := .Values.node.recordings | default dict }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -44,6 +45,10 @@ spec:
               value: /etc/quorumcall/join/token
             - name: QUORUMCALL_NODE__METRICS__LISTEN
               value: 0.0.0.0:9464
+            {{- if $recordings.size }}
+            - name: QUORUMCALL_NODE__RECORDINGS_DIR
+              value: /var/lib/quorumcall-recordings
+            {{- end }}
             {{- if .Values.bootstrap.until }}
             - name: QUORUMCALL_NODE_BOOTSTRAP_NODE
               value: {{ include "quorumcall.firstAddress" . }}
@@ -64,6 +69,9 @@ spec:
           {{- include "quorumcall.probes" . | nindent 10 }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/quorumcall}
+            {{- if $recordings.size }}
+            - {name: recordings, mountPath: /var/lib/quorumcall-recordings}
+            {{- end }}
             - {name: token, mountPath: /etc/quorumcall/join, readOnly: true}
             - {name: tmp, mountPath: /tmp}
       volumes:
@@ -85,3 +93,15 @@ spec:
         resources:
           requests:
             storage: {{ quote .Values.node.storage.size }}
+    {{- if $recordings.size }}
+    - metadata:
+        name: recordings
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with $recordings.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ quote $recordings.size }}
+    {{- end }}

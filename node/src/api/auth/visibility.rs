@@ -152,6 +152,12 @@ impl ScopedEventFilter {
         match event {
             Event::Audit(_) => self.visible_scope.can_read_audit,
             _ if scope.is_everything() => true,
+            // A review concerns one agent's part, which may be out of scope although the contact
+            // is in scope.
+            Event::Contact { what: ContactEvent::Reviewed(notice), .. } => {
+                let view = self.visible_scope.state.view();
+                view.centre().covers_reviews(scope, &notice.queue, &notice.agent)
+            }
             Event::Contact { contact, what } => self.check_contact_visible(contact, what),
             Event::Agent { agent, .. } => self.visible_scope.has_agent(agent),
             Event::QueueClosed { queue, .. } | Event::QueueReopened { queue } => {

@@ -18,6 +18,7 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use acd::board::Board;
+use acd::channel::Channel;
 use acd::customer_id::{canonical, is_withheld, plain};
 use acd::ids::{ContactId, RequestId};
 use acd::limits::{CUSTOMER_BYTES_MAX, ERASED_CONTACTS_MAX, ERASED_RECORDINGS_MAX};
@@ -258,6 +259,9 @@ struct CustomerReferences {
     recordings: BTreeSet<Label>,
     /// The customer's closed contacts and their closing times.
     contacts: BTreeMap<ContactId, LogTime>,
+    /// The closed callbacks that were recorded. A record names only the last call's recording, so
+    /// holders find the earlier calls by contact.
+    recorded_callbacks: BTreeSet<ContactId>,
     /// The customer's live contacts.
     live: BTreeSet<ContactId>,
     /// Spellings of the customer id that differ from the canonical one. Nodes of the previous
@@ -272,15 +276,21 @@ impl CustomerReferences {
                 self.spellings.insert(plain(written).into_owned());
             }
         }
+        if contact.channel == Channel::Callback && contact.recording.is_some() {
+            self.recorded_callbacks.insert(contact.contact.clone());
+        }
         self.recordings.extend(contact.recording.clone());
         self.contacts.insert(contact.contact.clone(), contact.closed);
     }
 
     /// Returns the contacts to list in the customer's erasure: the live contacts, followed by
-    /// recently closed ones for which a connector may still report recordings.
+    /// recently closed ones for which a connector may still report recordings, and recorded
+    /// callbacks.
     fn contacts_to_list(&self, now: LogTime) -> Vec<String> {
         let mut latest: Vec<_> = self.contacts.iter().collect();
-        latest.retain(|(_, closed)| now.since(**closed) <= RECORDING_REPORT_WINDOW);
+        latest.retain(|(id, closed)| {
+            now.since(**closed) <= RECORDING_REPORT_WINDOW || self.recorded_callbacks.contains(*id)
+        });
         latest.sort_unstable_by_key(|(_, closed)| Reverse(**closed));
         let room = ERASED_CONTACTS_MAX.saturating_sub(self.live.len());
         let latest = latest.into_iter().take(room).map(|(id, _)| id);
@@ -411,6 +421,13 @@ mod tests {
             let next_year = LogTime(9).plus(Millis::days(365));
             assert!(found.contacts_to_list(next_year).is_empty());
         }
+    }
+
+    #[test]
+    fn recorded_callback_is_listed_at_any_age() {
+        let (mut found, recording) = (CustomerReferences::default(), Label::new("lviv:1").ok());
+        found.add(&ContactRecord { channel: Channel::Callback, recording, ..contact(1) }, &[]);
+        assert_eq!(found.contacts_to_list(LogTime(u64::MAX)), ["call-1"]);
     }
 
     #[test]

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use acd::codec::submission_from_stored;
 use acd::command::{Command, ContactCommand};
+use acd::ids::ContactId;
 use acd::record::ContactRecord;
 use acd::rejection::Rejection;
 use acd::text::{Label, Notes};
@@ -39,6 +40,8 @@ pub(super) const METHODS: &[Method] = &[
         .api_keys(ApiKeyUse::WithQuorum),
     Method::new("/quorumcall.api.v1.ContactUpdates/Discard", INGRESSES, Commands)
         .api_keys(ApiKeyUse::WithQuorum),
+    Method::new("/quorumcall.api.v1.ContactUpdates/RecordSurvey", INGRESSES, Commands)
+        .api_keys(ApiKeyUse::WithQuorum),
 ];
 pub(super) const SECTIONS: &[SessionSection] = &[];
 pub(super) const GAUGES: &[StateGauge] = &[];
@@ -63,49 +66,85 @@ impl<RT: AsyncRuntime> ContactUpdates for ContactUpdatesService<RT> {
         Ok(self.administration.intake.submit(submission(request, wire::Command::Discard)?).await)
     }
 
-    /// The state forgets a contact soon after it closes, so this node checks a closed contact's
-    /// existence, owner and earlier amendments in the records.
     async fn annotate(&self, request: Request<wire::Annotate>) -> Result<Response<Answer>, Status> {
+        self.amend(request, wire::Command::Annotate).await
+    }
+
+    async fn record_survey(
+        &self,
+        request: Request<wire::RecordSurvey>,
+    ) -> Result<Response<Answer>, Status> {
+        self.amend(request, wire::Command::RecordSurvey).await
+    }
+}
+
+impl<RT: AsyncRuntime> ContactUpdatesService<RT> {
+    /// Submits an annotation or a survey. The state forgets a contact soon after it closes and holds
+    /// no survey answers, so this node checks the contact's existence, owner and earlier amendments
+    /// in the records.
+    async fn amend<M>(
+        &self,
+        request: Request<M>,
+        wrap: fn(M) -> wire::Command,
+    ) -> Result<Response<Answer>, Status> {
         let AdministrationService { intake, node, state, records, .. } = &*self.administration;
         let caller = authenticated_caller(&request)?;
-        let mut submission =
-            match submission_from_stored(submission(request, wire::Command::Annotate)?) {
-                Ok(submission) => submission,
-                Err(why) => return Ok(rejection_response(&why)),
-            };
+        let mut submission = match submission_from_stored(submission(request, wrap)?) {
+            Ok(submission) => submission,
+            Err(why) => return Ok(rejection_response(&why)),
+        };
         // Catch up first, because the contact may have just arrived, closed or been erased.
         if let Some(answer) = self.administration.check_still_admitted(&caller).await? {
             return Ok(Response::new(answer_to_wire(answer)));
         }
-        if let Command::Contact(ContactCommand::Annotate { contact, notes, disposition, resolved }) =
-            &mut submission.command
-            && state.view().centre().contact(contact).is_none()
-        {
-            let erased = ErasedCustomers::by(state.view().centre());
-            let is_gateway = intake.is_gateway(&caller.principal);
-            let (records, state, id) = (records.clone(), state.clone(), contact.clone());
-            let find = move || {
-                let is_own =
-                    |record: &ContactRecord| is_gateway || record.ingress == caller.principal;
-                latest_records(&records, &state.recent_of_contact(&id), &id, &erased, is_own)
-            };
-            let found = RT::spawn_blocking(find).await;
-            let found = match found.map_err(|error| Status::internal(error.to_string()))? {
-                Ok(found) => found,
-                Err(error) => return Ok(unreadable_response("", &error)),
-            };
-            let Some((record, amendments)) = found.latest() else {
-                let why = Rejection::Unknown { kind: "contact", id: contact.as_str().to_owned() };
-                let may_be_on_peer =
-                    found.is_incomplete(None) && not_found_message(node, "").is_none();
-                return Ok(match may_be_on_peer {
-                    true => retry_later_response(TRY_ANOTHER_NODE),
-                    false => rejection_response(&why),
-                });
-            };
-            if let Err(why) = remove_recorded(record, &amendments, notes, disposition, resolved) {
-                return Ok(rejection_response(&why));
+        let live_since = |id: &ContactId| state.view().centre().contact(id).map(|it| it.arrived);
+        let (contact, live_since) = match &submission.command {
+            Command::Contact(ContactCommand::RecordSurvey { contact, .. }) => {
+                (contact.clone(), live_since(contact))
             }
+            Command::Contact(ContactCommand::Annotate { contact, .. })
+                if live_since(contact).is_none() =>
+            {
+                (contact.clone(), None)
+            }
+            _ => return Ok(intake.submit_decoded(&submission).await),
+        };
+        let erased = ErasedCustomers::by(state.view().centre());
+        let is_gateway = intake.is_gateway(&caller.principal);
+        let (records, state, id) = (records.clone(), state.clone(), contact.clone());
+        let find = move || {
+            let is_own = |record: &ContactRecord| is_gateway || record.ingress == caller.principal;
+            latest_records(&records, &state.recent_of_contact(&id), &id, &erased, is_own)
+        };
+        let found = RT::spawn_blocking(find).await;
+        let found = match found.map_err(|error| Status::internal(error.to_string()))? {
+            Ok(found) => found,
+            Err(error) => return Ok(unreadable_response("", &error)),
+        };
+        let latest = found.latest();
+        let Some(arrived) = live_since.or(latest.as_ref().map(|(record, _)| record.arrived)) else {
+            let why = Rejection::Unknown { kind: "contact", id: contact.as_str().to_owned() };
+            let may_be_on_peer = found.is_incomplete(None) && not_found_message(node, "").is_none();
+            return Ok(match may_be_on_peer {
+                true => retry_later_response(TRY_ANOTHER_NODE),
+                false => rejection_response(&why),
+            });
+        };
+        match (&mut submission.command, latest) {
+            (Command::Contact(ContactCommand::RecordSurvey { csat, nps, .. }), _) => {
+                let earlier = found.amendments_since(arrived);
+                csat.take_if(|_| earlier.iter().any(|it| matches!(it, What::Csat(_))));
+                nps.take_if(|_| earlier.iter().any(|it| matches!(it, What::Nps(_))));
+            }
+            (
+                Command::Contact(ContactCommand::Annotate { notes, disposition, resolved, .. }),
+                Some((record, earlier)),
+            ) => {
+                if let Err(why) = remove_recorded(record, &earlier, notes, disposition, resolved) {
+                    return Ok(rejection_response(&why));
+                }
+            }
+            _ => {}
         }
         Ok(intake.submit_decoded(&submission).await)
     }

@@ -19,6 +19,9 @@ mod ivr;
 mod messages;
 mod outbound;
 mod prompts;
+mod quality;
+mod recordings;
+mod scripts;
 mod sign_in;
 mod voicemail;
 mod workforce;
@@ -72,6 +75,9 @@ features!(
     ivr,
     messages,
     prompts,
+    quality,
+    recordings,
+    scripts,
     sign_in,
     voicemail,
     workforce

@@ -148,8 +148,11 @@ fn read_only_methods_belong_to_read_only_services() {
         "quorumcall.api.v1.Ivr",
         "quorumcall.api.v1.Messages",
         "quorumcall.api.v1.Prompts",
+        "quorumcall.api.v1.Quality",
         "quorumcall.api.v1.QueueHistory",
         "quorumcall.api.v1.Reads",
+        "quorumcall.api.v1.Recordings",
+        "quorumcall.api.v1.Scripts",
         "quorumcall.api.v1.Watches",
     ];
     assert_eq!(services, BTreeSet::from(expected));
@@ -196,8 +199,11 @@ fn api_keys_only_read_enqueue_watch_announce_and_configure() {
         "Ivr",
         "Messages",
         "Prompts",
+        "Quality",
         "QueueHistory",
         "Reads",
+        "Recordings",
+        "Scripts",
         "Voicemails",
         "Watches",
         "Workforce",

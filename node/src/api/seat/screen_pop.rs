@@ -6,6 +6,7 @@ use acd::codec::contact_record_to_stored;
 use acd::contact::Contact;
 use acd::event::OfferEnd;
 use acd::event_history::{HistoryEntry, HistoryEvent, SimpleEvent};
+use acd::features::scripts::ScriptRevision;
 use acd::ids::{AgentId, ContactId, OfferToken};
 use acd::record::{Amended, ContactRecord, Record, customer};
 use acd::time::LogTime;
@@ -67,9 +68,11 @@ impl<RT: AsyncRuntime> WorkspaceService<RT> {
                 let agent = centre.agent_slot(&agent).ok_or_else(not_theirs)?;
                 let island_start = centre.island().map(|own| own.island.began);
                 let cutoffs = (ErasedCustomers::by(centre), island_start.unwrap_or_default());
-                Ok((agent, slot, asks_for.unwrap_or(slot), is_match, cutoffs))
+                let script = contact.filter(|_| is_match).and_then(|it| centre.script_for(it));
+                Ok((agent, slot, asks_for.unwrap_or(slot), is_match, cutoffs, script.cloned()))
             },
-            move |board, _, (agent, contact, of_customer, is_match, (forgotten, island_start))| {
+            move |board, _, (agent, contact, of_customer, is_match, cutoffs, script)| {
+                let (forgotten, island_start) = cutoffs;
                 let (contact, of_customer) = (board.contact(contact), board.contact(of_customer));
                 let customer = customer(of_customer.channel, &of_customer.attributes);
                 let past = match customer.filter(|_| knows_erased) {
@@ -100,7 +103,7 @@ impl<RT: AsyncRuntime> WorkspaceService<RT> {
                     }
                     None => PastContacts { is_complete: knows_erased, ..PastContacts::default() },
                 };
-                build_screen_pop(board, contact, of_customer, past)
+                build_screen_pop(board, contact, of_customer, past, script.as_ref())
             },
         );
         let is_partial = self.reads.incomplete_since().is_some();
@@ -133,6 +136,7 @@ fn build_screen_pop(
     contact: &Contact,
     of_customer: &Contact,
     earlier: PastContacts,
+    script: Option<&ScriptRevision>,
 ) -> api::Card {
     let Contact { channel, transfers, arrived, entered_queue, way, .. } = contact;
     let is_requeued = *transfers > 0 || was_interrupted(way.entries());
@@ -151,6 +155,8 @@ fn build_screen_pop(
         url: page.and_then(|page| page.url.of(id, *channel, attributes)),
         framed: page.is_some_and(|page| page.framed),
         by_hand: page.is_some_and(|page| page.by_hand),
+        script: script.map(Into::into),
+        script_progress: script.and(contact.script_progress()).map(Into::into),
     }
 }
 

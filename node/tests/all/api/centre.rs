@@ -34,7 +34,11 @@ pub struct TestCentre {
 
 impl TestCentre {
     pub async fn open(settings: &str) -> Self {
-        let cluster = Cluster::bootstrap(settings).await;
+        Self::on(Cluster::bootstrap(settings).await).await
+    }
+
+    /// Configures the centre on a new cluster.
+    pub async fn on(cluster: Cluster) -> Self {
         let centre = Self { cluster, channels: Mutex::default() };
         for command in [
             put_queue("billing"),
@@ -59,7 +63,7 @@ impl TestCentre {
     }
 
     /// Returns the connection shared by all of a principal's calls to a node.
-    fn shared_channel(&self, node_id: u64, principal_name: &str) -> TestChannel {
+    pub fn shared_channel(&self, node_id: u64, principal_name: &str) -> TestChannel {
         let mut channels = self.channels.lock().unwrap();
         let entry = channels.entry((node_id, principal_name.to_owned()));
         entry.or_insert_with(|| self.channel(node_id, principal_name)).clone()

@@ -16,7 +16,7 @@ use tonic::Code;
 use super::centre::*;
 use crate::common::*;
 
-const SERVICES: [&str; 32] = [
+const SERVICES: [&str; 36] = [
     "grpc.health.v1.Health",
     "grpc.reflection.v1.ServerReflection",
     "quorumcall.api.v1.Administration",
@@ -40,8 +40,11 @@ const SERVICES: [&str; 32] = [
     "quorumcall.api.v1.Joining",
     "quorumcall.api.v1.Messages",
     "quorumcall.api.v1.Prompts",
+    "quorumcall.api.v1.Quality",
     "quorumcall.api.v1.QueueHistory",
     "quorumcall.api.v1.Reads",
+    "quorumcall.api.v1.Recordings",
+    "quorumcall.api.v1.Scripts",
     "quorumcall.api.v1.Seat",
     "quorumcall.api.v1.SignIn",
     "quorumcall.api.v1.Voicemails",
@@ -49,6 +52,7 @@ const SERVICES: [&str; 32] = [
     "quorumcall.api.v1.Work",
     "quorumcall.api.v1.Workforce",
     "quorumcall.peer.v1.Peer",
+    "quorumcall.peer.v1.RecordingHolder",
 ];
 
 fn check(service: &str) -> HealthCheckRequest {

@@ -176,7 +176,7 @@ async fn all_nodes_serve_full_audit_log_and_contact_history() {
 }
 
 /// Waits until `who` has `count` audit entries and returns them.
-async fn audit_entries_of(
+pub(super) async fn audit_entries_of(
     centre: &TestCentre,
     who: &str,
     count: usize,

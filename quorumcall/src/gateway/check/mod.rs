@@ -1,4 +1,5 @@
-//! `quorumcall gateway check`: diagnoses Asterisk, the softphone and the written channels.
+//! `quorumcall gateway check`: diagnoses Asterisk, the softphone, the written channels and the
+//! transcription service.
 
 mod asterisk;
 mod channels;
@@ -7,7 +8,7 @@ mod network;
 use cli::text::sanitise;
 use cli::{CommandOutput, ErrorCode, Failure, Output, Printable, print};
 use gateway::ServicesConfig;
-use i18n::tr;
+use i18n::{localise_or_quote, tr};
 use serde::Serialize;
 
 #[derive(Clone, Copy, PartialEq, Eq, Serialize)]
@@ -94,6 +95,13 @@ async fn check_all(config: &ServicesConfig) -> Vec<Finding> {
     });
     if !config.channels.is_empty() {
         findings.extend(channels::check(config).await);
+    }
+    if let Some(service) = &config.transcription {
+        let result = match gateway::check_transcription_service(service).await {
+            Ok(()) => (Status::Ok, tr!("gateway-check-transcription-ok").to_string()),
+            Err(error) => (Status::Failed, localise_or_quote(&error.to_string()).to_string()),
+        };
+        findings.push(Finding::new("transcription", service.endpoint(), result));
     }
     findings
 }

@@ -155,8 +155,10 @@ impl HttpScenario {
         }
         if let Some(Value::String(policy)) = answer.pointer_mut("/headers/content-security-policy")
         {
-            // Unlike in the release, pages may play a voicemail that they have downloaded.
-            *policy = policy.replace("media-src 'self' blob:", "media-src 'self'");
+            // Unlike in the release, pages may play downloaded audio, and other gateways' recordings.
+            if let (Some(start), Some(end)) = (policy.find(" blob:"), policy.find("; connect-src")) {
+                policy.replace_range(start..end, "");
+            }
             // They may also frame the gateways, for the originals of e-mails.
             policy.truncate(policy.find("; frame-src 'self'").unwrap_or(policy.len()));
         }

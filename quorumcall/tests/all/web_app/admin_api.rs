@@ -16,14 +16,14 @@ const PASSWORD: &str = "four words nobody combines";
 const ANNA: &str = "/v1/admin/accounts/anna";
 
 /// A signed-in user, as the gateway sees a browser.
-pub(super) struct Session<'a> {
+pub struct Session<'a> {
     centre: &'a WebFixture,
     cookie: String,
     responses: ResponseLog,
 }
 
 impl<'a> Session<'a> {
-    pub(super) fn of(centre: &'a WebFixture, user: &str) -> Self {
+    pub fn of(centre: &'a WebFixture, user: &str) -> Self {
         let link = centre.world.must_run(&["identity", "invite", user]);
         Self::accept(centre, link.trim()).expect("the invitation is valid")
     }
@@ -38,7 +38,7 @@ impl<'a> Session<'a> {
         Some(Self { cookie: cookie.to_owned(), ..anonymous })
     }
 
-    pub(super) fn send(&self, request: &str, headers: &str, body: &Value) -> HttpResponse {
+    pub fn send(&self, request: &str, headers: &str, body: &Value) -> HttpResponse {
         let (gateway, cookie) = (&self.centre.gateway, &self.cookie);
         let origin = &gateway.web_app_url;
         let headers = format!(
@@ -49,7 +49,7 @@ impl<'a> Session<'a> {
     }
 
     #[track_caller]
-    fn expect(&self, status: u16, request: &str, body: &Value) -> Value {
+    pub fn expect(&self, status: u16, request: &str, body: &Value) -> Value {
         let response = self.send(request, "", body);
         let (actual, body) = (response.status, self.responses.record(request, response));
         assert_eq!(actual, status, "{request}: {body}");
@@ -57,12 +57,12 @@ impl<'a> Session<'a> {
     }
 
     #[track_caller]
-    pub(super) fn get(&self, path: &str) -> Value {
+    pub fn get(&self, path: &str) -> Value {
         self.expect(200, &format!("GET {path}"), &Value::Null)
     }
 
     #[track_caller]
-    pub(super) fn post(&self, status: u16, path: &str, body: &Value) -> Value {
+    pub fn post(&self, status: u16, path: &str, body: &Value) -> Value {
         self.expect(status, &format!("POST {path}"), body)
     }
 
@@ -74,7 +74,7 @@ impl<'a> Session<'a> {
         self.get(&format!("/v1/admin/audit?{query}"))["entries"].as_array().expect("a list").clone()
     }
 
-    pub(super) fn is_signed_in(&self) -> bool {
+    pub fn is_signed_in(&self) -> bool {
         // A linearizable read shows a revocation at once.
         self.send("GET /v1/admin/accounts", "", &Value::Null).status != 401
     }

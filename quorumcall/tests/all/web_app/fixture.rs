@@ -302,7 +302,8 @@ impl WebFixture {
         centre
     }
 
-    fn start_in(world: World) -> Self {
+    /// Creates a private fixture on a bootstrapped cluster.
+    pub fn start_in(world: World) -> Self {
         let crm = Crm::start();
         let broken = json!(format!("Broken{AWKWARD_SUFFIX}"));
         let time_zone = noon_time_zone();

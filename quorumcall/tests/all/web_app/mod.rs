@@ -8,7 +8,7 @@
 //! QUORUMCALL_SCREENSHOTS=$PWD/docs/pictures cargo test -p quorumcall --test all generated_history
 //! ```
 
-mod admin_api;
+pub mod admin_api;
 mod administration;
 pub mod agent;
 mod audio_settings;
@@ -33,7 +33,7 @@ pub mod page;
 pub mod pbx;
 mod races;
 mod reports;
-mod screens;
+pub mod screens;
 mod shift;
 mod slow_link;
 pub mod sso;

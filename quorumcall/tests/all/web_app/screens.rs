@@ -45,10 +45,15 @@ const SUPERVISOR_PATHS: &[&str] = &[
     "contacts",
     "messages",
     "reports",
+    "quality",
+    "quality/report",
+    "quality/cards/+",
+    "my-reviews",
     "campaigns",
     "do-not-call",
     "admin/queues",
     "admin/hours",
+    "admin/scripts",
     "admin/codes",
 ];
 const ADMIN_PATHS: &[&str] = &[
@@ -100,7 +105,7 @@ fn inspect(page: &Page<'_>, name: &str, language: Language, user_text: &str) {
 }
 
 /// Navigates within the application, which is faster than loading a document.
-fn follow(page: &Page<'_>, path: &str) {
+pub fn follow(page: &Page<'_>, path: &str) {
     page.evaluate(&format!(
         "history.pushState(null, '', '/{path}'); dispatchEvent(new Event('popstate'))"
     ));

@@ -192,7 +192,7 @@ fn every_report_and_list_sorts_prints_and_exports() {
         assert_eq!(sorting, json!({ "broken": [], "reorders": rows > 1 }), "{list}");
     }
     let csv = centre.world.must_run(&["report", "contacts", "--queue", "mistakes", "--file", "-"]);
-    assert!(csv.contains(",notes\r\n") && csv.contains(&format!(",\"{COMPLAINT}\"\r\n")), "{csv}");
+    assert!(csv.contains(",notes,") && csv.contains(&format!(",\"{COMPLAINT}\",")), "{csv}");
 }
 
 #[test]

@@ -13,7 +13,7 @@ use crate::fixture::PhoneFixture;
 use crate::kyiv_config;
 
 /// Dial plan with a survey for all callers. Calls to 602 carry digits from an IVR menu.
-const MENU_AND_SURVEY: &str = "[globals]\nQC_SURVEY=how-was-it\n\
+const MENU_AND_SURVEY: &str = "[globals]\nQC_SURVEY=how-was-it\nQC_SURVEY_NPS=recommend-us\n\
     [from-trunk]\nexten => 602,1,Set(QC_DIGITS=123456)\n\
     \x20same => n,Gosub(quorumcall-queue,${EXTEN},1(support))\n";
 
@@ -23,7 +23,8 @@ fn caller_gets_announcement_survey_and_fallback_without_connector() {
         let centre = PhoneFixture::bootstrap_centre("told");
         let long = Duration::from_millis(800);
         let kyiv = kyiv_config().prompt("queue-youarenext", long).prompt("how-was-it", long);
-        let kyiv = kyiv.prompt("vm-nobodyavail", Duration::from_secs(5));
+        let kyiv =
+            kyiv.prompt("vm-nobodyavail", Duration::from_secs(5)).prompt("recommend-us", long);
         let kyiv = Asterisk::start(kyiv.append("extensions.conf", MENU_AND_SURVEY));
         let mut connector = centre.start_connector_with("kyiv", &kyiv, "announce_every = \"1s\"");
         let (anna, ann) = (kyiv.phone("anna"), kyiv.caller("ann"));
@@ -42,9 +43,12 @@ fn caller_gets_announcement_survey_and_fallback_without_connector() {
         rings.hang_up();
         call.until_hears("how-was-it").await;
         call.send_dtmf("4");
+        call.until_hears("recommend-us").await;
+        call.send_dtmf("10");
         call.until_ended().await;
         // The score appears in the records only after the next snapshot.
         connector.wait_for_any_log("CsatReceived(75)");
+        connector.wait_for_any_log("NpsReceived(10)");
 
         // The connector dies and is not restarted.
         assert_eq!(anna.call("*47").until_ended().await.code, 0);

@@ -21,6 +21,7 @@ const SECTIONS = [
   {id: 'hours', load: () => import('./hours/index.js')},
   {id: 'flows', load: () => import('./flows/index.js')},
   {id: 'prompts', load: () => import('./prompts/index.js')},
+  {id: 'scripts', load: () => import('./scripts/index.js')},
   {id: 'codes', load: () => import('./codes/index.js')},
   {id: 'keys', load: () => import('./keys/index.js'), adminOnly: true},
   {id: 'webhooks', load: () => import('./webhooks/index.js'), adminOnly: true},

@@ -34,6 +34,8 @@ export class Interaction {
   conversationStatus
   /** Set once the code for messages has loaded. @type {import('./conversation/index.js').Conversation | undefined} */
   conversation
+  /** Set once the code for the contact's script has loaded. @type {import('./script-card.js').ScriptCard | undefined} */
+  scriptCard
   /** Runs before the agent gives up the contact. */
   onRelease = () => {}
   /** The call's legs on this tab's softphone. @type {import('../../softphone/leg.js').Leg[]} */
@@ -57,7 +59,7 @@ export class Interaction {
       // `Notes` records the result after this function returns.
       setTimeout(onChange)
     })
-    this.#loadScreenPop()
+    this.loadScreenPop()
     if (isCall(contact)) this.#loadCallbackRule()
     // A reload interrupted the request.
     if (this.saved.isUnsaid) this.#saveDisposition().catch(reportFailure)
@@ -114,8 +116,11 @@ export class Interaction {
     if (this.conversation && !(await this.conversation.confirmRelease())) return
     this.onRelease()
     // `Notes` retries by itself.
-    await Promise.race([this.notes.flush().catch(() => {}), delay(NOTES_WAIT_MS)])
-    return this.send(action, fields)
+    await Promise.race([Promise.allSettled([this.notes.flush(), this.scriptCard?.saving]), delay(NOTES_WAIT_MS)])
+    await this.send(action, fields)
+    // The next agent continues the script.
+    if (action === 'transfer' && this.screenPop) this.screenPop.script = undefined
+    this.onChange()
   }
 
   async answer() {
@@ -149,7 +154,9 @@ export class Interaction {
     }
   }
 
-  complete() {
+  async complete() {
+    // An ending that is being saved changes the disposition.
+    await Promise.race([this.scriptCard?.saving, delay(NOTES_WAIT_MS)])
     return this.sendAfterNotes('complete', this.#outcome())
   }
 
@@ -201,7 +208,7 @@ export class Interaction {
     remember(this.contact, {isUnsaid: undefined})
   }
 
-  async #loadScreenPop() {
+  async loadScreenPop() {
     const {contact, token} = this.contact
     for (let attempt = 0; attempt < SCREEN_POP_ATTEMPTS && this.isActive; attempt++) {
       try {

@@ -16,6 +16,11 @@ export const lazy = {
   phone: () => import('./dialogs/phone.js').catch(fail),
   contactList: () => import('./contact-list.js').catch(fail),
   search: () => import('./search.js').catch(fail),
+  script: async () => {
+    const module = await import('./script-card.js').catch(fail)
+    await module.loadResources().catch(fail)
+    return module
+  },
   conversation: async () => {
     const module = await import('./conversation/index.js').catch(fail)
     await module.loadResources().catch(fail)

@@ -37,7 +37,7 @@ import {describeChoices, ivrPathOf} from '../reports/ivr-choices.js'
  * @typedef {{url: string, framed: boolean, by_hand: boolean}} CrmPage
  * @typedef {{
  *   queue_name: string, why: string, waited_ms: number, past: PastContact[], more: number, incomplete: boolean,
- *   page: CrmPage | null,
+ *   page: CrmPage | null, script?: import('./script-card.js').ContactScript,
  * }} ScreenPop
  * @typedef {{agent?: string, queue?: string, number?: string}} Target Exactly one field is set.
  */

@@ -4,7 +4,9 @@ import {h, patch} from '../../core/dom.js'
 import {t} from '../../core/i18n.js'
 import {callCard} from './call-card.js'
 import {dispositionCard} from './disposition-card.js'
+import {reportFailure} from './errors.js'
 import {Keypad} from './keypad.js'
+import {lazy} from './lazy.js'
 import {isCall, isTalking, isVoicemail} from './model.js'
 import {NotesCard} from './notes-card.js'
 import {VoicemailCard} from './voicemail-card.js'
@@ -30,6 +32,9 @@ function isOfferShown({selected, interactions}, interaction) {
 }
 
 class Panel {
+  /** @type {Promise<unknown> | undefined} */
+  #scriptLoading
+
   /** @param {Workspace} workspace @param {import('./interaction.js').Interaction} interaction */
   constructor(workspace, interaction) {
     this.workspace = workspace
@@ -58,9 +63,25 @@ class Panel {
     patch(this.card, ...callCard(workspace, interaction))
     this.voicemail?.render()
     this.#renderConversation()
+    this.#renderScript()
     this.notes.render()
     this.keypad.render(interaction.isKeypadOpen && isTalking(interaction.contact))
     interaction.crm.update(element, isOffered)
+  }
+
+  /** Shows the script above the notes, wherever they are. */
+  #renderScript() {
+    const {scriptCard, screenPop} = this.interaction
+    if (screenPop?.script) this.#scriptLoading ??= this.#loadScript().catch(reportFailure)
+    if (!scriptCard) return
+    if (scriptCard.element.nextSibling !== this.tools) this.tools.before(scriptCard.element)
+    scriptCard.render()
+  }
+
+  async #loadScript() {
+    const {ScriptCard} = await lazy.script()
+    this.interaction.scriptCard = new ScriptCard(this.workspace, this.interaction)
+    this.workspace.invalidate()
   }
 
   /** Gives the column to the messages. In wrap-up, the disposition takes the place of the reply box. */

@@ -3,7 +3,7 @@ import {formatPhone} from '../../core/format.js'
 import {hasMessage, t} from '../../core/i18n.js'
 
 /**
- * @typedef {{csat?: number, disposition?: string | null, resolved?: boolean | null, recording?: string | null, notes?: string | null}} Amendment
+ * @typedef {{csat?: number, nps?: number, disposition?: string | null, resolved?: boolean | null, recording?: string | null, notes?: string | null}} Amendment
  * @typedef {import('../../api-types.js').ClosedContact & Amendment} ListedContact
  * @typedef {Pick<ListedContact, 'channel' | 'attributes'>} ContactRecord
  */
@@ -49,7 +49,7 @@ export const waitOf = ({answered_ms, closed_ms, entered_queue_ms}) =>
 export function amend(contact, amendments) {
   if (!amendments.length) return contact
   const all = [contact, ...amendments]
-  const latest = ['disposition', 'resolved', 'recording', 'csat'].map(name => {
+  const latest = ['disposition', 'resolved', 'recording', 'csat', 'nps'].map(name => {
     const values = all.map(one => one[/** @type {keyof Amendment} */ (name)])
     return [name, values.findLast(value => value != null) ?? null]
   })

@@ -1,4 +1,5 @@
 /** Exports contacts with one field per column. */
+import {lookUp} from '../../components/script/path.js'
 import {t} from '../../core/i18n.js'
 import {secondsCell, secondsHeading, timeCell, timeHeading} from '../reports/export.js'
 import {describeChoices, ivrPathOf} from '../reports/ivr-choices.js'
@@ -32,6 +33,7 @@ export function contactsCsv(contacts, directory) {
     [t('reports-filter-disposition'), contact => directory.name('disposition', contact.disposition)],
     [t('reports-resolved'), ({resolved}) => (resolved == null ? null : t(resolved ? 'contacts-yes' : 'contacts-no'))],
     [t('contacts-csat'), contact => contact.csat],
+    [t('reports-survey-nps'), contact => contact.nps],
     [t('contacts-recording'), contact => contact.recording],
     [t('contacts-notes'), contact => contact.notes],
   ]
@@ -40,6 +42,15 @@ export function contactsCsv(contacts, directory) {
       [t('contacts-ivr-flow'), ({attributes}) => ivrPathOf(attributes)?.flow],
       [t('contacts-ivr-choices'), ({attributes}) => describeChoices(ivrPathOf(attributes)?.choices ?? [])],
     )
+  }
+  if (contacts.some(({script}) => script)) {
+    columns.push(
+      [t('contacts-script'), ({script}) => script?.id],
+      [t('contacts-script-stopped'), ({script}) => script?.stopped_at_step],
+    )
+    const steps = new Set(contacts.flatMap(({script}) => Object.keys(script?.answers ?? {})))
+    for (const step of [...steps].sort())
+      columns.push([t('contacts-script-answer', {step}), ({script}) => lookUp(script?.answers ?? {}, step)])
   }
   const custom = new Map(contacts.map(contact => [contact, new Map(customAttributes(contact))]))
   const names = new Set([...custom.values()].flatMap(attributes => [...attributes.keys()]))

@@ -14,11 +14,14 @@ import {
   timeZone,
 } from '../../core/format.js'
 import {t} from '../../core/i18n.js'
+import {hasRole} from '../../core/store.js'
 import {canReadMessages} from '../messages/access.js'
+import {reviewButton} from '../quality/open-review.js'
 import {mailto} from '../reports/export.js'
 import {urlOf} from '../reports/filters.js'
 import {describeChoice, ivrPathOf} from '../reports/ivr-choices.js'
 import {addressOf, amend, channelIcon, channelName, customerName, describeCode, otherAttributes} from './contact.js'
+import {recordingSection} from './recording.js'
 
 /**
  * @typedef {import('../reports/directory.js').Directory} Directory
@@ -138,15 +141,24 @@ function factsOf(record, directory) {
     [t('contacts-hold'), duration(record.hold_ms)],
     [t('contacts-wrap-up'), duration(record.wrap_up_ms)],
     [t('contacts-csat'), record.csat != null && formatNumber(record.csat)],
+    [t('reports-survey-nps'), record.nps != null && formatNumber(record.nps)],
     [t('contacts-recording'), record.recording],
+    [t('contacts-script'), record.script?.id],
+    ...Object.entries(record.script?.answers ?? {}).map(([step, value]) => [
+      t('contacts-script-answer', {step}),
+      value,
+    ]),
+    [t('contacts-script-stopped'), record.script?.stopped_at_step],
     ...attributes,
     [t('contacts-id'), record.contact],
   ]
   return facts.filter(([, value]) => value)
 }
 
-/** @param {FullRecord} record @param {Directory} directory @param {string} url */
-function drawerContent(record, directory, url) {
+/** @param {FullRecord} record @param {Directory} directory @param {string} url @param {AbortSignal} signal */
+function drawerContent(record, directory, url, signal) {
+  const {contact, queue} = record
+  const agents = [...(record.way ?? []).filter(({what}) => what === 'connected'), record].map(({agent}) => agent)
   const facts = factsOf(record, directory)
   const title = customerName(record)
   const lines = [url, '', ...facts.map(([label, value]) => `${label}: ${value}`), '', record.notes ?? '']
@@ -157,6 +169,7 @@ function drawerContent(record, directory, url) {
     subtitle: channelName(record.channel),
     lead: h('span', {class: 'glyph glyph--lg is-accent'}, icon(channelIcon(record.channel))),
     body: [
+      record.recording && hasRole('listener') && recordingSection(contact, {directory, signal}),
       record.notes && section(t('contacts-notes'), h('p', {class: 'record__notes', dir: 'auto'}, record.notes)),
       h(
         'dl',
@@ -166,6 +179,7 @@ function drawerContent(record, directory, url) {
       section(t('reports-timeline'), timeline(record, directory)),
     ],
     footer: [
+      reviewButton({contact, queue, agents}, {directory, signal}),
       record.attributes.inbox &&
         canReadMessages() &&
         button(t('contacts-read-transcript'), {icon: 'chat', href: urlOf('/messages', {contact: record.contact})}),
@@ -198,7 +212,7 @@ export async function openRecord({contact, closed}, {directory, onClose, signal}
         records.find((/** @type {FullRecord} */ one) => String(Date.parse(one.closed_at)) === closed) ?? records[0]
       if (!record) return show({body: missing()})
       const url = location.origin + urlOf('/contacts', {contact, closed})
-      show(drawerContent(amend(record, record === records[0] ? later : []), directory, url))
+      show(drawerContent(amend(record, record === records[0] ? later : []), directory, url, signal))
     } catch (error) {
       show({body: error instanceof ApiError && error.status === 404 ? missing() : errorState(error, load)})
     }

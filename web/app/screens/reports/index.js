@@ -15,6 +15,7 @@ import {ivrView} from './ivr.js'
 import {formatRange, intervalsFor} from './period.js'
 import {Report, STATE_FIGURES, SUBJECTS} from './report.js'
 import {statisticsView} from './statistics.js'
+import {surveysView} from './surveys.js'
 
 /** @typedef {{content: import('../../core/dom.js').Child, csv: () => import('./export.js').Cell[][]}} View */
 
@@ -28,6 +29,7 @@ function loadView(report) {
   const agent = listedAgent(report)
   if (agent) return agentStatesView(report, agent)
   if (report.subject === 'ivr') return ivrView(report)
+  if (report.subject === 'surveys') return surveysView(report)
   return report.subject === 'dispositions' ? dispositionsView(report) : statisticsView(report)
 }
 
@@ -36,12 +38,12 @@ function filterBar(report, signal) {
   const {subject, period, directory, filters, kind} = report
   const options = (/** @type {string[]} */ values, /** @type {string} */ prefix) =>
     values.map(value => ({value, label: t(`reports-${prefix}-${value}`)}))
-  const hasStatistics = subject !== 'dispositions' && subject !== 'ivr' && !listedAgent(report)
+  const hasStatistics = !['dispositions', 'surveys', 'ivr'].includes(subject) && !listedAgent(report)
   const hasIntervals = hasStatistics && (kind !== 'agent' || report.rows !== 'total')
   const lists = SUBJECTS[subject].filters.map(name => {
     const choices = name === 'channel' ? channelOptions() : directory.options(name)
     /** @type {Record<string, null>} */
-    const alsoSet = name === 'queue' ? {team: null, agent: null} : name === 'team' ? {agent: null} : {}
+    const alsoSet = name === 'queue' ? {team: null, agent: null, group: null} : name === 'team' ? {agent: null} : {}
     return choices.length > 0 && filter(name, filters[name], choices, {alsoSet})
   })
   const rows = [
@@ -60,6 +62,11 @@ function filterBar(report, signal) {
         alsoSet: {rows: report.rows},
       }),
     lists,
+    subject === 'surveys' &&
+      filter('group', kind, options(['queue', 'agent'], 'filter'), {
+        required: true,
+        alsoSet: {team: null, agent: null},
+      }),
     hasStatistics && filter('rows', report.rows, rows, {required: true}),
     subject === 'queues' && filter('repeat_days', String(report.repeatDays), windows, {required: true}),
     listedAgent(report) && filter('counted_as', report.stateFigure, options(STATE_FIGURES, 'state')),

@@ -34,6 +34,7 @@ const PRESETS = {
   'this-week': today => [mondayOf(today), addDays(today, 1)],
   'last-week': today => [addDays(mondayOf(today), -7), mondayOf(today)],
   'last-7-days': today => [addDays(today, -6), addDays(today, 1)],
+  'last-28-days': today => [addDays(today, -27), addDays(today, 1)],
   'previous-7-days': today => [addDays(today, -7), today],
   'previous-28-days': today => [addDays(today, -28), today],
   'this-month': today => [monthOf(today), addDays(today, 1)],

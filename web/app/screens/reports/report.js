@@ -17,6 +17,7 @@ export const SUBJECTS = {
   states: {kind: 'agent', filters: ['team', 'agent']},
   sites: {kind: 'site', filters: ['site', 'channel']},
   dispositions: {kind: 'queue', filters: ['queue', 'team', 'agent']},
+  surveys: {kind: 'queue', filters: ['queue', 'team', 'agent', 'channel']},
   ivr: {kind: 'queue', filters: []},
 }
 /** The values of `counted_as` that select agent states instead of contacts. */
@@ -48,8 +49,9 @@ export class Report {
     const {kind, filters} = SUBJECTS[this.subject]
     /** @type {Filters} */
     this.filters = Object.fromEntries(filters.flatMap(name => (query.get(name) ? [[name, query.get(name)]] : [])))
-    // Dispositions are counted by queue or by agent, but not by both.
-    this.kind = this.filters.team || this.filters.agent ? 'agent' : kind
+    // Dispositions and surveys are counted by queue or by agent, but not by both.
+    const isByAgent = this.subject === 'surveys' && query.get('group') === 'agent'
+    this.kind = this.filters.team || this.filters.agent || isByAgent ? 'agent' : kind
     if (this.kind === 'agent') delete this.filters.queue
   }
 
@@ -89,6 +91,11 @@ export class Report {
   /** @returns {Promise<import('../../api-types.js').DispositionCount[]>} */
   readDispositions() {
     return this.#read('/v1/reports/dispositions', {group: this.kind})
+  }
+
+  /** @param {string} [by] @returns {Promise<import('../../api-types.js').SurveyRow[]>} */
+  readSurveys(by) {
+    return this.#read('/v1/reports/surveys', {group: this.kind, channel: this.filters.channel, by})
   }
 
   /**

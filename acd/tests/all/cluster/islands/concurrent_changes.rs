@@ -60,6 +60,27 @@ fn contact_closed_meanwhile_only_receives_amendments() {
 }
 
 #[test]
+fn script_answers_survive_merge() {
+    use acd::features::scripts::ScriptField;
+
+    use crate::features::scripts::{answer, script, values};
+
+    let mut s = centre();
+    s.apply_ok("olena", acd::command::Put::new(script(ScriptField::Text)));
+    s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+    s.call("c1", "billing", "kyiv");
+    s.connect("c1");
+    s.apply_ok("anna", answer(&s, "c1", &["yes"]));
+    let token = s.token("c1");
+    let mut island = partition(&mut s);
+    connect_site(&mut island, &["anna"], &[("c1", Some(token))]);
+    let command = answer(&island, "c1", &["yes", "two"]);
+    island.apply_ok("anna", command);
+    merge(&mut s, &mut island);
+    assert_eq!(values(s.contact("c1").script_progress()), ["yes", "two"]);
+}
+
+#[test]
 fn integration_notes_survive_merge() {
     let mut s = centre();
     s.call("c1", "billing", "kyiv");

@@ -113,6 +113,26 @@ fn late_disposition_marks_an_answering_machine() {
 }
 
 #[test]
+fn script_ending_decides_the_row_result() {
+    use acd::features::scripts::{Script, ScriptField};
+
+    use crate::features::scripts::{answer, script};
+
+    let mut s = scene(DialMode::Progressive);
+    let script = Script { queues: vec![], campaigns: vec![id()], ..script(ScriptField::Text) };
+    s.apply_ok("olena", acd::command::Put::new(script));
+    for (row, path) in [(0, &["no"][..]), (1, &["yes", "two"])] {
+        let call = dial(&mut s, row, false);
+        s.bridge(&call);
+        s.apply_ok("anna", answer(&s, &call, path));
+        s.complete(&call);
+    }
+    assert_eq!((row(&s, 0).0, row(&s, 1).0), (RowResult::AnsweringMachine, RowResult::Converted));
+    s.advance(Millis::days(2));
+    dial(&mut s, 0, false);
+}
+
+#[test]
 fn pause_fences_orders_and_an_ended_campaign_can_only_be_deleted() {
     let mut s = scene(DialMode::Progressive);
     let (outdated, delete) = (order(&s, 0, false), CampaignCommand::Delete { campaign: id() });

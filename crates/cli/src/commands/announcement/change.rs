@@ -22,7 +22,7 @@ use crate::connection::ClusterConnection;
 use crate::failure::client_error::predicted_rejection;
 use crate::failure::{CommandOutput, Failure};
 use crate::options::Options;
-use crate::options::values::{parse_queue, parse_site, slug_format};
+use crate::options::values::{parse_queue, parse_site, parse_team, slug_format};
 use crate::output::{PropertyList, duration};
 use crate::terminal::Terminal;
 
@@ -86,10 +86,6 @@ fn parse_text(text: &str) -> Result<AnnouncementText, String> {
 fn parse_id(text: &str) -> Result<AnnouncementId, String> {
     AnnouncementId::new(text)
         .map_err(|why| format!("{}: {}", format_rejection(&why), slug_format()))
-}
-
-fn parse_team(text: &str) -> Result<TeamId, String> {
-    TeamId::new(text).map_err(|why| format!("{}: {}", format_rejection(&why), slug_format()))
 }
 
 fn parse_duration(text: &str) -> Result<Millis, String> {

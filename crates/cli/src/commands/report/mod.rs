@@ -4,8 +4,10 @@ mod contacts;
 mod continuity;
 mod ivr;
 mod mail;
+mod quality;
 mod row;
 mod stats;
+mod surveys;
 
 use std::io::Write;
 
@@ -16,7 +18,9 @@ use self::contacts::ContactsArgs;
 use self::continuity::ContinuityArgs;
 use self::ivr::IvrReportArgs;
 use self::mail::MailArgs;
+use self::quality::QualityReportArgs;
 use self::stats::{QueuesArgs, StatsArgs};
+use self::surveys::SurveysArgs;
 use crate::failure::{CommandOutput, Failure};
 use crate::noun::{Effect, Noun};
 use crate::options::Options;
@@ -37,6 +41,10 @@ pub enum ReportVerb {
     Contacts(ContactsArgs),
     /// Report containment by IVR flow, and choices and hang-ups by step.
     Ivr(IvrReportArgs),
+    /// Report mean review scores, with their margins of error.
+    Quality(QualityReportArgs),
+    /// Report customer satisfaction (CSAT) and Net Promoter Score (NPS).
+    Surveys(SurveysArgs),
     /// Report outages, drills, affected contacts, backups and open risks for an audit.
     Continuity(ContinuityArgs),
     /// Send report files by e-mail.
@@ -59,6 +67,8 @@ impl Noun for ReportVerb {
             Self::Contacts(args) => &args.file,
             Self::Continuity(args) => return args.file_on_disk().is_some(),
             Self::Ivr(args) => &args.file,
+            Self::Quality(args) => &args.file,
+            Self::Surveys(args) => &args.file,
             Self::Mail(_) => return true,
         };
         file.is_on_disk()
@@ -85,6 +95,10 @@ impl Noun for ReportVerb {
                 return continuity::run(options, args).map(CommandOutput::from);
             }
             Self::Ivr(args) => return ivr::run(options, args, terminal).map(CommandOutput::from),
+            Self::Surveys(args) => {
+                return surveys::run(options, args, terminal).map(CommandOutput::from);
+            }
+            Self::Quality(args) => return quality::run(options, args, terminal).map(CommandOutput::from),
             Self::Mail(args) => return mail::run(args).map(CommandOutput::from),
         };
         stats::run(options, subject, args, repeats, terminal).map(CommandOutput::from)

@@ -107,6 +107,7 @@ pub(super) fn run(
         earlier_days: args.compare,
         repeat_days,
         dispositions: false,
+        surveys: false,
     };
     let answer = conversation.read(request)?;
     let report = StatsReport {

@@ -223,10 +223,10 @@ fn contacts_are_listed_with_closing_interval() {
     let csv = by("30m", &["--file", "-"]).out;
     let mut lines = csv.lines();
     assert!(
-        lines.next().is_some_and(|line| line.ends_with(",number,from,ivr_choices,notes")),
+        lines.next().is_some_and(|line| line.ends_with(",number,from,ivr_choices,notes,nps")),
         "{csv}"
     );
-    assert!(lines.next().is_some_and(|line| line.ends_with(",2026-12-21 10:30:00,,")), "{csv}");
+    assert!(lines.next().is_some_and(|line| line.ends_with(",2026-12-21 10:30:00,,,")), "{csv}");
     let json = by("30m", &["-o", "json"]).json();
     assert_eq!(json["contacts"][0]["from_ms"], closed_ms - 14 * 60_000);
 }

@@ -38,7 +38,7 @@ const EDITOR_ROLES: &str = "Requires a user session with an unscoped role: admin
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct ConfigEdit {
-    /// `skill`, `calendar`, `queue`, `agent`, `break`, `disposition` or `principal`.
+    /// `skill`, `calendar`, `queue`, `flow`, `script`, `agent`, `break`, `disposition` or `principal`.
     #[schemars(with = "String")]
     kind: ObjectKind,
     id: String,

@@ -36,6 +36,7 @@ struct Configuration {
     /// Unlike other entries, these include default values.
     queues: Vec<ConfigObject>,
     flows: Vec<ConfigObject>,
+    scripts: Vec<ConfigObject>,
     agents: Vec<ConfigObject>,
     breaks: Vec<ConfigObject>,
     dispositions: Vec<ConfigObject>,
@@ -121,6 +122,7 @@ async fn get_configuration(context: RequestContext) -> Result<Response<Body>, Pr
             calendars: list(ObjectKind::Calendar),
             queues: list(ObjectKind::Queue),
             flows: list(ObjectKind::Flow),
+            scripts: list(ObjectKind::Script),
             agents: list(ObjectKind::Agent),
             breaks: list(ObjectKind::Break),
             dispositions: list(ObjectKind::Disposition),

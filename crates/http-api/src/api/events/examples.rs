@@ -58,6 +58,16 @@ fn payloads() -> Vec<Payload<'static>> {
         attributes: offered.attributes.clone(),
         ..stored::ContactRecord::default()
     };
+    let review = |score, item: Option<&str>| stored::ReviewNotice {
+        review: 42,
+        kind: stored::ReviewKind::Sampled.into(),
+        agent: agent.to_owned(),
+        queue: queue.to_owned(),
+        card: "chats".to_owned(),
+        score,
+        item: item.map(str::to_owned),
+        ..stored::ReviewNotice::default()
+    };
     let missed = stored::MissedEvents { from_ms: ARRIVED_MS, to_ms: CLOSED_MS, told_ms: None };
     vec![
         Payload::Enqueued { queue, channel: channel.into(), priority: 0, site, put_in_by: "crm" },
@@ -78,7 +88,11 @@ fn payloads() -> Vec<Payload<'static>> {
         Payload::DispositionSet { disposition: Some("refund"), resolved: Some(true) },
         Payload::RecordingSet { recording: "kyiv:ticket-4711" },
         Payload::CsatReceived { csat: 80 },
+        Payload::NpsReceived { nps: 9 },
         Payload::Closed(Box::new(record_view(&record))),
+        Payload::ReviewScored(review(75, None).into()),
+        Payload::ReviewDisputed(review(75, Some("solved")).into()),
+        Payload::ReviewResolved(review(100, Some("solved")).into()),
         Payload::LoggedIn { site },
         Payload::Ready {},
         Payload::NotReady {},

@@ -123,6 +123,7 @@ fn queues_of(event: &E) -> Vec<&str> {
         E::Enqueued(new) => vec![new.queue.as_str()],
         E::Queued(queue) => vec![queue.as_str()],
         E::Offered(offer) => vec![offer.queue.as_str()],
+        E::Reviewed(review) => vec![review.queue.as_str()],
         E::Transferred(passed) => vec![passed.from.as_str(), passed.to.as_str()],
         E::Overflowed(moved) => vec![moved.from.as_str(), moved.to.as_str()],
         E::Closed(record) => {

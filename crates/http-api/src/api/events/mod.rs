@@ -194,6 +194,18 @@ mod tests {
     }
 
     #[test]
+    fn closing_event_has_the_script_answers() {
+        let answers = vec![stored::ScriptAnswer { step: "pays".into(), value: "yes".into() }];
+        let script = Some(stored::ScriptProgress { answers, ..Default::default() });
+        let record = stored::ContactRecord { script, ..Default::default() };
+        let events = vec![event("c-1", stored::contact_event::Event::Closed(record))];
+        let entry = WatchEntry { index: 41, stamp_ms: 1_797_877_800_123, events };
+        let token = api::Token { epoch: 5, index: 41 };
+        let text = format_entry(&cloud_events(&entry, &[], token, "//c"), token).expect("an event");
+        assert!(text.contains(r#""answers":{"pays":"yes"}"#), "{text}");
+    }
+
+    #[test]
     fn agent_notes_are_never_in_events() {
         use stored::contact_event::Event as E;
         let notes = "card 4111";

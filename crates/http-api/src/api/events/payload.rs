@@ -8,6 +8,7 @@ use proto::stored::v1::{agent_event, contact_event};
 use schemars::JsonSchema;
 use serde::Serialize;
 
+use crate::api::quality::ReviewEvent;
 use crate::views::{self, Record, ScreenPop, Time, format_time, word};
 
 /// An event's type, without the `quorumcall.` prefix, and its data.
@@ -136,9 +137,25 @@ pub(crate) enum Payload<'a> {
         /// The score, from 0 to 100.
         csat: u32,
     },
+    /// The customer answered the Net Promoter Score (NPS) question, possibly after the contact
+    /// closed.
+    #[serde(rename = "contact.nps-received")]
+    NpsReceived {
+        /// The answer, from 0 to 10.
+        nps: u32,
+    },
     /// A contact closed. The data is its record, without notes and history.
     #[serde(rename = "contact.closed")]
     Closed(Box<Record>),
+    /// A supervisor scored an agent's part in a contact. Calibrations emit no events.
+    #[serde(rename = "contact.review-scored")]
+    ReviewScored(ReviewEvent),
+    /// The reviewed agent disputed an item.
+    #[serde(rename = "contact.review-disputed")]
+    ReviewDisputed(ReviewEvent),
+    /// A supervisor decided a dispute, which may have raised the score.
+    #[serde(rename = "contact.review-resolved")]
+    ReviewResolved(ReviewEvent),
     /// An agent logged in.
     #[serde(rename = "agent.logged-in")]
     LoggedIn {
@@ -257,7 +274,17 @@ impl<'a> Payload<'a> {
             }
             E::RecordingSet(recording) => Self::RecordingSet { recording },
             E::CsatReceived(score) => Self::CsatReceived { csat: *score },
+            E::NpsReceived(score) => Self::NpsReceived { nps: *score },
             E::Closed(record) => Self::Closed(Box::new(views::record_view(record))),
+            E::Reviewed(notice) => {
+                let review = stored::ReviewNotice::clone(notice).into();
+                match notice.step() {
+                    stored::ReviewStep::Scored => Self::ReviewScored(review),
+                    stored::ReviewStep::Disputed => Self::ReviewDisputed(review),
+                    stored::ReviewStep::Resolved => Self::ReviewResolved(review),
+                    stored::ReviewStep::Unspecified => return None,
+                }
+            }
             // Routing steps, and instructions for a voice ingress.
             _ => return None,
         })

@@ -21,6 +21,16 @@ pub(super) const GROUP: Parameter = Parameter {
     schema: || json!({ "type": "string", "enum": ["queue", "agent", "site"], "default": "queue" }),
 };
 
+/// Parses the [`GROUP`] parameter.
+pub(super) fn parse_group(query: &Query) -> Result<api::ReportSubject, Problem> {
+    match query.text("group") {
+        None | Some("queue") => Ok(api::ReportSubject::Queues),
+        Some("agent") => Ok(api::ReportSubject::Agents),
+        Some("site") => Ok(api::ReportSubject::Sites),
+        Some(other) => Err(invalid_parameter("group", other, "one of queue, agent, site")),
+    }
+}
+
 /// Handled contacts by disposition.
 #[derive(Serialize, JsonSchema)]
 #[schemars(inline, description = "")]
@@ -49,12 +59,7 @@ pub(super) async fn report_dispositions(
     context: RequestContext,
     query: Query,
 ) -> Result<Response<Body>, Problem> {
-    let subject = match query.text("group") {
-        None | Some("queue") => api::ReportSubject::Queues,
-        Some("agent") => api::ReportSubject::Agents,
-        Some("site") => api::ReportSubject::Sites,
-        Some(other) => return Err(invalid_parameter("group", other, "one of queue, agent, site")),
-    };
+    let subject = parse_group(&query)?;
     let (from_ms, to_ms) = context.resolve_period(Period::parse(&query)?).await?;
     let request = api::GetReportRequest {
         subject: subject.into(),

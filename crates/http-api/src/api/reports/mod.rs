@@ -7,6 +7,7 @@ mod dispositions;
 mod ivr;
 mod parameters;
 mod states;
+mod surveys;
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -36,6 +37,7 @@ use self::parameters::{
     COMPARE_DAYS_MAX, REPEAT_DAYS, REPEAT_DAYS_MAX, records_request, report_request,
 };
 use self::states::{States, list_agent_states};
+use self::surveys::{Surveys, report_surveys};
 use crate::cluster::request_context::RequestContext;
 use crate::protocol::limits;
 use crate::protocol::permits::acquire_permit;
@@ -227,6 +229,15 @@ pub(super) fn routes() -> Vec<Route> {
                 200,
                 "The contacts that closed in the period, of which there may be up to 500,000.",
             )]),
+        Route::get("/v1/reports/surveys", Access::KeyOrSession, report_surveys)
+            .calls("Reads/GetReport")
+            .historical()
+            .with_docs("reportSurveys", "Report CSAT and NPS", READER_ROLES)
+            .with_parameters(&[FROM, TO, GROUP, BY, CHANNEL])
+            .with_response::<AsOf<Surveys>>(&[(
+                200,
+                "The results of the up to 500,000 handled contacts that closed in the period.",
+            )]),
         Route::get("/v1/reports/ivr", Access::KeyOrSession, report_ivr)
             .calls("Ivr/GetIvrReport")
             .historical()
@@ -374,6 +385,15 @@ async fn search_records(
     Ok(ok(&views::page(list, page.next, page.freshness.as_ref())))
 }
 
+/// Loads the centre's reporting time zone. A centre without one uses UTC.
+pub(super) fn reporting_zone(name: &str) -> Result<TimeZone, Problem> {
+    let zone = if name.is_empty() { Ok(TimeZone::UTC) } else { TimeZone::get(name) };
+    zone.map_err(|error| {
+        let why = format!("cannot load the reporting time zone: {error}");
+        Problem::new(StatusCode::BAD_GATEWAY, "node-failed", why)
+    })
+}
+
 impl RequestContext {
     /// Resolves a report period to its start and optional end, in Unix milliseconds. Uses the
     /// cluster's clock and reporting time zone.
@@ -384,13 +404,7 @@ impl RequestContext {
         let answer = self.get_cluster().await?;
         let now_ms = answer.freshness.map_or(0, |freshness| freshness.now_ms);
         let now = Timestamp::from_millisecond(now_ms.cast_signed()).unwrap_or_default();
-        let zone = answer.cluster.unwrap_or_default().time_zone;
-        // A centre without a time zone uses UTC.
-        let zone = if zone.is_empty() { Ok(TimeZone::UTC) } else { TimeZone::get(&zone) };
-        let zone = zone.map_err(|error| {
-            let why = format!("cannot load the reporting time zone: {error}");
-            Problem::new(StatusCode::BAD_GATEWAY, "node-failed", why)
-        })?;
+        let zone = reporting_zone(&answer.cluster.unwrap_or_default().time_zone)?;
         period.range(&zone, now)
     }
 }

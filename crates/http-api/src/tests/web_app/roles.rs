@@ -57,6 +57,7 @@ const EXPECTED_ACCESS: &str = "
     DELETE /v1/contacts/{contact}
     PATCH  /v1/contacts/{contact}
     POST   /v1/contacts/{contact}/annotate
+    POST   /v1/contacts/{contact}/survey
     POST   /v1/contacts/{contact}/discard
     GET    /v1/customers/{customer}/contacts viewer supervisor operator admin
     GET    /v1/contacts/{contact}/records viewer supervisor operator admin
@@ -80,6 +81,7 @@ const EXPECTED_ACCESS: &str = "
     GET    /v1/reports/agents             viewer supervisor operator admin
     GET    /v1/reports/sites              viewer supervisor operator admin
     GET    /v1/reports/dispositions       viewer supervisor operator admin
+    GET    /v1/reports/surveys            viewer supervisor operator admin
     GET    /v1/reports/contacts           viewer supervisor operator admin
     GET    /v1/curves                     viewer supervisor operator admin
     GET    /v1/events                     viewer supervisor operator admin
@@ -124,6 +126,11 @@ fn is_mocked(path: &str) -> bool {
         "/v1/call",
         "/campaigns",
         "/do-not-call",
+        "/recordings",
+        "/transcripts",
+        "/score-cards",
+        "/quality",
+        "/reviews",
     ];
     !unmocked.iter().any(|part| path.contains(part))
 }

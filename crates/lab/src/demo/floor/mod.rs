@@ -27,6 +27,7 @@ use self::agent::{AgentPlan, SimulatedAgent};
 pub(super) use self::ingress::IngressControl;
 use self::ingress::{IngressPlan, SimulatedIngress};
 use self::reachability::{Partition, Reachability};
+use super::quality::{self, RecordedCall};
 use super::scenario::campaign;
 use super::scenario::plan::{self, DESKTOPS, SITES, ingress_principal};
 use super::scenario::rng::Rng;
@@ -340,6 +341,28 @@ impl Floor {
     pub fn start_arrivals(&self) {
         self.shared.failovers.record_start();
         self.phase.send_replace(Phase::Open);
+    }
+
+    /// Adds the history's recordings and reviews in the background, while customers arrive. A
+    /// failure is only reported, because the rest of the demo works without them.
+    pub fn install_quality(
+        &mut self,
+        identities: &ClientIdentities,
+        calls: Vec<RecordedCall>,
+    ) -> Result<(), FloorError> {
+        let (operator, gateway) = (self.client.clone(), client(&identities.desktops)?);
+        let (shared, mut phase) = (self.shared.clone(), self.phase());
+        self.watchers.spawn(async move {
+            let installed = tokio::select! {
+                installed = quality::install(&operator, &gateway, &calls) => installed,
+                _ = phase.wait_for(|phase| *phase != Phase::Open) => Ok(()),
+            };
+            if let Err(error) = installed {
+                let what = tr!("demo-configure-failed");
+                shared.push_message(FloorError::Client { what, error }.to_string());
+            }
+        });
+        Ok(())
     }
 
     /// Returns whether a site is partitioned.

@@ -21,6 +21,7 @@ use workforce::rebalance::LOOKBACK;
 use super::customers::{Customer, customers, seconds};
 use super::shifts::{Shift, shifts};
 use super::statistics::statistics;
+use crate::demo::quality::{self, Dialogue};
 use crate::demo::scenario::plan::{Agent, DESKTOPS, SITES, ingress_principal};
 use crate::demo::scenario::rng::Rng;
 use crate::demo::scenario::traffic::{fake_name, fake_phone_number};
@@ -41,6 +42,11 @@ const FIRST_STREAM: u64 = 10_000;
 const BREAKS: [(&str, u64, u64); 3] = [("coffee", 70, 10), ("lunch", 210, 30), ("coffee", 380, 10)];
 /// The reason with which agents stop taking contacts, just before they log out.
 const LEAVING_REASON: &str = "end-of-shift";
+/// On each of the last days, a few agents have their first call in the reviewed queue recorded.
+const RECORDED_DAYS: u8 = 6;
+const RECORDED_AGENTS: usize = 6;
+/// The share of customers who answer the survey.
+const SURVEY_SHARE: f64 = 0.35;
 
 /// A working day, or the part of today before the demo starts.
 #[derive(Clone, Copy, Debug)]
@@ -79,6 +85,8 @@ struct Simulation {
     offers: BTreeMap<ContactId, OfferToken>,
     sessions: BTreeMap<AgentId, SessionEpoch>,
     leaving: BTreeSet<AgentId>,
+    /// The agents whose next call in the reviewed queue is recorded.
+    to_record: BTreeSet<String>,
     records: Vec<(LogTime, Record)>,
 }
 
@@ -90,6 +98,9 @@ pub(super) fn simulate(
     agents: &[Agent],
     seed: u64,
 ) -> Result<Vec<(LogTime, Record)>, Rejection> {
+    let recorded = agents
+        .iter()
+        .filter(|agent| day.days_ago < RECORDED_DAYS && agent.main_queue() == quality::QUEUE);
     let mut simulation = Simulation {
         centre,
         index: FIRST_INDEX,
@@ -103,6 +114,7 @@ pub(super) fn simulate(
         offers: BTreeMap::new(),
         sessions: BTreeMap::new(),
         leaving: BTreeSet::new(),
+        to_record: recorded.take(RECORDED_AGENTS).map(|agent| agent.id.clone()).collect(),
         records: Vec::new(),
     };
     let shifts = shifts(&day, agents);
@@ -256,7 +268,11 @@ impl Simulation {
             // sample's statistics are replaced by modelled ones.
             Record::Audit(_) | Record::Tally(_) => false,
             Record::Agent(state) => state.began < state.ended,
-            Record::Contact(_) | Record::Amendment(_) | Record::Message(_) => true,
+            Record::Contact(_)
+            | Record::Amendment(_)
+            | Record::Message(_)
+            | Record::Review(_)
+            | Record::ReviewComments(_) => true,
         });
         let now = self.now;
         self.records.extend(records.map(|record| (now, record)));
@@ -298,7 +314,9 @@ impl Simulation {
                 let bridged = Box::new(self.ingress_submission(&id, bridged)?);
                 self.schedule(self.now.plus(Millis(200)), Action::Work(id, token, bridged));
             }
-            ContactEvent::Connected { token, .. } => self.schedule_conversation(&id, token)?,
+            ContactEvent::Connected { token, ref agent, .. } => {
+                self.schedule_conversation(&id, token, agent)?
+            }
             ContactEvent::Closed(_) => drop(self.offers.remove(&id)),
             _ => {}
         }
@@ -309,9 +327,12 @@ impl Simulation {
         &mut self,
         id: &ContactId,
         token: OfferToken,
+        agent: &AgentId,
     ) -> Result<(), Rejection> {
+        let dialogue = self.start_recording(id, agent)?;
         let Customer { ref script, transfer_to, conclusion, notes, .. } = self.customers[id];
-        let (talk, has_hold) = (capped(script.talk), script.hold);
+        let (talk, has_hold) =
+            dialogue.map_or((capped(script.talk), script.hold), |it| (it.duration(), false));
         let wrap_up = capped(script.wrap_up).min(WRAP_UP_MAX);
         let (now, contact) = (self.now, || id.clone());
         let after_thirds = |thirds: u64| now.plus(Millis(talk.0 * thirds / 3));
@@ -329,7 +350,7 @@ impl Simulation {
             self.schedule_work(after_thirds(2), id, retrieve);
         }
         let end = now.plus(talk);
-        if let Some(notes) = notes {
+        if let Some(notes) = notes.filter(|_| dialogue.is_none()) {
             let notes = Notes::new(notes)?;
             self.schedule_work(end, id, WorkCommand::SetNotes { contact: contact(), token, notes });
         }
@@ -338,6 +359,44 @@ impl Simulation {
         let resolved = Some(conclusion.resolved);
         let complete = WorkCommand::Complete { contact: contact(), token, disposition, resolved };
         self.schedule_work(end.plus(wrap_up), id, complete);
+        self.schedule_survey(id, end, conclusion.resolved)
+    }
+
+    /// Gives the call a recording reference if it is to be recorded, and returns its dialogue.
+    fn start_recording(
+        &mut self,
+        id: &ContactId,
+        agent: &AgentId,
+    ) -> Result<Option<&'static Dialogue>, Rejection> {
+        let Customer { ref script, site, transfer_to, conclusion, .. } = self.customers[id];
+        let is_eligible = script.kind.queue == quality::QUEUE && transfer_to.is_none();
+        if !is_eligible || !self.to_record.remove(agent.as_str()) {
+            return Ok(None);
+        }
+        let dialogue = Dialogue::with_outcome(conclusion.resolved);
+        let reference = Label::new(&dialogue.reference(SITES[site], id))?;
+        let command = ContactCommand::SetRecording { contact: id.clone(), reference };
+        self.schedule(self.now, Action::Submit(Box::new(self.ingress_submission(id, command)?)));
+        Ok(Some(dialogue))
+    }
+
+    /// Lets some customers answer the survey, with higher scores if their issue was resolved.
+    fn schedule_survey(
+        &mut self,
+        id: &ContactId,
+        end: LogTime,
+        is_resolved: bool,
+    ) -> Result<(), Rejection> {
+        if !self.rng.chance(SURVEY_SHARE) {
+            return Ok(());
+        }
+        let mean = if is_resolved { 0.9 } else { 0.6 };
+        let satisfaction = (mean + 0.16 * self.rng.normal()).clamp(0.0, 1.0);
+        let csat = Some((satisfaction * 4.0).round() as u8 * 25);
+        let nps = Some((satisfaction * 10.0).round() as u8);
+        let command = ContactCommand::RecordSurvey { contact: id.clone(), csat, nps };
+        let at = self.after(end, 3.0, 12.0);
+        self.schedule(at, Action::Submit(Box::new(self.ingress_submission(id, command)?)));
         Ok(())
     }
 }

@@ -10,7 +10,7 @@ use centre_file::CentreFile;
 use client::{Client, ClientError};
 use futures::future::try_join_all;
 
-pub(super) const REASON: Option<&str> = Some("demonstration");
+pub(crate) const REASON: Option<&str> = Some("demonstration");
 const PROMPTS: [(&str, &[u8]); 10] = [
     ("anything-else", include_bytes!("prompts/anything-else.ogg")),
     ("enter-order", include_bytes!("prompts/enter-order.ogg")),

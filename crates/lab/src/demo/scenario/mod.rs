@@ -7,5 +7,6 @@ pub(super) mod flow;
 pub(super) mod headset;
 pub(super) mod plan;
 pub(super) mod rng;
+pub(super) mod script;
 pub(super) mod surge;
 pub(super) mod traffic;

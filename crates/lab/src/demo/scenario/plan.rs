@@ -118,6 +118,13 @@ pub(crate) struct Agent {
     pub kind: usize,
 }
 
+impl Agent {
+    /// Returns the queue in which the agent has the best grade.
+    pub fn main_queue(&self) -> &'static str {
+        QUEUES[self.kind][0].0
+    }
+}
+
 /// Returns up to `count` simulated agents.
 pub(crate) fn agents(count: u8) -> Vec<Agent> {
     let agent = |(at, name): (usize, &&str)| Agent {

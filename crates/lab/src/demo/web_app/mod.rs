@@ -156,7 +156,7 @@ fn config(identity: &Path, gateway: SocketAddr, address: &str, notice: &str) -> 
 fn chat_config(listen: SocketAddr) -> String {
     format!(
         "[chat]\nlisten = \"{listen}\"\nqueue = \"{WIDGET_QUEUE}\"\n\
-         origins = [\"http://{listen}\"]\nsample_page = true\n"
+         origins = [\"http://{listen}\"]\nsample_page = true\nsurvey = [\"csat\", \"nps\"]\n"
     )
 }
 

@@ -173,6 +173,8 @@ fn describe(what: &ContactEvent) -> String {
         ContactEvent::RecordingSet { reference } => tr!("timeline-recording", reference),
         ContactEvent::NotesSet { .. } => tr!("timeline-notes-added").into(),
         ContactEvent::CsatReceived { score } => tr!("timeline-csat", score),
+        ContactEvent::NpsReceived { score } => tr!("survey-timeline-nps", score),
+        ContactEvent::Reviewed(notice) => tr!("review-timeline-scored", score = notice.score),
         ContactEvent::Closed(record) => {
             tr!("timeline-closed", how = describe_outcome(record.outcome))
         }

@@ -12,7 +12,7 @@ use super::*;
 
 const OLENA: &str = "olena@example.com";
 
-fn named(customer: &str) -> Attributes {
+pub(super) fn named(customer: &str) -> Attributes {
     Attributes::default().with_prepended("customer", customer).unwrap()
 }
 
@@ -50,25 +50,25 @@ fn delivery(n: u64) -> Record {
     record_of(n, MessageBody::Delivery(MessageDelivery { failure: None }))
 }
 
-fn closed(n: u64, attributes: Attributes) -> Record {
+pub(super) fn closed(n: u64, attributes: Attributes) -> Record {
     Record::Contact(Box::new(ContactRecord { attributes, ..contact(n) }))
 }
 
 /// Writes each record to its own segment, at log index and second 1, 2 and so on.
-fn write_each(store: &RecordStore, records: impl IntoIterator<Item = Record>) {
+pub(super) fn write_each(store: &RecordStore, records: impl IntoIterator<Item = Record>) {
     for (index, record) in (1..).zip(records) {
         let logged = LoggedRecord { index, ordinal: 0, timestamp: LogTime(1_000 * index), record };
         store.write_segment(index..=index, vec![logged]).unwrap();
     }
 }
 
-fn indexes(store: &RecordStore, by: SearchKey) -> Vec<u64> {
+pub(super) fn indexes(store: &RecordStore, by: SearchKey) -> Vec<u64> {
     let mut found = Vec::new();
     store.find_each(by, |logged| found.push(logged.index)).unwrap();
     found
 }
 
-fn on_disk(store: &RecordStore) -> Vec<u64> {
+pub(super) fn on_disk(store: &RecordStore) -> Vec<u64> {
     let records = store.records(1..=store.covered_to().unwrap()).unwrap();
     records.iter().map(|logged| logged.index).collect()
 }

@@ -20,7 +20,8 @@ impl Call {
     pub fn on_response(&mut self, purpose: RequestPurpose, status: u16) {
         let is_done = (200..300).contains(&status);
         match purpose {
-            RequestPurpose::Ignored => {}
+            RequestPurpose::Stereo if !is_done => self.on_stereo_failed(status),
+            RequestPurpose::Ignored | RequestPurpose::Stereo => {}
             RequestPurpose::Recording => self.on_record_response(status),
             // The channel was created before a restart, or requested twice.
             RequestPurpose::AgentChannel(_)
@@ -54,6 +55,7 @@ impl Call {
         if self.on_monitor_started(channel) {
             return;
         }
+        self.on_stereo_channel_started(channel);
         self.on_attempt_started(channel);
         let phones = &self.context.config.phones;
         let (ring_for, ring_customers_for) =

@@ -236,6 +236,7 @@ impl Call {
             if self.kind.is_callback() {
                 self.kind = CallKind::CallbackServed;
             }
+            self.leave_inherited_part();
             self.request_recording();
         }
     }

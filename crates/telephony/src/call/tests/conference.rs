@@ -71,6 +71,19 @@ fn remaining_parties_stay_bridged_when_one_leaves_conference() {
 }
 
 #[test]
+fn colleague_who_takes_over_recorded_conference_gets_own_part() {
+    let mut scenario = conference();
+    scenario.press("*2");
+    let part = scenario.take_new_part().expect("the call is connected");
+    scenario.call.on_recording_decision(part, Some("day/call".into()));
+    scenario.apply_event(Happened::Transferred(Transferred::default()));
+    scenario.ring(9, "borys", true);
+    scenario.take_actions();
+    scenario.apply_event(Happened::Accepted(event::Accepted { token: 9, agent: "borys".into() }));
+    assert_eq!(scenario.take_new_part().map(|part| part.bridge), Some(talk_bridge(5)));
+}
+
+#[test]
 fn conference_continues_while_agent_exit_is_unconfirmed() {
     let mut scenario = conference();
     scenario.call.on_channel_gone("qc-7", 16);

@@ -16,6 +16,7 @@ mod recording;
 mod restart;
 mod ring_all;
 mod softphones;
+mod stereo;
 mod transfers;
 
 use acd::ids::{Seq, SiteId};
@@ -199,7 +200,7 @@ impl Scenario {
                     CallAction::OwnChannel(_)
                     | CallAction::RouteContactEvents(_)
                     | CallAction::LookUpRecording(_)
-                    | CallAction::RecordingEnded(_) => {
+                    | CallAction::Recording(..) => {
                         return None;
                     }
                     other => format!("{other:?}").to_lowercase(),

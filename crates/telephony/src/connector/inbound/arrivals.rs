@@ -22,7 +22,7 @@ impl Connector {
             Some("duty") => self.on_feature_code(args, channel),
             Some("player") => self.on_player_started(channel),
             Some(TEST_CALLER) => self.on_test_call_answered(channel),
-            Some("csat") => self.on_csat_rating(args, channel),
+            Some("csat" | "nps") => self.on_survey_answer(args, channel),
             Some("left") => self.on_local_phone_gone(channel),
             None if self.is_transferred_here(channel) => self.on_channel_transferred(channel),
             // The channel's call has ended, or belonged to a previous connector.

@@ -5,7 +5,7 @@ use std::time::Duration;
 use proto::stored::v1 as stored;
 use proto::stored::v1::ChoiceList;
 use proto::stored::v1::agent_command::{Command, NotReady};
-use proto::stored::v1::contact_command::{Command as ContactCommand, RecordCsat};
+use proto::stored::v1::contact_command::{Command as ContactCommand, RecordCsat, RecordSurvey};
 use tokio::time::{Instant, timeout};
 
 use crate::ari::cause::BUSY;
@@ -185,13 +185,22 @@ impl Connector {
         self.timeline.schedule(Instant::now() + TONE_DURATION, Scheduled::HangUp(channel_id));
     }
 
-    /// Handles a customer's rating from 1 (worst) to 5 (best):
-    /// `Stasis(quorumcall,csat,CONTACT,KEY)`.
-    pub(in crate::connector) fn on_csat_rating(&mut self, args: &[String], channel: &Channel) {
-        let key = args.get(2).and_then(|key| key.parse::<u32>().ok());
-        if let (Some(contact), Some(key @ 1..=5)) = (args.get(1), key) {
-            let (contact, score) = (contact.clone(), (key - 1) * 25);
-            self.submit(ContactCommand::RecordCsat(RecordCsat { contact, score }));
+    /// Handles a survey answer: `Stasis(quorumcall,csat,CONTACT,1-5)` or
+    /// `Stasis(quorumcall,nps,CONTACT,0-10)`. Other input counts as no answer.
+    pub(in crate::connector) fn on_survey_answer(&mut self, args: &[String], channel: &Channel) {
+        if let [question, contact, digits, ..] = args {
+            let contact = contact.clone();
+            match (question.as_str(), digits.parse::<u32>()) {
+                ("csat", Ok(key @ 1..=5)) => {
+                    let score = (key - 1) * 25;
+                    self.submit(ContactCommand::RecordCsat(RecordCsat { contact, score }));
+                }
+                ("nps", Ok(score @ 0..=10)) => {
+                    let survey = RecordSurvey { contact, csat: None, nps: Some(score) };
+                    self.submit(ContactCommand::RecordSurvey(survey));
+                }
+                _ => {}
+            }
         }
         self.request(Request::return_to_dialplan(&channel.id));
     }

@@ -325,8 +325,16 @@ impl ContactRecords {
     /// hidden or missing.
     pub(in crate::api) fn latest(&self) -> Option<(&ContactRecord, Vec<&stored::amendment::What>)> {
         let record = self.records.front().filter(|_| !self.is_hidden)?;
-        let own = self.amendments.iter().rev().filter(|(at, _)| *at >= record.arrived);
-        Some((record, own.filter_map(|(_, amendment)| amendment.what.as_ref()).collect()))
+        Some((record, self.amendments_since(record.arrived)))
+    }
+
+    /// Returns the amendments of the contact that arrived at `arrived`, oldest first.
+    pub(in crate::api) fn amendments_since(
+        &self,
+        arrived: LogTime,
+    ) -> Vec<&stored::amendment::What> {
+        let own = self.amendments.iter().rev().filter(|(at, _)| *at >= arrived);
+        own.filter_map(|(_, amendment)| amendment.what.as_ref()).collect()
     }
 
     /// Returns the latest recording reference, and whether records of the contact may be missing on

@@ -15,6 +15,7 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::api::v1 as api;
 use proto::erased::hashed;
 use rand::RngExt;
+use storage::recordings::PartKey;
 use tonic::{Request, Status};
 
 use super::read_audit::{audit_customer_read, audit_write_error};
@@ -25,6 +26,8 @@ use crate::submit::describe_auth_origin;
 /// The window within which repeated reads of the same contact produce one audit entry, in ms.
 /// Needed because clients poll the contact that they display.
 const POLLING_WINDOW_MS: u64 = 60_000;
+/// The window within which the ranged reads of one recording part produce one audit entry, in ms.
+const PLAYBACK_WINDOW_MS: u64 = 600_000;
 /// How long the first audited search waits for the cluster to commit the key with which search
 /// terms are hashed. Clients try another node after 2 s.
 const KEY_COMMIT_TIMEOUT: Duration = Duration::from_secs(1);
@@ -40,8 +43,8 @@ pub(crate) struct CustomerDataRead {
     /// audited.
     terms: Vec<(&'static str, String)>,
     count: usize,
-    /// Whether clients repeat this read periodically to refresh their display.
-    is_polled: bool,
+    /// The window within which repetitions of this read produce one audit entry, in ms.
+    window_ms: Option<u64>,
 }
 
 /// Returns whether the client has marked the request as an export.
@@ -65,7 +68,7 @@ fn enum_label(name: &str, prefix: &str) -> String {
 impl CustomerDataRead {
     fn new(kind: AccessKind, count: usize) -> Self {
         let (criteria, terms) = (Vec::new(), Vec::new());
-        Self { kind, contact: None, criteria, terms, count, is_polled: false }
+        Self { kind, contact: None, criteria, terms, count, window_ms: None }
     }
 
     /// Returns the search criteria and the hashed search terms for the audit entry, each as
@@ -103,9 +106,9 @@ impl CustomerDataRead {
         let key = known_key.unwrap_or_else(|| traces.proposed_key(|| RT::thread_rng().random()));
         let proposed = (known_key.is_none() && !self.terms.is_empty()).then_some(key);
         let filter = self.audit_labels(key);
-        let repeat = self.is_polled.then(|| {
-            let minute = now_ms / POLLING_WINDOW_MS;
-            format!("{minute} {:?} {:?} {filter:?}", self.kind, self.contact)
+        let repeat = self.window_ms.map(|window_ms| {
+            let window = now_ms / window_ms;
+            format!("{window} {:?} {:?} {filter:?}", self.kind, self.contact)
         });
         if repeat.as_ref().is_some_and(|read| traces.is_audited(&caller.principal, read, now_ms)) {
             return Ok(true);
@@ -160,7 +163,7 @@ pub(crate) async fn audit_record<RT: AsyncRuntime>(
     let is_status_poll = caller.credential.is_api_key() && found.records.is_empty();
     let access = CustomerDataRead {
         contact: Some(contact.to_owned()),
-        is_polled: true,
+        window_ms: Some(POLLING_WINDOW_MS),
         ..CustomerDataRead::new(AccessKind::Record, count)
     };
     match !is_status_poll && access.record(node, caller).await? {
@@ -257,6 +260,47 @@ pub(crate) async fn audit_message_search<RT: AsyncRuntime>(
     access.record(node, caller).await.map(drop)
 }
 
+/// Records a read of a recording part's audio or transcript in the audit log.
+pub(crate) async fn audit_recording_read<RT: AsyncRuntime>(
+    node: &Node<RT>,
+    caller: &Caller,
+    kind: AccessKind,
+    part: &PartKey,
+) -> Result<(), Status> {
+    let access = CustomerDataRead {
+        contact: Some(part.contact.to_string()),
+        criteria: vec![("part", part.started_ms.to_string())],
+        window_ms: Some(PLAYBACK_WINDOW_MS),
+        ..CustomerDataRead::new(kind, 1)
+    };
+    access.record(node, caller).await.map(drop)
+}
+
+/// Records one page of a transcript search, with `count` hits, in the audit log.
+pub(crate) async fn audit_transcript_search<RT: AsyncRuntime>(
+    node: &Node<RT>,
+    caller: &Caller,
+    request: api::SearchTranscriptsRequest,
+    count: usize,
+) -> Result<(), Status> {
+    let api::SearchTranscriptsRequest { text, from_ms, until_ms, queue, agent, page, .. } = request;
+    if count == 0 && !page.is_empty() {
+        return Ok(());
+    }
+    let access = CustomerDataRead {
+        criteria: present_criteria([
+            ("from_ms", from_ms.map(|from_ms| from_ms.to_string())),
+            ("to_ms", until_ms.map(|until_ms| until_ms.to_string())),
+            ("queue", queue),
+            ("agent", agent),
+            ("continued", (!page.is_empty()).then(|| "true".to_owned())),
+        ]),
+        terms: vec![("text", i18n::fold(&text))],
+        ..CustomerDataRead::new(AccessKind::Transcript, count)
+    };
+    access.record(node, caller).await.map(drop)
+}
+
 /// Normalises a customer id before it is hashed, so that all searches for that customer produce the
 /// same hash.
 fn primary_name<RT: AsyncRuntime>(node: &Node<RT>, customer: &str) -> String {
@@ -324,7 +368,7 @@ pub(crate) async fn audit_live_list<RT: AsyncRuntime>(
             "text",
             Some(i18n::fold(&text)).filter(|text| !text.is_empty()),
         )]),
-        is_polled: !is_export,
+        window_ms: (!is_export).then_some(POLLING_WINDOW_MS),
         ..CustomerDataRead::new(kind, found.contacts.len())
     };
     access.record(node, caller).await.map(drop)

@@ -28,7 +28,7 @@ struct Conclusion {
 }
 
 /// Returns the id of the contact's last queue, last agent, or that agent's site.
-fn row_of(record: &ContactRecord, subject: Subject) -> Option<String> {
+pub(super) fn row_of(record: &ContactRecord, subject: Subject) -> Option<String> {
     match subject {
         Subject::Queue => Some(record.queue.to_string()),
         Subject::Agent => record.agent.as_ref().map(ToString::to_string),

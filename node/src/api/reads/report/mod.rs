@@ -3,6 +3,7 @@
 mod aggregation;
 mod dispositions;
 mod state_history;
+mod surveys;
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -29,6 +30,7 @@ use self::aggregation::{
     days_later,
 };
 use self::dispositions::count_dispositions;
+use self::surveys::SurveyQuery;
 use super::service::{PERMIT_TIMEOUT, ReadsService, Viewer, malformed};
 use crate::api::auth::visibility::{VisibleScope, has_queue};
 use crate::api::common::missing_records::unreadable_error;
@@ -112,6 +114,11 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             });
         let (freshness, (inputs, earlier, repeats, has_expired, scope)) = taken.await?;
         let dispositions = request.dispositions.then(|| (subject, inputs.time.clone()));
+        let surveys = request.surveys.then(|| SurveyQuery {
+            subject,
+            time: inputs.time.clone(),
+            spec: inputs.scale.clone(),
+        });
         let (records, state) = (self.records.clone(), self.node.state().clone());
         let visible_scope = VisibleScope::new(&scope, &state);
         // Dropped with this future, so that the work stops if the client disconnects.
@@ -125,16 +132,22 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 aggregate_with_comparison(&records, &recent, inputs, earlier, repeats, is_wanted)?;
             let counted =
                 dispositions.map(|query| count_dispositions(&records, &recent, query, is_wanted));
+            let surveys = surveys.map(|query| query.run(&records, &recent, is_wanted));
             drop(turn);
-            Ok((added, counted.transpose()?))
+            Ok((added, counted.transpose()?, surveys.transpose()?))
         });
         let added = added.await.map_err(|error| Status::internal(error.to_string()))?;
         drop(call);
-        let ((report, mut incomplete), counted) = added.map_err(aggregation_status)?;
+        let ((report, mut incomplete), counted, surveys) = added.map_err(aggregation_status)?;
         let dispositions = counted.map(|(mut counts, lacks_some)| {
             incomplete |= lacks_some || has_expired;
             counts.retain(|count| is_in_scope(&visible_scope, subject, &count.id));
             api::DispositionReport { counts }
+        });
+        let surveys = surveys.map(|(mut rows, lacks_some)| {
+            incomplete |= lacks_some || has_expired;
+            rows.retain(|row| is_in_scope(&visible_scope, subject, &row.id));
+            api::SurveyReport { rows }
         });
         if report.has_too_many_rows() {
             let why = format!(
@@ -146,7 +159,13 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let rows = rows.filter(|((_, id), _)| is_in_scope(&visible_scope, subject, id));
         let rows = rows.map(|((from, id), row)| to_wire(from, id, row));
         let (rows, incomplete) = (rows.collect(), incomplete || is_partial);
-        Ok(api::GetReportResponse { freshness: Some(freshness), rows, incomplete, dispositions })
+        Ok(api::GetReportResponse {
+            freshness: Some(freshness),
+            rows,
+            incomplete,
+            dispositions,
+            surveys,
+        })
     }
 }
 

@@ -74,6 +74,43 @@ fn check_conversation(centre: &WebFixture, server: &ChatGateway, widget: &Widget
     assert_eq!(agent_transcript(&olha, 3), widget.transcript(3));
     widget.activate("End chat");
     widget.wait_for_text("The chat has ended");
+    answer_survey(widget);
+    check_survey_reports(centre);
+}
+
+fn answer_survey(widget: &Widget<'_>) {
+    widget.wait_for_text("How satisfied are you with this chat?");
+    widget.activate("4");
+    widget.wait_for_text("How likely are you to recommend us");
+    widget.reload();
+    widget.wait_for_text("How likely are you to recommend us");
+    assert_accessible(widget);
+    widget.screenshot("chat-survey");
+    widget.activate("6");
+    widget.wait_for_text("Thank you for your feedback!");
+}
+
+fn check_survey_reports(centre: &WebFixture) {
+    let export = |report: &[&str]| {
+        centre.world.must_run(&[&["report"], report, &["--from", "1d", "--file", "-"]].concat())
+    };
+    let page = centre.onboard("halyna", &centre.gateway);
+    page.poll_until_some("the answers in the report", || {
+        export(&["surveys", "--group", "agent"])
+            .contains(",olha,1,1,75,31.8,1,-100,73.5,0,0,1")
+            .then_some(())
+    });
+    assert!(export(&["surveys", "--channel", "chat"]).contains(",shop,1,1,75,"));
+    assert!(!export(&["surveys", "--channel", "voice"]).contains("shop"));
+    assert!(export(&["contacts", "--queue", "shop"]).ends_with(",6\r\n"));
+
+    page.navigate(&format!(
+        "{}/reports?subject=surveys&time=last-7-days",
+        centre.gateway.web_app_url
+    ));
+    page.wait_for_script("/Shop\\s+1\\s+75 ±32\\s+1\\s+-100 ±7/.test(document.body.innerText)");
+    assert_accessible(&page);
+    page.screenshot("report-surveys");
 }
 
 fn check_history_on_a_phone(server: &ChatGateway, widget: &Widget<'_>) {

@@ -53,6 +53,7 @@ pub fn start_gateways<const N: usize>(world: &World, sites: [&str; N]) -> [ChatG
             "[pages]\naddress = 'http://{http}'\nothers = {pages:?}\n\
              [chat]\nlisten = '{address}'\nqueue = 'shop'\norigins = ['{origin}']\n\
              others = {chats:?}\ntrusted_proxies = ['127.0.0.0/8']\n\
+             survey = ['csat', 'nps']\n\
              offline = {{ mailbox = 'support', queue = 'shop-mail' }}\n"
         );
         let gateway = Gateway::serve(world, site, &http, &settings);

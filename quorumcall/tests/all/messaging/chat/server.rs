@@ -86,7 +86,7 @@ fn check_script_and_origins(server: &ChatGateway) {
         assert_eq!(send(&server.address, request, "", "").status, 404, "{request}");
     }
     let body = json!({ "token": random_id() }).to_string();
-    for path in ["events", "messages", "offline", "typing", "end"] {
+    for path in ["events", "messages", "offline", "typing", "end", "survey"] {
         for origin in ["", "Origin: null\r\n", &format!("Origin: {}0\r\n", server.origin)] {
             let response = send(&server.address, &format!("POST /chat/{path}"), origin, &body);
             assert_eq!(response.status, 403, "{path} {origin}");
@@ -104,6 +104,8 @@ fn check_invalid_input(server: &ChatGateway) {
         ("events", json!({ "token": "olena@mail.example" })),
         ("events", json!({ "after": "yesterday" })),
         ("offline", json!({ "text": "Hello", "email": "+380441234567" })),
+        ("survey", json!({ "question": "csat", "score": 0 })),
+        ("survey", json!({ "question": "nps", "score": 11 })),
     ] {
         assert_eq!(Visitor::new(server, 1).post(path, body.clone()).status, 400, "{body}");
     }
@@ -131,6 +133,8 @@ fn check_claims_grant_no_access(world: &World, server: &ChatGateway) {
         let seen = wait_for(&mut visitor.events(), |event| !texts(event).is_empty());
         assert_eq!(texts(&seen), [text]);
         visitor.submit("end", json!({}));
+        let survey = visitor.post("survey", json!({ "question": "nps", "score": 0 }));
+        assert_eq!(survey.status, 404, "no agent replied in the chat");
     }
     assert_ne!(contacts[0], contacts[1]);
 }

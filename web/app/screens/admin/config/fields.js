@@ -2,6 +2,7 @@
 
 import {language, t} from '../../../core/i18n.js'
 import {describeFlowField} from '../flows/labels.js'
+import {describeScriptField} from '../scripts/labels.js'
 import {nameIn} from './model.js'
 import {formatDay, formatDurationText, formatHours, weekdayName} from './values.js'
 
@@ -138,6 +139,9 @@ function describeValue(field, toml, config) {
   }
 }
 
+/** The kinds whose fields have names of their own. @type {Record<string, typeof describeFlowField>} */
+const FIELD_DESCRIBERS = {flow: describeFlowField, script: describeScriptField}
+
 /**
  * Describes changed fields, whose values are as in centre.toml.
  * @param {string} kind The kind of the changed object.
@@ -150,10 +154,10 @@ export function changeRows(kind, fields, config) {
     const isDay = kind === 'calendar' && field.startsWith('weekly.')
     const isAssignment = kind === 'agent' && /^(queues|skills)\./.test(field)
     const absent = isDay ? formatHours() : isAssignment ? t('config-not-assigned') : null
-    const ofFlow = kind === 'flow' ? describeFlowField(field, config) : undefined
+    const ofKind = FIELD_DESCRIBERS[kind]?.(field, config)
     const describe = (/** @type {string | null | undefined} */ toml) =>
-      toml ? (ofFlow?.describe(parseValue(toml)) ?? describeValue(field, toml, config)) : absent
+      toml ? (ofKind?.describe(parseValue(toml)) ?? describeValue(field, toml, config)) : absent
     const change = !before ? 'added' : !after ? 'removed' : 'changed'
-    return {label: ofFlow?.label ?? labelOf(field, config), before: describe(before), after: describe(after), change}
+    return {label: ofKind?.label ?? labelOf(field, config), before: describe(before), after: describe(after), change}
   })
 }

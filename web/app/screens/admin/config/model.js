@@ -6,7 +6,7 @@ import {h} from '../../../core/dom.js'
 import {language, t} from '../../../core/i18n.js'
 
 /** @typedef {import('../section.js').SectionContext['user']} User */
-/** @typedef {'skill' | 'calendar' | 'queue' | 'flow' | 'agent' | 'break' | 'disposition' | 'principal'} Kind */
+/** @typedef {'skill' | 'calendar' | 'queue' | 'flow' | 'script' | 'agent' | 'break' | 'disposition' | 'principal'} Kind */
 /** @typedef {{id: string, [field: string]: any}} Entry An absent field has its default value. */
 /** @typedef {{revision: number, entry: Entry}} ConfigObject */
 

@@ -24,7 +24,7 @@ import {canEdit, findObject, loadConfig, readOnlyNotice} from './model.js'
 
 /**
  * @typedef {object} KindView
- * @property {'queue' | 'flow' | 'skill' | 'calendar' | 'break' | 'disposition'} kind
+ * @property {'queue' | 'flow' | 'script' | 'skill' | 'calendar' | 'break' | 'disposition'} kind
  * @property {string} icon
  * @property {(config: Config) => Column[]} columns The columns after the name.
  * @property {import('./editor.js').EditorOptions['buildForm']} buildForm

@@ -18,7 +18,7 @@ import {callout, changeTable, inputValue} from '../section.js'
 /** @typedef {import('../config/model.js').Kind} Kind */
 
 /** @type {Kind[]} */
-const KINDS = ['agent', 'principal', 'skill', 'queue', 'flow', 'calendar', 'break', 'disposition']
+const KINDS = ['agent', 'principal', 'skill', 'queue', 'flow', 'script', 'calendar', 'break', 'disposition']
 /** The feature level from which the web app can own objects. */
 const OWNERSHIP_LEVEL = 5
 

@@ -1,6 +1,7 @@
 //! `quorumcall report contacts`.
 
 mod number_suffix;
+mod script_columns;
 
 use std::mem;
 
@@ -269,6 +270,10 @@ impl RecordRow {
     fn csat(&self) -> Option<u32> {
         self.amendments.iter().rev().find_map(|amendment| amendment.csat)
     }
+
+    fn nps(&self) -> Option<u32> {
+        self.amendments.iter().rev().find_map(|amendment| amendment.nps)
+    }
 }
 
 impl ContactRecords {
@@ -427,19 +432,27 @@ impl ContactRecords {
             cells.extend(recorded.from_ms.map(Cell::Time));
             cells.push(Cell::text(Some(choices.join(" > ")).filter(|text| !text.is_empty())));
             cells.push(Cell::text(recorded.notes()));
+            cells.push(recorded.nps().map_or(Cell::Empty, |score| Cell::Count(score.into())));
             cells
         };
         // New columns go last, because scripts may select the others by position.
-        let added = [("ivr_choices", ColumnType::Text), ("notes", ColumnType::Text)];
+        let added = [
+            ("ivr_choices", ColumnType::Text),
+            ("notes", ColumnType::Text),
+            ("nps", ColumnType::Count),
+        ];
         let columns = columns.into_iter().chain(interval).chain(added);
         let columns = columns.map(|(name, kind)| Heading::new(name, kind)).collect();
         let rows = self.contacts.iter().map(cells).collect();
-        Sheet {
+        let mut sheet = Sheet {
             columns,
             rows,
             zone: self.clock.zone.time_zone().clone(),
             incomplete: self.incomplete,
-        }
+        };
+        let scripts = self.contacts.iter().map(|row| row.record.contact.script.as_ref());
+        script_columns::append(&mut sheet, &scripts.collect::<Vec<_>>());
+        sheet
     }
 }
 

@@ -3,6 +3,7 @@
 use acd::codec::command_from_stored;
 use acd::command::{ClusterCommand, Command, ContactCommand, IdentityCommand, OperationsCommand};
 use acd::features::incidents::RECORD_AUDIT_NAME;
+use acd::features::quality::QualityCommand as Q;
 use acd::time::LogTime;
 use centre_file::reconcile::fields_changed;
 use client::ACT_BYTES;
@@ -151,6 +152,10 @@ fn subject(command: &Command) -> String {
         Command::Cluster(ClusterCommand::Erase { customers, .. }) => {
             let hashes: Vec<_> = customers.iter().map(|hash| format!("{hash:032x}")).collect();
             hashes.join(", ")
+        }
+        Command::Quality(Q::Score { review, .. } | Q::Close { review }) => review.to_string(),
+        Command::Quality(Q::Dispute { review, item, .. } | Q::Resolve { review, item, .. }) => {
+            format!("{review}: {item}")
         }
         _ => command.metadata().subject.to_string(),
     }

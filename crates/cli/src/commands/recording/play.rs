@@ -1,29 +1,18 @@
-//! `quorumcall recording`.
-
-use std::io::Write;
+//! `quorumcall recording play`.
 
 use acd::config::PhoneName;
 use acd::ids::{ContactId, SiteId};
 use acd::text::Label;
-use clap::{Args, Subcommand};
+use clap::Args;
 use i18n::tr;
 use serde::Serialize;
 
 use crate::change::flow::SentCommand;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
-use crate::noun::{Effect, Noun};
 use crate::options::Options;
 use crate::options::values::{parse_contact, parse_phone, parse_reason, parse_site};
 use crate::output::{Printable, print};
-use crate::terminal::Terminal;
-
-/// Recording subcommands.
-#[derive(Debug, Subcommand)]
-pub enum RecordingVerb {
-    /// Play a contact's recording on a phone.
-    Play(RecordingPlayArgs),
-}
 
 /// Arguments of `quorumcall recording play`.
 #[derive(Debug, Args)]
@@ -62,20 +51,9 @@ impl Printable for PlaybackResult {
     }
 }
 
-impl Noun for RecordingVerb {
-    fn effect(&self) -> Effect {
-        Effect::Change
-    }
-
-    fn run(
-        &self,
-        options: &Options,
-        _terminal: &mut dyn Terminal,
-        _out: &mut dyn Write,
-    ) -> Result<CommandOutput, Failure> {
-        let Self::Play(RecordingPlayArgs { contact, phone, site, reason }) = self;
-        let conversation = ClusterConnection::open(options)?;
-        let sent = SentCommand::send_with(&conversation, |client, request| async move {
+pub(super) fn run(options: &Options, connection: &ClusterConnection, args: &RecordingPlayArgs) -> Result<CommandOutput, Failure> {
+let RecordingPlayArgs { contact, phone, site, reason } = args;
+        let sent = SentCommand::send_with(connection, |client, request| async move {
             client.play_recording(contact, phone, site.as_ref(), request, reason.as_str()).await
         })?;
         sent.committed(tr!("phone-ring-outcome-unknown"), "quorumcall audit list")?;
@@ -85,7 +63,6 @@ impl Noun for RecordingVerb {
             site: site.as_ref().map(SiteId::to_string),
         };
         print(&played, options.output).map(CommandOutput::from)
-    }
 }
 
 #[cfg(test)]

@@ -1,0 +1,109 @@
+//! JSON types for survey results: customer satisfaction (CSAT) and Net Promoter Score (NPS).
+
+use proto::api::v1 as api;
+use schemars::JsonSchema;
+use serde::Serialize;
+
+/// The survey results of one queue, agent or site in one interval.
+#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
+pub struct SurveyRow {
+    /// Start of the interval in which the contacts closed, in ms since the Unix epoch.
+    pub from_ms: u64,
+    /// ID of the contacts' last queue, their last agent, or that agent's site.
+    pub id: String,
+    /// Number of handled contacts, with or without answers.
+    pub handled: u32,
+    /// Customer satisfaction.
+    pub csat: CsatResult,
+    /// Net Promoter Score.
+    pub nps: NpsResult,
+}
+
+/// A summary of customer satisfaction scores.
+#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
+pub struct CsatResult {
+    /// Number of contacts with a score.
+    pub responses: u32,
+    /// The mean, from 0 to 100; null without responses.
+    pub score: Option<f64>,
+    /// The margin of error of `score`, at 95% confidence.
+    pub margin: Option<f64>,
+    /// Sum of the scores, for combining rows.
+    pub sum: u64,
+    /// Sum of the scores' squares, for combining rows.
+    pub sum_of_squares: u64,
+}
+
+/// A summary of answers to the NPS question.
+#[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
+pub struct NpsResult {
+    /// Number of contacts with an answer.
+    pub responses: u32,
+    /// The percentage of promoters minus that of detractors; null without responses.
+    pub score: Option<f64>,
+    /// The margin of error of `score`, at 95% confidence.
+    pub margin: Option<f64>,
+    /// Answers of 9 or 10.
+    pub promoters: u32,
+    /// Answers of 7 or 8.
+    pub passives: u32,
+    /// Answers of 0 to 6.
+    pub detractors: u32,
+}
+
+impl From<api::SurveyRow> for SurveyRow {
+    fn from(row: api::SurveyRow) -> Self {
+        let (responses, sum, sum_of_squares) =
+            (row.csat_responses, row.csat_sum, row.csat_sum_of_squares);
+        let (score, margin) = estimate(responses, sum as f64, sum_of_squares as f64, 0.0).unzip();
+        let csat = CsatResult { responses, score, margin, sum, sum_of_squares };
+
+        // NPS is the mean of 100 for each promoter, 0 for each passive and -100 for each detractor.
+        let api::SurveyRow { from_ms, id, handled, promoters, passives, detractors, .. } = row;
+        let responses = promoters + passives + detractors;
+        let sum = 100.0 * (f64::from(promoters) - f64::from(detractors));
+        let sum_of_squares = 10_000.0 * f64::from(promoters + detractors);
+        let (score, margin) = estimate(responses, sum, sum_of_squares, -100.0).unzip();
+        let nps = NpsResult { responses, score, margin, promoters, passives, detractors };
+        Self { from_ms, id, handled, csat, nps }
+    }
+}
+
+/// Returns the mean of `count` scores between `lowest` and 100, and its 95% margin of error, both
+/// rounded to one decimal place.
+///
+/// The margin is that of an adjusted Wald interval: three pseudo-responses are spread over the
+/// scale, so that a few identical answers do not yield a margin of zero.
+fn estimate(count: u32, sum: f64, sum_of_squares: f64, lowest: f64) -> Option<(f64, f64)> {
+    if count == 0 {
+        return None;
+    }
+    let (mut n, mut total, mut squares) = (f64::from(count), sum, sum_of_squares);
+    for (weight, score) in [(0.75, lowest), (1.5, lowest.midpoint(100.0)), (0.75, 100.0)] {
+        n += weight;
+        total += weight * score;
+        squares += weight * score * score;
+    }
+    let variance = squares / n - (total / n).powi(2);
+    let round = |value: f64| (value * 10.0).round() / 10.0;
+    Some((round(sum / f64::from(count)), round(1.96 * (variance / n).sqrt())))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn nps_is_promoters_minus_detractors() {
+        let row =
+            api::SurveyRow { promoters: 20, passives: 30, detractors: 50, ..Default::default() };
+        let SurveyRow { csat, nps, .. } = row.into();
+        assert_eq!((nps.responses, nps.score, nps.margin), (100, Some(-30.0), Some(15.1)));
+        assert_eq!((csat.score, csat.margin), (None, None));
+    }
+
+    #[test]
+    fn few_identical_answers_have_a_wide_margin() {
+        assert_eq!(estimate(2, 200.0, 20_000.0, 0.0), Some((100.0, 32.2)));
+    }
+}

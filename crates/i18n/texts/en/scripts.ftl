@@ -1,0 +1,29 @@
+### Agent scripts.
+
+apply-object-script = script { $id }
+apply-removed-scripts = { $gone } of { $all } scripts
+config-kind-scripts = agent scripts
+script-answer = answer { $step }
+script-assignment-taken = { $id } already uses the script "{ $name }"
+script-choice-duplicate = two choices of the step have the same id
+script-dead-end = the step is a dead end, because an answer has no next step or ending
+script-empty = a script needs at least one step
+script-field-or-choices = a step has either a field or choices
+script-field-required = only a field can be optional or prefilled
+script-field-type = field type
+script-format-link = a link such as https://wiki.example.com/refunds
+script-format-text = up to 2,000 bytes of plain text
+script-kind = script
+script-limit-answers = bytes of script answers
+script-limit-bytes = bytes per script
+script-limit-choices = choices per step
+script-limit-scripts = scripts
+script-limit-steps = steps per script
+script-limit-text = bytes per script text
+script-loop = the step leads back to an answered step
+script-next-or-end = an answer has either a next step or an ending
+script-step-duplicate = two steps of the script have the same id
+script-step-entry = script { $id }, step { $step }
+script-text-control = the script text has control characters
+script-text-required = a step needs a text to say
+script-unreachable = no answer leads to this step

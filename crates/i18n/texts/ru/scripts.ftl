@@ -1,0 +1,29 @@
+### Agent scripts.
+
+apply-object-script = скрипт { $id }
+apply-removed-scripts = скриптов — { $gone } из { $all }
+config-kind-scripts = скрипты разговоров
+script-answer = ответ { $step }
+script-assignment-taken = { $id } уже использует скрипт «{ $name }»
+script-choice-duplicate = у двух вариантов шага одинаковый идентификатор
+script-dead-end = шаг ведёт в тупик, так как у ответа нет следующего шага или завершения
+script-empty = в скрипте должен быть хотя бы один шаг
+script-field-or-choices = у шага либо поле, либо варианты ответа
+script-field-required = только поле может быть необязательным или предзаполненным
+script-field-type = тип поля
+script-format-link = ссылка, например https://wiki.example.com/refunds
+script-format-text = до 2000 байт обычного текста
+script-kind = скрипт
+script-limit-answers = байт ответов в скрипте
+script-limit-bytes = байт в скрипте
+script-limit-choices = вариантов в шаге
+script-limit-scripts = скриптов
+script-limit-steps = шагов в скрипте
+script-limit-text = байт в тексте скрипта
+script-loop = шаг ведёт назад к уже пройденному шагу
+script-next-or-end = у ответа либо следующий шаг, либо завершение
+script-step-duplicate = у двух шагов скрипта одинаковый идентификатор
+script-step-entry = скрипт { $id }, шаг { $step }
+script-text-control = текст скрипта содержит управляющие символы
+script-text-required = шагу нужен текст реплики
+script-unreachable = ни один ответ не ведёт к этому шагу

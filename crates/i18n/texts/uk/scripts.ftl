@@ -1,0 +1,29 @@
+### Agent scripts.
+
+apply-object-script = скрипт { $id }
+apply-removed-scripts = скриптів — { $gone } із { $all }
+config-kind-scripts = скрипти розмов
+script-answer = відповідь { $step }
+script-assignment-taken = { $id } уже використовує скрипт «{ $name }»
+script-choice-duplicate = два варіанти кроку мають однаковий ідентифікатор
+script-dead-end = крок веде в глухий кут, бо відповідь не має наступного кроку чи завершення
+script-empty = скрипт має містити хоча б один крок
+script-field-or-choices = крок має або поле, або варіанти відповіді
+script-field-required = лише поле може бути необов’язковим або заповненим заздалегідь
+script-field-type = тип поля
+script-format-link = посилання, наприклад https://wiki.example.com/refunds
+script-format-text = до 2000 байтів звичайного тексту
+script-kind = скрипт
+script-limit-answers = байтів відповідей у скрипті
+script-limit-bytes = байтів у скрипті
+script-limit-choices = варіантів у кроці
+script-limit-scripts = скриптів
+script-limit-steps = кроків у скрипті
+script-limit-text = байтів у тексті скрипту
+script-loop = крок веде назад до вже пройденого кроку
+script-next-or-end = відповідь має або наступний крок, або завершення
+script-step-duplicate = два кроки скрипту мають однаковий ідентифікатор
+script-step-entry = скрипт { $id }, крок { $step }
+script-text-control = текст скрипту містить керівні символи
+script-text-required = крок потребує тексту репліки
+script-unreachable = жодна відповідь не веде до цього кроку

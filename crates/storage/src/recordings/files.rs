@@ -1,0 +1,235 @@
+//! The files of recording parts: names, atomic writes and checksums.
+
+use std::collections::BTreeSet;
+use std::fs::{self, DirBuilder, File};
+use std::io::{self, ErrorKind, Write};
+use std::ops::Range;
+use std::os::unix::fs::{DirBuilderExt, FileExt};
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use bytes::Bytes;
+use prost::Message;
+use proto::stored::v1::RecordingMetadata;
+use xxhash_rust::xxh3::{xxh3_64, xxh3_128};
+
+use super::PartKey;
+use crate::disk::DiskSpace;
+
+pub(super) const FORMAT_VERSION: u32 = 1;
+/// The amount of audio that one checksum covers.
+const BLOCK_BYTES: usize = 64 << 10;
+const DAY_MS: u64 = 86_400_000;
+const DAY_PREFIX: &str = "day-";
+const INCOMING_DIR: &str = "incoming";
+const AUDIO: &str = "wav";
+const METADATA: &str = "meta";
+const TEMPORARY: &str = "tmp";
+
+/// A file that is deleted on drop, unless it was renamed.
+pub(super) struct TemporaryFile {
+    file: File,
+    path: PathBuf,
+}
+
+impl Drop for TemporaryFile {
+    fn drop(&mut self) {
+        // After a failure, the file is deleted when the store is next opened.
+        let _ = fs::remove_file(&self.path);
+    }
+}
+
+/// The audio of a part that is being received. Dropping the writer discards the audio.
+pub struct AudioWriter {
+    temporary: TemporaryFile,
+    /// The bytes after the last complete block.
+    tail: Vec<u8>,
+    checksums: Vec<u64>,
+}
+
+impl AudioWriter {
+    /// Appends `data`. Blocks.
+    pub fn write(&mut self, data: &[u8]) -> io::Result<()> {
+        self.temporary.file.write_all(data)?;
+        self.tail.extend_from_slice(data);
+        let complete = self.tail.len() / BLOCK_BYTES * BLOCK_BYTES;
+        self.checksums.extend(self.tail[..complete].chunks(BLOCK_BYTES).map(xxh3_64));
+        self.tail.drain(..complete);
+        Ok(())
+    }
+
+    /// Syncs the audio, which must be `bytes` long, and returns its file and checksums.
+    pub(super) fn finish(mut self, bytes: u64) -> io::Result<(TemporaryFile, Vec<u64>)> {
+        if self.temporary.file.metadata()?.len() != bytes {
+            return Err(io::Error::new(ErrorKind::InvalidInput, "the audio has the wrong size"));
+        }
+        self.checksums.extend(self.tail.chunks(BLOCK_BYTES).map(xxh3_64));
+        self.temporary.file.sync_all()?;
+        Ok((self.temporary, self.checksums))
+    }
+}
+
+pub(super) struct PartFiles {
+    root: PathBuf,
+    temporary_count: AtomicU64,
+}
+
+impl PartFiles {
+    pub fn open(root: &Path) -> io::Result<Self> {
+        let incoming = root.join(INCOMING_DIR);
+        create_private_dir(&incoming)?;
+        for path in list(&incoming)?.iter().filter(|path| has_extension(path, TEMPORARY)) {
+            remove_if_present(path)?;
+        }
+        Ok(Self { root: root.to_owned(), temporary_count: AtomicU64::new(0) })
+    }
+
+    pub fn space(&self) -> io::Result<DiskSpace> {
+        Ok(rustix::fs::statvfs(&self.root)?.into())
+    }
+
+    /// Passes the metadata of each complete part to `add`, and deletes the other parts.
+    pub fn load(
+        &self,
+        mut add: impl FnMut(&RecordingMetadata) -> io::Result<()>,
+    ) -> io::Result<()> {
+        for day in list(&self.root)?.iter().filter(|path| is_day_dir(path)) {
+            let paths = list(day)?;
+            for path in paths.iter().filter(|path| is_part_file(path)) {
+                let pair = [METADATA, AUDIO].map(|extension| path.with_extension(extension));
+                if !pair.iter().all(|path| paths.contains(path)) {
+                    remove_if_present(path)?;
+                } else if has_extension(path, METADATA) {
+                    match read_metadata(path) {
+                        Err(error) if error.kind() == ErrorKind::InvalidData => {
+                            tracing::error!(%error, "deleting a recording with corrupt metadata");
+                            pair.iter().try_for_each(|path| remove_if_present(path))?;
+                        }
+                        metadata => add(&metadata?)?,
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn day_dir(&self, key: &PartKey) -> PathBuf {
+        self.root.join(format!("{DAY_PREFIX}{}", key.started_ms / DAY_MS))
+    }
+
+    /// Returns the path of a part's file. The contact id is hashed, since it may contain slashes.
+    fn path(&self, key: &PartKey, extension: &str) -> PathBuf {
+        let contact = xxh3_128(key.contact.as_str().as_bytes());
+        self.day_dir(key).join(format!("{}-{contact:032x}.{extension}", key.started_ms))
+    }
+
+    fn create_temporary(&self) -> io::Result<TemporaryFile> {
+        let number = self.temporary_count.fetch_add(1, Ordering::Relaxed);
+        let path = self.root.join(format!("{INCOMING_DIR}/{number}.{TEMPORARY}"));
+        Ok(TemporaryFile { file: File::create_new(&path)?, path })
+    }
+
+    pub fn create_audio(&self) -> io::Result<AudioWriter> {
+        let temporary = self.create_temporary()?;
+        Ok(AudioWriter { temporary, tail: Vec::new(), checksums: Vec::new() })
+    }
+
+    /// Moves synced audio into place. Its name becomes durable with the metadata's.
+    pub fn commit_audio(&self, key: &PartKey, audio: TemporaryFile) -> io::Result<()> {
+        let day = self.day_dir(key);
+        if !day.exists() {
+            create_private_dir(&day)?;
+            File::open(&self.root)?.sync_all()?;
+        }
+        fs::rename(&audio.path, self.path(key, AUDIO))
+    }
+
+    pub fn write_metadata(&self, key: &PartKey, metadata: &RecordingMetadata) -> io::Result<()> {
+        let (mut temporary, body) = (self.create_temporary()?, metadata.encode_to_vec());
+        temporary.file.write_all(&xxh3_64(&body).to_le_bytes())?;
+        temporary.file.write_all(&body)?;
+        temporary.file.sync_all()?;
+        fs::rename(&temporary.path, self.path(key, METADATA))?;
+        File::open(self.day_dir(key))?.sync_all()
+    }
+
+    pub fn read_metadata(&self, key: &PartKey) -> io::Result<RecordingMetadata> {
+        read_metadata(&self.path(key, METADATA))
+    }
+
+    /// Reads `range` of a file of `size` bytes, verifying every block that the range touches.
+    pub fn read_audio(
+        &self,
+        key: &PartKey,
+        size: u64,
+        checksums: &[u64],
+        range: Range<u64>,
+    ) -> io::Result<Bytes> {
+        if range.is_empty() {
+            return Ok(Bytes::new());
+        }
+        let (path, block) = (self.path(key, AUDIO), BLOCK_BYTES as u64);
+        let start = range.start / block * block;
+        let mut blocks = vec![0; (range.end.next_multiple_of(block).min(size) - start) as usize];
+        File::open(&path)?.read_exact_at(&mut blocks, start)?;
+        let mut numbered = blocks.chunks(BLOCK_BYTES).zip((start / block) as usize..);
+        if !numbered.all(|(data, number)| checksums.get(number) == Some(&xxh3_64(data))) {
+            return Err(checksum_error(&path));
+        }
+        Ok(Bytes::from(blocks).slice((range.start - start) as usize..(range.end - start) as usize))
+    }
+
+    pub fn remove(&self, key: &PartKey) -> io::Result<()> {
+        remove_if_present(&self.path(key, METADATA))?;
+        remove_if_present(&self.path(key, AUDIO))?;
+        // Fails until the day's last part is gone.
+        let _ = fs::remove_dir(self.day_dir(key));
+        Ok(())
+    }
+}
+
+fn read_metadata(path: &Path) -> io::Result<RecordingMetadata> {
+    let content = fs::read(path)?;
+    let (_, body) = content
+        .split_first_chunk()
+        .filter(|(checksum, body)| u64::from_le_bytes(**checksum) == xxh3_64(body))
+        .ok_or_else(|| checksum_error(path))?;
+    let metadata = RecordingMetadata::decode(body).ok();
+    metadata.filter(|metadata| metadata.format_version == FORMAT_VERSION).ok_or_else(|| {
+        io::Error::other(format!("{} was written by a newer release", path.display()))
+    })
+}
+
+fn checksum_error(path: &Path) -> io::Error {
+    io::Error::new(ErrorKind::InvalidData, format!("checksum mismatch in {}", path.display()))
+}
+
+fn create_private_dir(path: &Path) -> io::Result<()> {
+    DirBuilder::new().recursive(true).mode(0o700).create(path)
+}
+
+fn list(dir: &Path) -> io::Result<BTreeSet<PathBuf>> {
+    fs::read_dir(dir)?.map(|entry| Ok(entry?.path())).collect()
+}
+
+fn remove_if_present(path: &Path) -> io::Result<()> {
+    match fs::remove_file(path) {
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
+        result => result,
+    }
+}
+
+fn has_extension(path: &Path, extension: &str) -> bool {
+    path.extension().is_some_and(|actual| actual == extension)
+}
+
+fn is_day_dir(path: &Path) -> bool {
+    let day = path.file_name().and_then(|name| name.to_str()?.strip_prefix(DAY_PREFIX));
+    day.is_some_and(|day| day.parse::<u64>().is_ok()) && path.is_dir()
+}
+
+fn is_part_file(path: &Path) -> bool {
+    let fields = path.file_stem().and_then(|stem| stem.to_str()?.split_once('-'));
+    fields.is_some_and(|(start, contact)| start.parse::<u64>().is_ok() && contact.len() == 32)
+        && (has_extension(path, AUDIO) || has_extension(path, METADATA))
+}

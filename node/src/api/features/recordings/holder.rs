@@ -1,0 +1,317 @@
+//! Operations on this node's own recordings, subject to retention and erasure.
+
+use std::io;
+use std::sync::atomic::Ordering;
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
+use std::time::Duration;
+
+use acd::alarm::DISK_FREE_PERCENT_MIN;
+use acd::ids::ContactId;
+use acd::time::Millis;
+use bytes::Bytes;
+use futures::StreamExt;
+use futures::stream::BoxStream;
+use openraft_rt::{AsyncRuntime, Instant as _};
+use proto::api::v1::{self as api, TranscriptState, UploadOutcome};
+use proto::peer::v1 as peer;
+use proto::stored::v1::{RecordingMetadata, RecordingPart, RecordingTranscript};
+use rand::RngExt;
+use storage::recordings::{PartEntry, PartKey, RecordingStore};
+use tokio::sync::Semaphore;
+use tonic::Status;
+
+use super::backlog::TranscriptionBacklog;
+use super::rules::{PartRules, RulesSource};
+use super::search::{ParsedSearch, format_page};
+use super::validation::{RANGE_BYTES_MAX, parse_key, parse_part, part_not_found, require};
+use crate::api::reads::service::malformed;
+use crate::environment::DiskSpace;
+use crate::holder_status::HolderStatus;
+use crate::node::Node;
+
+/// The share of the volume that stays free. It exceeds the threshold of the disk alarm, in case
+/// the Raft log is on the same volume.
+const RESERVE_PERCENT: u64 = DISK_FREE_PERCENT_MIN + 2;
+/// Bounds the blocking threads that a hung volume can take from the rest of the node.
+const DISK_OPERATIONS_MAX: usize = 16;
+const SEARCHES_MAX: usize = 2;
+/// The time after which a search returns the page that it has so far.
+const SEARCH_BUDGET: Duration = Duration::from_millis(1_500);
+pub(super) const CHANGES_PER_PAGE: usize = 500;
+const LEASE_BASE: Millis = Millis::minutes(10);
+const REQUESTED_LEASE_MAX: Millis = Millis::hours(1);
+
+/// The bytes of a WAV file.
+pub(super) type AudioStream = BoxStream<'static, Result<Bytes, Status>>;
+
+pub(super) struct Holder<RT: AsyncRuntime> {
+    pub node: Node<RT>,
+    pub rules: Arc<RulesSource<RT>>,
+    pub status: Arc<HolderStatus>,
+    /// Opened in the background, so that a large or broken volume cannot delay the node's start.
+    pub store: OnceLock<RecordingStore>,
+    /// Distinguishes this run's sequence numbers from those of earlier runs.
+    feed: u64,
+    backlog: Mutex<TranscriptionBacklog>,
+    disk_permits: Arc<Semaphore>,
+    search_permits: Semaphore,
+}
+
+pub(super) fn storage_status(error: io::Error) -> Status {
+    match error.kind() {
+        io::ErrorKind::NotFound if error.raw_os_error().is_none() => part_not_found(),
+        _ => Status::unavailable(format!("cannot access the recordings directory: {error}")),
+    }
+}
+
+fn kept_part(
+    store: &RecordingStore,
+    rules: &PartRules,
+    key: &PartKey,
+) -> Result<Arc<PartEntry>, Status> {
+    store.get(key).filter(|entry| rules.is_kept(entry)).ok_or_else(part_not_found)
+}
+
+impl<RT: AsyncRuntime> Holder<RT> {
+    pub fn new(node: Node<RT>, rules: Arc<RulesSource<RT>>, status: Arc<HolderStatus>) -> Self {
+        Self {
+            node,
+            rules,
+            status,
+            store: OnceLock::new(),
+            feed: RT::thread_rng().random(),
+            backlog: Mutex::default(),
+            disk_permits: Arc::new(Semaphore::new(DISK_OPERATIONS_MAX)),
+            search_permits: Semaphore::new(SEARCHES_MAX),
+        }
+    }
+
+    fn opened_store(&self) -> Result<&RecordingStore, Status> {
+        self.store.get().ok_or_else(|| Status::unavailable("the recordings directory is not open"))
+    }
+
+    pub fn backlog(&self) -> MutexGuard<'_, TranscriptionBacklog> {
+        self.backlog.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Runs `operation` on a blocking thread, with the current rules.
+    pub async fn with_store<T: Send + 'static>(
+        self: &Arc<Self>,
+        operation: impl FnOnce(&Self, &RecordingStore, &PartRules) -> Result<T, Status> + Send + 'static,
+    ) -> Result<T, Status> {
+        // The semaphore is never closed.
+        let permit = self.disk_permits.clone().acquire_owned().await;
+        let (holder, rules) = (self.clone(), self.rules.current().await?);
+        let result = RT::spawn_blocking(move || {
+            let _permit = permit;
+            operation(&holder, holder.opened_store()?, &rules)
+        });
+        result.await.map_err(storage_status)?
+    }
+
+    /// Brings a part's entry in the transcription backlog up to date.
+    pub fn update_backlog(&self, store: &RecordingStore, rules: &PartRules, key: &PartKey) {
+        let mut backlog = self.backlog();
+        backlog.set(key, store.get(key).and_then(|entry| rules.transcription_reason(&entry)));
+        self.status.transcription_backlog.store(backlog.count(), Ordering::Relaxed);
+    }
+
+    /// Measures the free space above the reserve. Blocks.
+    pub fn measure_space(&self, store: &RecordingStore) -> Result<u64, Status> {
+        let above_reserve =
+            |DiskSpace { free, size }| free.saturating_sub(size / 100 * RESERVE_PERCENT);
+        let available = store.space().map(above_reserve);
+        self.status.available_bytes.store(*available.as_ref().unwrap_or(&0), Ordering::Relaxed);
+        available.map_err(storage_status)
+    }
+
+    /// Returns the outcome of an upload, or an unspecified outcome if the audio is needed.
+    pub async fn offer(
+        self: &Arc<Self>,
+        part: RecordingPart,
+    ) -> Result<api::UploadRecordingResponse, Status> {
+        let entry = parse_part(Some(&part))?;
+        let outcome = self.with_store(move |holder, store, rules| {
+            if !rules.is_kept(&entry) {
+                Ok(UploadOutcome::Discarded)
+            } else if store.get(&entry.key).is_some_and(|existing| !existing.is_damaged) {
+                Ok(UploadOutcome::Stored)
+            } else if holder.measure_space(store)? < entry.bytes {
+                Err(Status::unavailable("the recordings volume is full"))
+            } else {
+                // Detects a read-only volume while the upload can still go to another holder.
+                store.create_audio().map(|_| UploadOutcome::Unspecified).map_err(storage_status)
+            }
+        });
+        Ok(api::UploadRecordingResponse { outcome: outcome.await?.into() })
+    }
+
+    /// Stores a part whose [offer](Self::offer) was accepted.
+    pub async fn receive(
+        self: &Arc<Self>,
+        part: RecordingPart,
+        mut audio: AudioStream,
+        transcript: Option<RecordingTranscript>,
+    ) -> Result<api::UploadRecordingResponse, Status> {
+        let (entry, mut received) = (parse_part(Some(&part))?, 0);
+        let created = self.with_store(|_, store, _| store.create_audio().map_err(storage_status));
+        let mut writer = created.await?;
+        while let Some(data) = audio.next().await.transpose()? {
+            received += data.len() as u64;
+            require(received <= part.bytes, "the audio is longer than its declared size")?;
+            let written = self.with_store(move |_, _, _| {
+                writer.write(&data).map(|()| writer).map_err(storage_status)
+            });
+            writer = written.await?;
+        }
+        if received < part.bytes {
+            // A forwarded upload also ends early if its client disconnects.
+            return Err(Status::unavailable("the audio ended before its declared size"));
+        }
+        self.with_store(|_, store, _| {
+            store.insert(part, writer, transcript).map_err(storage_status)
+        })
+        .await?;
+        // The sweep for an erasure during the transfer has not seen this part.
+        let outcome = self.with_store(move |holder, store, rules| {
+            if !rules.is_kept(&entry) {
+                store.remove(&entry.key).map_err(storage_status)?;
+                return Ok(UploadOutcome::Discarded);
+            }
+            holder.update_backlog(store, rules, &entry.key);
+            Ok(UploadOutcome::Stored)
+        });
+        Ok(api::UploadRecordingResponse { outcome: outcome.await?.into() })
+    }
+
+    pub async fn list(
+        self: &Arc<Self>,
+        request: api::ListRecordingsRequest,
+    ) -> Result<api::ListRecordingsResponse, Status> {
+        let contact = ContactId::new(&request.contact).map_err(malformed)?;
+        self.with_store(move |holder, store, rules| {
+            let mut response = api::ListRecordingsResponse::default();
+            for entry in store.parts_of(&contact).iter().filter(|entry| rules.is_kept(entry)) {
+                let RecordingMetadata { part, transcript, .. } = match store.metadata(&entry.key) {
+                    Err(error) if error.kind() == io::ErrorKind::NotFound => continue,
+                    metadata => metadata.map_err(storage_status)?,
+                };
+                let state = match transcript {
+                    Some(transcript) if transcript.failed => TranscriptState::Failed,
+                    Some(_) => TranscriptState::Ready,
+                    None if rules.transcription_reason(entry).is_some() => TranscriptState::Pending,
+                    None => TranscriptState::Unspecified,
+                };
+                let site = &holder.node.directory().own_identity().site;
+                let sites = (!entry.is_damaged).then(|| site.clone()).into_iter().collect();
+                response.parts.push(api::ListedRecording { part, sites, transcript: state.into() });
+            }
+            Ok(response)
+        })
+        .await
+    }
+
+    pub async fn get_part(
+        self: &Arc<Self>,
+        request: peer::GetPartRequest,
+    ) -> Result<peer::HeldPart, Status> {
+        let key = parse_key(&request.contact, request.started_ms)?;
+        self.with_store(move |_, store, rules| {
+            let is_pending = rules.transcription_reason(&*kept_part(store, rules, &key)?).is_some();
+            let metadata = store.metadata(&key).map_err(storage_status)?;
+            Ok(peer::HeldPart { part: metadata.part, transcript: metadata.transcript, is_pending })
+        })
+        .await
+    }
+
+    pub async fn read_audio(
+        self: &Arc<Self>,
+        request: api::ReadRecordingRequest,
+    ) -> Result<api::RecordingRange, Status> {
+        let key = parse_key(&request.contact, request.started_ms)?;
+        self.with_store(move |_, store, rules| {
+            kept_part(store, rules, &key)?;
+            let range = store.read_audio(&key, request.offset, request.length.min(RANGE_BYTES_MAX));
+            let (part, data) = range.map_err(storage_status)?;
+            Ok(api::RecordingRange { part: Some(part), data })
+        })
+        .await
+    }
+
+    pub fn list_changes(&self, cursor: peer::ChangeCursor) -> Result<peer::PartChanges, Status> {
+        let after = if cursor.feed == self.feed { cursor.sequence } else { 0 };
+        let entries = self.opened_store()?.changes_after(after, CHANGES_PER_PAGE);
+        let sequence = entries.last().map_or(after, |entry| entry.sequence);
+        let changes = entries.iter().map(|entry| peer::part_changes::Change {
+            contact: entry.key.contact.to_string(),
+            started_ms: entry.key.started_ms,
+            has_transcript: entry.has_transcript(),
+        });
+        let next = Some(peer::ChangeCursor { feed: self.feed, sequence });
+        Ok(peer::PartChanges { changes: changes.collect(), next })
+    }
+
+    pub async fn search(
+        self: &Arc<Self>,
+        request: peer::ScopedSearch,
+    ) -> Result<api::SearchTranscriptsResponse, Status> {
+        let search = ParsedSearch::new(&request)?;
+        let deadline = RT::Instant::now() + SEARCH_BUDGET;
+        let _permit = self.search_permits.acquire().await;
+        self.with_store(move |_, store, rules| {
+            let is_overdue = || RT::Instant::now() >= deadline;
+            let page = store.search(&search.query, |part| search.includes(rules, part), is_overdue);
+            let page = page.map_err(storage_status)?;
+            let next_page = page.next.as_ref().map(format_page).unwrap_or_default();
+            Ok(api::SearchTranscriptsResponse { hits: page.hits, next_page, ..Default::default() })
+        })
+        .await
+    }
+
+    pub async fn claim(
+        self: &Arc<Self>,
+        request: api::ClaimTranscriptionRequest,
+    ) -> Result<api::ClaimTranscriptionResponse, Status> {
+        require(request.lease_ms <= REQUESTED_LEASE_MAX.0, "a lease may last at most 1 hour")?;
+        self.with_store(move |holder, store, rules| {
+            let mut backlog = holder.backlog();
+            while let Some(key) = backlog.most_urgent(rules.now) {
+                let entry = kept_part(store, rules, &key).ok();
+                let entry = entry.filter(|entry| rules.transcription_reason(entry).is_some());
+                // The next sweep restores a part that is merely unreadable.
+                let part = store.metadata(&key).ok().and_then(|metadata| metadata.part);
+                let Some((entry, part)) = entry.zip(part) else {
+                    backlog.set(&key, None);
+                    continue;
+                };
+                let lease_ms = match request.lease_ms {
+                    0 => LEASE_BASE.0.saturating_add(part.duration_ms.saturating_mul(4)),
+                    requested => requested,
+                };
+                backlog.lease(&key, rules.now.plus(Millis(lease_ms)));
+                return Ok(api::ClaimTranscriptionResponse {
+                    part: Some(part),
+                    language: rules.language(&entry.queue).unwrap_or_default(),
+                    backlog: backlog.count(),
+                });
+            }
+            Ok(api::ClaimTranscriptionResponse { backlog: backlog.count(), ..Default::default() })
+        })
+        .await
+    }
+
+    pub async fn put_transcript(
+        self: &Arc<Self>,
+        request: api::PutTranscriptRequest,
+    ) -> Result<api::PutTranscriptResponse, Status> {
+        let key = parse_key(&request.contact, request.started_ms)?;
+        self.with_store(move |holder, store, rules| {
+            kept_part(store, rules, &key)?;
+            let transcript = request.transcript.unwrap_or_default();
+            store.put_transcript(&key, transcript).map_err(storage_status)?;
+            holder.update_backlog(store, rules, &key);
+            Ok(api::PutTranscriptResponse {})
+        })
+        .await
+    }
+}

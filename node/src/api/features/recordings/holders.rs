@@ -1,0 +1,192 @@
+//! Finds the cluster's holders, and calls them in turn or all at once.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use acd::level;
+use futures::future::join_all;
+use openraft_rt::AsyncRuntime;
+use proto::api::v1 as api;
+use proto::peer::v1 as peer;
+use proto::peer::v1::recording_holder_client::RecordingHolderClient;
+use proto::stored::v1::RecordingPart;
+use tonic::{Code, Status};
+
+use super::holder::Holder;
+use super::validation::part_not_found;
+use crate::api::common::missing_records::retry_later_error;
+use crate::node::Node;
+use crate::peers::Pacer;
+use crate::raft::NodeId;
+use crate::rpc::Channel;
+
+const CALL_TIMEOUT: Duration = Duration::from_secs(8);
+/// The time without a probe response after which a holder is suspect.
+const SUSPECT_AFTER: Duration = Duration::from_secs(5);
+/// How long a call to all holders waits for a suspect one, so that a lost site delays little.
+const SUSPECT_TIMEOUT: Duration = Duration::from_millis(400);
+
+pub(super) enum HolderTransport<RT: AsyncRuntime> {
+    Local(Arc<Holder<RT>>),
+    Remote(Box<RecordingHolderClient<Channel<RT>>>, Pacer<RT>),
+}
+
+/// Access to one holder, or to a member that may be one.
+pub(super) struct HolderLink<RT: AsyncRuntime> {
+    pub node: NodeId,
+    pub is_suspect: bool,
+    pub transport: HolderTransport<RT>,
+    site: String,
+    round_trip: Duration,
+}
+
+pub(super) async fn within<RT: AsyncRuntime, T>(
+    timeout: Duration,
+    call: impl Future<Output = Result<T, Status>> + Send,
+) -> Result<T, Status> {
+    let result = RT::timeout(timeout, call).await;
+    result.map_err(|_| Status::unavailable("no response before the timeout"))?
+}
+
+/// Defines the methods that `Holder` and its gRPC client have in common.
+macro_rules! holder_calls {
+    ($($method:ident($request:ty) -> $response:ty;)+) => {
+        impl<RT: AsyncRuntime> HolderLink<RT> {$(
+            pub async fn $method(self: Arc<Self>, request: $request) -> Result<$response, Status> {
+                match &self.transport {
+                    HolderTransport::Local(holder) => holder.$method(request).await,
+                    HolderTransport::Remote(client, _) => {
+                        Ok(client.clone().$method(request).await?.into_inner())
+                    }
+                }
+            }
+        )+}
+    };
+}
+
+holder_calls! {
+    offer(RecordingPart) -> api::UploadRecordingResponse;
+    list(api::ListRecordingsRequest) -> api::ListRecordingsResponse;
+    get_part(peer::GetPartRequest) -> peer::HeldPart;
+    read_audio(api::ReadRecordingRequest) -> api::RecordingRange;
+    search(peer::ScopedSearch) -> api::SearchTranscriptsResponse;
+    claim(api::ClaimTranscriptionRequest) -> api::ClaimTranscriptionResponse;
+    put_transcript(api::PutTranscriptRequest) -> api::PutTranscriptResponse;
+}
+
+pub(super) struct Holders<RT: AsyncRuntime> {
+    pub node: Node<RT>,
+    pub local: Option<Arc<Holder<RT>>>,
+}
+
+impl<RT: AsyncRuntime> Holders<RT> {
+    /// Returns the holders, nearest first. A member that has not answered a probe since this node
+    /// started may be a holder, and is included.
+    pub fn nearest_first(&self) -> Vec<Arc<HolderLink<RT>>> {
+        if self.node.state().view().centre().version() < level::QUALITY {
+            return Vec::new();
+        }
+        let (probes, peers) = (self.node.peer_probes(), self.node.peers());
+        let local = self.local.clone().map(|holder| HolderLink {
+            node: self.node.number(),
+            is_suspect: false,
+            transport: HolderTransport::Local(holder),
+            site: self.node.directory().own_identity().site.clone(),
+            round_trip: Duration::ZERO,
+        });
+        let (readings, mut members) =
+            (probes.aged_readings(), self.node.directory().other_members());
+        members.retain(|(node, _)| probes.holds_recordings(*node) != Some(false));
+        let remote = members.into_iter().map(|(node, member)| {
+            let client = Box::new(peers.holder_client(node, &member));
+            let recent = readings.get(&node).filter(|(_, age)| *age < SUSPECT_AFTER);
+            HolderLink {
+                node,
+                is_suspect: recent.is_none(),
+                transport: HolderTransport::Remote(client, peers.pacer(node, &member)),
+                site: member.site,
+                round_trip: recent.map_or(Duration::MAX, |(reading, _)| reading.round_trip),
+            }
+        });
+        let mut links: Vec<_> = local.into_iter().chain(remote).map(Arc::new).collect();
+        links.sort_by_key(|link| link.round_trip);
+        links
+    }
+
+    /// Returns the holders in an order on which all nodes agree, so that one holder grants all
+    /// transcription leases.
+    pub fn coordinator_first(&self) -> Vec<Arc<HolderLink<RT>>> {
+        let mut links = self.nearest_first();
+        links.sort_by_key(|link| (link.is_suspect, link.node));
+        links
+    }
+
+    /// Returns whether the cluster has a holder, or an error if that is not known yet.
+    pub fn is_enabled(&self) -> Result<bool, Status> {
+        let (links, probes) = (self.nearest_first(), self.node.peer_probes());
+        let is_known = links.is_empty()
+            || self.local.is_some()
+            || links.iter().any(|link| probes.holds_recordings(link.node).is_some());
+        match is_known {
+            true => Ok(!links.is_empty()),
+            false => Err(retry_later_error("an unreachable node may hold recordings")),
+        }
+    }
+}
+
+/// Returns whether a holder lacks the part, or the member is not a holder.
+fn is_absent(status: &Status) -> bool {
+    matches!(status.code(), Code::NotFound | Code::Unimplemented)
+}
+
+/// Calls `links` in turn until one succeeds. Fails with `NotFound` only if all have responded.
+pub(super) async fn call_first<RT: AsyncRuntime, T, F>(
+    links: Vec<Arc<HolderLink<RT>>>,
+    call: impl Fn(Arc<HolderLink<RT>>) -> F,
+) -> Result<T, Status>
+where
+    F: Future<Output = Result<T, Status>> + Send,
+{
+    let mut failure = part_not_found();
+    for link in links {
+        match within::<RT, T>(CALL_TIMEOUT, call(link.clone())).await {
+            Err(status) if is_absent(&status) => {}
+            Err(status) if status.code() != Code::InvalidArgument => {
+                let (site, why) = (&link.site, status.message());
+                let message = format!("the recordings at site {site} are unavailable: {why}");
+                failure = Status::unavailable(message);
+            }
+            result => return result,
+        }
+    }
+    Err(failure)
+}
+
+/// Calls all `links` at once. Returns their responses, and the sites of the holders that failed.
+pub(super) async fn call_all<RT: AsyncRuntime, T, F>(
+    links: Vec<Arc<HolderLink<RT>>>,
+    call: impl Fn(Arc<HolderLink<RT>>) -> F,
+) -> (Vec<T>, Vec<String>)
+where
+    F: Future<Output = Result<T, Status>> + Send,
+{
+    let has_healthy = links.iter().any(|link| !link.is_suspect);
+    let mut calls = Vec::new();
+    for link in &links {
+        let timeout = if link.is_suspect && has_healthy { SUSPECT_TIMEOUT } else { CALL_TIMEOUT };
+        calls.push(within::<RT, T>(timeout, call(link.clone())));
+    }
+    let (mut responses, mut unreachable) = (Vec::new(), BTreeSet::new());
+    for (result, link) in join_all(calls).await.into_iter().zip(links) {
+        match result {
+            Ok(response) => responses.push(response),
+            Err(status) if is_absent(&status) => {}
+            Err(status) => {
+                tracing::debug!(link.node, why = status.message(), "recording holder call failed");
+                unreachable.insert(link.site.clone());
+            }
+        }
+    }
+    (responses, unreachable.into_iter().collect())
+}

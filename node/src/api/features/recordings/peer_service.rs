@@ -1,0 +1,123 @@
+//! The `RecordingHolder` service, through which other nodes reach this node's recordings.
+
+use std::sync::Arc;
+
+use futures::stream::BoxStream;
+use openraft_rt::AsyncRuntime;
+use prost::Message;
+use proto::api::v1 as api;
+use proto::peer::v1 as peer;
+use proto::peer::v1::recording_holder_server::RecordingHolder;
+use proto::stored::v1::{AssetChunk, RecordingPart};
+use tonic::{Request, Response, Status, Streaming};
+
+use super::holder::Holder;
+use super::upload::IncomingPart;
+use crate::assets;
+use crate::node::Node;
+use crate::peers::Pacer;
+use crate::raft::NodeId;
+use crate::rpc::Caller;
+
+type Reply<T> = Result<Response<T>, Status>;
+
+pub(super) struct HolderService<RT: AsyncRuntime> {
+    pub node: Node<RT>,
+    pub local: Option<Arc<Holder<RT>>>,
+}
+
+impl<RT: AsyncRuntime> HolderService<RT> {
+    fn authenticate<T>(&self, request: &Request<T>) -> Result<NodeId, Status> {
+        self.node.directory().check_peer(request.extensions().get::<Caller>(), request.metadata())
+    }
+
+    /// Returns the holder, if the caller is a member.
+    fn holder_for<T>(&self, request: &Request<T>) -> Result<&Arc<Holder<RT>>, Status> {
+        self.authenticate(request)?;
+        self.local.as_ref().ok_or_else(|| Status::unimplemented("this node holds no recordings"))
+    }
+
+    fn pacer_for<T>(&self, request: &Request<T>) -> Result<Pacer<RT>, Status> {
+        let caller = self.authenticate(request)?;
+        let member = self.node.directory().get(caller);
+        let member =
+            member.ok_or_else(|| Status::permission_denied("the caller is not a member"))?;
+        Ok(self.node.peers().pacer(caller, &member))
+    }
+}
+
+#[tonic::async_trait]
+impl<RT: AsyncRuntime> RecordingHolder for HolderService<RT> {
+    type CopyAudioStream = BoxStream<'static, Result<AssetChunk, Status>>;
+
+    async fn offer(&self, request: Request<RecordingPart>) -> Reply<api::UploadRecordingResponse> {
+        self.holder_for(&request)?.offer(request.into_inner()).await.map(Response::new)
+    }
+
+    async fn store(
+        &self,
+        request: Request<Streaming<api::RecordingChunk>>,
+    ) -> Reply<api::UploadRecordingResponse> {
+        let holder = self.holder_for(&request)?;
+        let incoming = IncomingPart::start::<RT>(request.into_inner(), self.node.now()).await?;
+        holder.receive(incoming.part, incoming.audio, None).await.map(Response::new)
+    }
+
+    async fn list(
+        &self,
+        request: Request<api::ListRecordingsRequest>,
+    ) -> Reply<api::ListRecordingsResponse> {
+        self.holder_for(&request)?.list(request.into_inner()).await.map(Response::new)
+    }
+
+    async fn get_part(&self, request: Request<peer::GetPartRequest>) -> Reply<peer::HeldPart> {
+        self.holder_for(&request)?.get_part(request.into_inner()).await.map(Response::new)
+    }
+
+    async fn read_audio(
+        &self,
+        request: Request<api::ReadRecordingRequest>,
+    ) -> Reply<api::RecordingRange> {
+        self.holder_for(&request)?.read_audio(request.into_inner()).await.map(Response::new)
+    }
+
+    async fn copy_audio(
+        &self,
+        request: Request<api::ReadRecordingRequest>,
+    ) -> Reply<Self::CopyAudioStream> {
+        let pacer = self.pacer_for(&request)?;
+        let range = self.holder_for(&request)?.read_audio(request.into_inner()).await?;
+        Ok(Response::new(assets::send(range.data, Some(pacer))))
+    }
+
+    async fn list_changes(&self, request: Request<peer::ChangeCursor>) -> Reply<peer::PartChanges> {
+        let pacer = self.pacer_for(&request)?;
+        let page = self.holder_for(&request)?.list_changes(request.into_inner())?;
+        // Throttling an idle poll would widen the pacer's window without testing the link.
+        if page.encoded_len() > pacer.chunk_bytes() {
+            pacer.throttle(page.encoded_len()).await;
+        }
+        Ok(Response::new(page))
+    }
+
+    async fn search(
+        &self,
+        request: Request<peer::ScopedSearch>,
+    ) -> Reply<api::SearchTranscriptsResponse> {
+        self.holder_for(&request)?.search(request.into_inner()).await.map(Response::new)
+    }
+
+    async fn claim(
+        &self,
+        request: Request<api::ClaimTranscriptionRequest>,
+    ) -> Reply<api::ClaimTranscriptionResponse> {
+        self.holder_for(&request)?.claim(request.into_inner()).await.map(Response::new)
+    }
+
+    async fn put_transcript(
+        &self,
+        request: Request<api::PutTranscriptRequest>,
+    ) -> Reply<api::PutTranscriptResponse> {
+        self.holder_for(&request)?.put_transcript(request.into_inner()).await.map(Response::new)
+    }
+}

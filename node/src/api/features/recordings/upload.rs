@@ -1,0 +1,82 @@
+//! Streams an upload to the nearest holder that accepts it, without buffering the file.
+
+use std::future::ready;
+use std::time::Duration;
+
+use acd::time::LogTime;
+use futures::stream::{self, BoxStream};
+use futures::{FutureExt, StreamExt, TryStreamExt};
+use openraft_rt::AsyncRuntime;
+use proto::api::v1::{RecordingChunk, UploadOutcome, UploadRecordingResponse};
+use proto::stored::v1::RecordingPart;
+use tonic::{Code, Status, Streaming};
+
+use super::holder::AudioStream;
+use super::holders::{HolderTransport, Holders, call_first, within};
+use super::validation::{check_upload, require};
+use crate::assets;
+use crate::peers::Pacer;
+
+const CHUNK_TIMEOUT: Duration = Duration::from_secs(20);
+
+/// A validated part whose audio is still arriving.
+pub(super) struct IncomingPart {
+    pub part: RecordingPart,
+    pub audio: AudioStream,
+}
+
+impl IncomingPart {
+    /// Reads and checks the first chunk.
+    pub async fn start<RT: AsyncRuntime>(
+        mut chunks: Streaming<RecordingChunk>,
+        now: LogTime,
+    ) -> Result<Self, Status> {
+        let first = within::<RT, _>(CHUNK_TIMEOUT, chunks.message()).await?;
+        let Some(RecordingChunk { part: Some(part), data }) = first else {
+            return Err(Status::invalid_argument("the first chunk must describe the part"));
+        };
+        check_upload(&part, &data, now)?;
+        let rest = stream::try_unfold(chunks, |mut chunks| async move {
+            let next = within::<RT, _>(CHUNK_TIMEOUT, chunks.message()).await?;
+            let Some(RecordingChunk { data, .. }) = next else { return Ok(None) };
+            require(!data.is_empty(), "a chunk is empty").map(|()| Some((data, chunks)))
+        });
+        Ok(Self { part, audio: stream::once(ready(Ok(data))).chain(rest).boxed() })
+    }
+
+    pub async fn store<RT: AsyncRuntime>(
+        self,
+        holders: &Holders<RT>,
+    ) -> Result<UploadRecordingResponse, Status> {
+        let part = &self.part;
+        let offered = call_first(holders.nearest_first(), |link| async move {
+            Ok((link.clone().offer(part.clone()).await?, link))
+        });
+        let link = match offered.await {
+            Ok((response, link)) if response.outcome() == UploadOutcome::Unspecified => link,
+            Ok((response, _)) => return Ok(response),
+            Err(status) if status.code() == Code::NotFound => {
+                return Ok(UploadRecordingResponse { outcome: UploadOutcome::NoHolders.into() });
+            }
+            Err(status) => return Err(status),
+        };
+        match &link.transport {
+            HolderTransport::Local(holder) => holder.receive(self.part, self.audio, None).await,
+            HolderTransport::Remote(client, pacer) => {
+                let (mut client, chunks) = (client.clone(), self.into_chunks(pacer.clone()));
+                // Without boxing, rustc cannot prove that the enclosing future is `Send`.
+                let stored = client.store(chunks).boxed();
+                Ok(stored.await?.into_inner())
+            }
+        }
+    }
+
+    /// Returns the chunks to forward. An error ends them early, so the holder discards the audio.
+    fn into_chunks<RT: AsyncRuntime>(self, pacer: Pacer<RT>) -> BoxStream<'static, RecordingChunk> {
+        let paced = self.audio.map_ok(move |data| assets::send(data, Some(pacer.clone())));
+        let chunks = paced.try_flatten().scan(Some(self.part), |part, chunk| {
+            ready(chunk.ok().map(|chunk| RecordingChunk { part: part.take(), data: chunk.data }))
+        });
+        chunks.boxed()
+    }
+}

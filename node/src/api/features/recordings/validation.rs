@@ -1,0 +1,65 @@
+//! Limits on parts and transcripts.
+
+use acd::ids::ContactId;
+use acd::time::{LogTime, Millis};
+use prost::Message;
+use proto::stored::v1::{RecordingPart, RecordingTranscript};
+use storage::recordings::{PartEntry, PartKey};
+use tonic::Status;
+
+use crate::api::reads::service::malformed;
+
+/// The largest range of audio in one response.
+pub(super) const RANGE_BYTES_MAX: u64 = 1 << 20;
+/// Over 4 hours of stereo G.711.
+const PART_BYTES_MAX: u64 = 256 << 20;
+const WAV_HEADER_BYTES: u64 = 44;
+const PAUSES_MAX: usize = 256;
+/// How far ahead a connector's clock may be. A later start would defeat retention.
+const CLOCK_LEAD_MAX: Millis = Millis::days(1);
+const TRANSCRIPT_BYTES_MAX: usize = 1 << 20;
+const SEGMENT_BYTES_MAX: usize = 4_096;
+const LANGUAGE_BYTES_MAX: usize = 16;
+
+/// Fails with `InvalidArgument` unless `condition` holds.
+pub(super) fn require(condition: bool, message: &str) -> Result<(), Status> {
+    condition.then_some(()).ok_or_else(|| Status::invalid_argument(message))
+}
+
+/// Returns the error for a part that is unknown, deleted or out of scope, which look alike.
+pub(super) fn part_not_found() -> Status {
+    Status::not_found("the recording does not exist, or you may not listen to it")
+}
+
+pub(super) fn parse_key(contact: &str, started_ms: u64) -> Result<PartKey, Status> {
+    Ok(PartKey { started_ms, contact: ContactId::new(contact).map_err(malformed)? })
+}
+
+pub(super) fn parse_part(part: Option<&RecordingPart>) -> Result<PartEntry, Status> {
+    PartEntry::new(part.ok_or_else(part_not_found)?).map_err(malformed)
+}
+
+/// Checks a new part and the first bytes of its audio.
+pub(super) fn check_upload(part: &RecordingPart, head: &[u8], now: LogTime) -> Result<(), Status> {
+    parse_part(Some(part))?;
+    let is_wav = head.starts_with(b"RIFF") && head.get(8..12) == Some(b"WAVE");
+    require(
+        is_wav && (WAV_HEADER_BYTES..=PART_BYTES_MAX).contains(&part.bytes),
+        "a recording part must be a WAV file of at most 256 MiB",
+    )?;
+    require(matches!(part.channels, 1 | 2), "a recording part must have 1 or 2 channels")?;
+    require(part.pauses.len() <= PAUSES_MAX, "a recording part may have at most 256 pauses")?;
+    require(
+        part.started_ms <= now.plus(CLOCK_LEAD_MAX).0,
+        "the recording part starts in the future; check the connector's clock",
+    )
+}
+
+pub(super) fn check_transcript(transcript: &RecordingTranscript) -> Result<(), Status> {
+    require(
+        transcript.encoded_len() <= TRANSCRIPT_BYTES_MAX
+            && transcript.language.len() <= LANGUAGE_BYTES_MAX
+            && transcript.segments.iter().all(|segment| segment.text.len() <= SEGMENT_BYTES_MAX),
+        "a transcript is limited to 1 MiB, a segment to 4,096 bytes, and the language to 16 bytes",
+    )
+}

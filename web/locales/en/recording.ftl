@@ -1,0 +1,24 @@
+recording-title = Recording
+recording-play = Play
+recording-pause = Pause
+recording-toggle = Play or pause
+recording-back = Go back { $seconds } s
+recording-forward = Go forward { $seconds } s
+recording-position = Position
+recording-speed = Playback speed
+recording-rate = { $rate }×
+recording-pauses = Not recorded: { $times }
+recording-failed = Could not play the recording
+recording-failed-detail = It was deleted, or no site with a copy is responding. Try again later.
+recording-incomplete = Some recordings may be missing
+recording-unreachable = Unreachable sites: { $sites }
+
+recording-transcript = Transcript
+recording-show-transcript = Show transcript
+recording-transcript-pending = The transcript is not ready yet.
+recording-transcript-failed = This recording could not be transcribed.
+recording-transcript-note = Automatic transcripts can contain errors. Digit sequences are masked.
+recording-no-speech = No speech was recognised.
+recording-speaker-any = Either side
+recording-speaker-customer = Customer
+recording-speaker-agent = Agent

@@ -1,0 +1,14 @@
+script-next = Next
+script-optional = Optional
+script-answered = Answered steps
+script-go-back = Go back to this step
+script-objections = Objections
+script-finished = Script finished: { $disposition }
+script-dead-end = This answer leads to no new step or ending.
+script-saving = Saving…
+script-saved = Answers saved
+script-invalid-text = Enter an answer.
+script-invalid-number = Enter a number, such as 1200 or 12.5.
+script-invalid-date = Enter a complete date.
+script-invalid-phone = Enter a phone number of 3 to 15 digits.
+script-too-long = The answers are too long in total. Shorten this or an earlier one.

@@ -1,0 +1,24 @@
+recording-title = Запись разговора
+recording-play = Воспроизвести
+recording-pause = Приостановить
+recording-toggle = Воспроизвести или приостановить
+recording-back = Назад на { $seconds } с
+recording-forward = Вперёд на { $seconds } с
+recording-position = Позиция
+recording-speed = Скорость воспроизведения
+recording-rate = { $rate }×
+recording-pauses = Не записано: { $times }
+recording-failed = Не удалось воспроизвести запись
+recording-failed-detail = Она удалена, или ни одна площадка с копией не отвечает. Повторите позже.
+recording-incomplete = Некоторые записи могут отсутствовать
+recording-unreachable = Недоступные площадки: { $sites }
+
+recording-transcript = Расшифровка
+recording-show-transcript = Показать расшифровку
+recording-transcript-pending = Расшифровка ещё не готова.
+recording-transcript-failed = Эту запись не удалось расшифровать.
+recording-transcript-note = Автоматическая расшифровка может содержать ошибки. Последовательности цифр скрыты.
+recording-no-speech = Речь не распознана.
+recording-speaker-any = Любая сторона
+recording-speaker-customer = Клиент
+recording-speaker-agent = Оператор

@@ -1,0 +1,14 @@
+script-next = Далее
+script-optional = Необязательно
+script-answered = Пройденные шаги
+script-go-back = Вернуться к этому шагу
+script-objections = Возражения
+script-finished = Скрипт завершён: { $disposition }
+script-dead-end = Этот ответ не ведёт к новому шагу или завершению.
+script-saving = Сохранение…
+script-saved = Ответы сохранены
+script-invalid-text = Введите ответ.
+script-invalid-number = Введите число, например 1200 или 12.5.
+script-invalid-date = Введите полную дату.
+script-invalid-phone = Введите номер телефона: от 3 до 15 цифр.
+script-too-long = Ответы в сумме слишком длинные. Сократите этот или один из предыдущих.

@@ -1,0 +1,24 @@
+recording-title = Запис розмови
+recording-play = Відтворити
+recording-pause = Призупинити
+recording-toggle = Відтворити або призупинити
+recording-back = Назад на { $seconds } с
+recording-forward = Уперед на { $seconds } с
+recording-position = Позиція
+recording-speed = Швидкість відтворення
+recording-rate = { $rate }×
+recording-pauses = Не записано: { $times }
+recording-failed = Не вдалося відтворити запис
+recording-failed-detail = Його видалено, або жоден майданчик із копією не відповідає. Спробуйте пізніше.
+recording-incomplete = Деяких записів може бракувати
+recording-unreachable = Недоступні майданчики: { $sites }
+
+recording-transcript = Розшифровка
+recording-show-transcript = Показати розшифровку
+recording-transcript-pending = Розшифровка ще не готова.
+recording-transcript-failed = Цей запис не вдалося розшифрувати.
+recording-transcript-note = Автоматична розшифровка може містити помилки. Послідовності цифр приховано.
+recording-no-speech = Мовлення не розпізнано.
+recording-speaker-any = Будь-яка сторона
+recording-speaker-customer = Клієнт
+recording-speaker-agent = Оператор

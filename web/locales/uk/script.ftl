@@ -1,0 +1,14 @@
+script-next = Далі
+script-optional = Необов’язково
+script-answered = Пройдені кроки
+script-go-back = Повернутися до цього кроку
+script-objections = Заперечення
+script-finished = Скрипт завершено: { $disposition }
+script-dead-end = Ця відповідь не веде до нового кроку чи завершення.
+script-saving = Збереження…
+script-saved = Відповіді збережено
+script-invalid-text = Введіть відповідь.
+script-invalid-number = Введіть число, наприклад 1200 або 12.5.
+script-invalid-date = Введіть повну дату.
+script-invalid-phone = Введіть номер телефону: від 3 до 15 цифр.
+script-too-long = Відповіді разом задовгі. Скоротіть цю або одну з попередніх.
