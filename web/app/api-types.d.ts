@@ -419,6 +419,8 @@ export type CampaignSettings = {
   /** The queue whose agents make the calls. It needs the voice channel. */
   queue: string
   retry_busy_minutes: number
+  /** The disposition codes after which a row is retried, as after no answer; at most 16. */
+  retry_dispositions: string[]
   retry_machine_minutes: number
   /** The delay after no answer, a failure, an abandoned call or a skipped preview. */
   retry_no_answer_minutes: number
@@ -459,6 +461,8 @@ export type CampaignSettingsPatch = {
   /** The queue whose agents make the calls. It needs the voice channel. */
   queue?: string
   retry_busy_minutes?: number
+  /** The disposition codes after which a row is retried, as after no answer; at most 16. */
+  retry_dispositions?: string[]
   retry_machine_minutes?: number
   /** The delay after no answer, a failure, an abandoned call or a skipped preview. */
   retry_no_answer_minutes?: number

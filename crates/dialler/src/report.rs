@@ -27,7 +27,7 @@ pub fn report(centre: &Centre, campaign: &Campaign) -> CampaignReport {
         _ if staffing.available == 0 => Activity::NoAgents,
         _ => Activity::Waiting,
     };
-    let results = (RowResult::Pending as i32..=RowResult::Erased as i32)
+    let results = (RowResult::Pending as i32..=RowResult::CallAgain as i32)
         .map(|result| RowCount { result, rows: rows_with(result) });
     CampaignReport {
         campaign: Some(campaign.into()),

@@ -57,6 +57,7 @@ campaigns-result-no-answer = No answer
 campaigns-result-busy = Busy
 campaigns-result-invalid-number = Invalid number
 campaigns-result-answering-machine = Answering machine
+campaigns-result-call-again = Call again
 campaigns-result-abandoned = Abandoned
 campaigns-result-failed = Failed
 campaigns-result-deferred = Deferred
@@ -102,6 +103,7 @@ campaigns-retry-no-answer = Retry if no answer (min)
 campaigns-retry-busy = Retry if busy (min)
 campaigns-retry-machine = Retry if machine (min)
 campaigns-machine-disposition = Answering machine code
+campaigns-retry-dispositions = Retry codes
 campaigns-conversion-dispositions = Conversion codes
 campaigns-created = Created
 

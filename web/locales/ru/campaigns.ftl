@@ -57,6 +57,7 @@ campaigns-result-no-answer = Нет ответа
 campaigns-result-busy = Занято
 campaigns-result-invalid-number = Неверный номер
 campaigns-result-answering-machine = Автоответчик
+campaigns-result-call-again = Позвонить ещё раз
 campaigns-result-abandoned = Сброшен
 campaigns-result-failed = Сбой
 campaigns-result-deferred = Отложен
@@ -102,6 +103,7 @@ campaigns-retry-no-answer = Повтор без ответа (мин)
 campaigns-retry-busy = Повтор, если занято (мин)
 campaigns-retry-machine = После автоответчика (мин)
 campaigns-machine-disposition = Код автоответчика
+campaigns-retry-dispositions = Коды повтора
 campaigns-conversion-dispositions = Коды конверсии
 campaigns-created = Создана
 

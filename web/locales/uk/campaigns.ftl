@@ -57,6 +57,7 @@ campaigns-result-no-answer = Немає відповіді
 campaigns-result-busy = Зайнято
 campaigns-result-invalid-number = Недійсний номер
 campaigns-result-answering-machine = Автовідповідач
+campaigns-result-call-again = Зателефонувати ще раз
 campaigns-result-abandoned = Скинуто
 campaigns-result-failed = Збій
 campaigns-result-deferred = Відкладено
@@ -102,6 +103,7 @@ campaigns-retry-no-answer = Повтор без відповіді (хв)
 campaigns-retry-busy = Повтор, якщо зайнято (хв)
 campaigns-retry-machine = Після автовідповідача (хв)
 campaigns-machine-disposition = Код автовідповідача
+campaigns-retry-dispositions = Коди повтору
 campaigns-conversion-dispositions = Коди конверсії
 campaigns-created = Створено
 

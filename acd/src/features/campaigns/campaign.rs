@@ -63,7 +63,7 @@ impl Campaign {
         match result {
             _ if attempts >= settings.attempts => None,
             R::Pending | R::Deferred => Some(0),
-            R::NoAnswer | R::Abandoned | R::Failed | R::Skipped => {
+            R::NoAnswer | R::CallAgain | R::Abandoned | R::Failed | R::Skipped => {
                 Some(settings.retry_no_answer_minutes)
             }
             R::Busy => Some(settings.retry_busy_minutes),

@@ -28,6 +28,8 @@ pub const RETRY_MINUTES_MAX: u32 = 90 * 24 * 60;
 pub const ABANDON_LIMIT_PERMILLE_MAX: u32 = 50;
 /// Maximum number of a campaign's conversion dispositions.
 pub const CONVERSION_DISPOSITIONS_MAX: usize = 16;
+/// Maximum number of a campaign's retry dispositions.
+pub const RETRY_DISPOSITIONS_MAX: usize = 16;
 /// Maximum number of rows in one `Exclude` command.
 pub const EXCLUDED_AT_ONCE_MAX: usize = 10_000;
 /// The number of discarded list parts that the state remembers.

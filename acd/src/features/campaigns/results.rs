@@ -21,15 +21,18 @@ fn conversation_result(settings: &CampaignSettings, disposition: Option<&Label>)
         Some(code) if settings.conversion_dispositions.iter().any(|it| it == code) => {
             RowResult::Converted
         }
+        Some(code) if settings.retry_dispositions.iter().any(|it| it == code) => {
+            RowResult::CallAgain
+        }
         _ => RowResult::Reached,
     }
 }
 
 /// Adds `change` to the counters that include `result`.
 fn count(day: &mut CampaignDay, result: RowResult, change: i32) {
-    use RowResult::{Abandoned, AnsweringMachine, Converted, Reached};
+    use RowResult::{Abandoned, AnsweringMachine, CallAgain, Converted, Reached};
     for (counter, includes) in [
-        (&mut day.answered, matches!(result, Reached | Converted | Abandoned)),
+        (&mut day.answered, matches!(result, Reached | Converted | CallAgain | Abandoned)),
         (&mut day.abandoned, result == Abandoned),
         (&mut day.machines, result == AnsweringMachine),
         (&mut day.conversions, result == Converted),

@@ -6,7 +6,7 @@ use proto::stored::v1::{CampaignSettings, DialMode};
 
 use super::limits::{
     ABANDON_LIMIT_PERMILLE_MAX, ATTEMPTS_MAX, ATTEMPTS_PER_DAY_MAX, CONVERSION_DISPOSITIONS_MAX,
-    RETRY_MINUTES_MAX,
+    RETRY_DISPOSITIONS_MAX, RETRY_MINUTES_MAX,
 };
 use crate::codec::stored::missing;
 use crate::config::{PhoneNumber, limit};
@@ -69,6 +69,12 @@ pub fn validate_settings(settings: &CampaignSettings) -> Result<(), Rejection> {
     };
     let conversions = &settings.conversion_dispositions;
     limit("conversion dispositions", conversions.len(), CONVERSION_DISPOSITIONS_MAX)?;
-    let labels = conversions.iter().chain(&settings.machine_disposition).chain(&settings.consent);
+    let retries = &settings.retry_dispositions;
+    limit("retry dispositions", retries.len(), RETRY_DISPOSITIONS_MAX)?;
+    let labels = conversions
+        .iter()
+        .chain(retries)
+        .chain(&settings.machine_disposition)
+        .chain(&settings.consent);
     labels.chain([&settings.time_zone]).try_for_each(|text| Label::new(text).map(drop))
 }

@@ -32,7 +32,7 @@ pub(crate) fn format_days(settings: &CampaignSettings, names: &[&str]) -> String
 }
 
 /// Returns the options of `campaign set` that reproduce `settings`.
-pub(crate) fn setting_options(settings: &CampaignSettings) -> [(&'static str, String); 17] {
+pub(crate) fn setting_options(settings: &CampaignSettings) -> [(&'static str, String); 18] {
     let delay = |minutes: u32| Duration(Millis::minutes(minutes.into())).to_string();
     let ends = jiff::Timestamp::from_millisecond(settings.ends_ms.cast_signed());
     [
@@ -48,6 +48,7 @@ pub(crate) fn setting_options(settings: &CampaignSettings) -> [(&'static str, St
         ("retry-busy", delay(settings.retry_busy_minutes)),
         ("retry-machine", delay(settings.retry_machine_minutes)),
         ("machine-disposition", settings.machine_disposition().to_owned()),
+        ("retry-disposition", settings.retry_dispositions.join(",")),
         ("conversion", settings.conversion_dispositions.join(",")),
         ("abandon-limit", format!("{}%", f64::from(settings.abandon_limit_permille) / 10.0)),
         ("abandon-prompt", settings.abandon_prompt().to_owned()),
@@ -89,6 +90,7 @@ pub(crate) fn result_name(result: RowResult) -> &'static str {
         RowResult::InProgress => tr!("campaign-result-in-progress"),
         RowResult::Reached => tr!("campaign-result-reached"),
         RowResult::Converted => tr!("campaign-result-converted"),
+        RowResult::CallAgain => tr!("campaign-result-call-again"),
         RowResult::NoAnswer => tr!("campaign-result-no-answer"),
         RowResult::Busy => tr!("campaign-result-busy"),
         RowResult::InvalidNumber => tr!("campaign-result-invalid-number"),

@@ -120,6 +120,7 @@ function settingsFacts({settings, created_by, created_at}, directory) {
     [t('campaigns-retry-busy'), formatNumber(settings.retry_busy_minutes)],
     [t('campaigns-retry-machine'), formatNumber(settings.retry_machine_minutes)],
     [t('campaigns-machine-disposition'), disposition(settings.machine_disposition)],
+    [t('campaigns-retry-dispositions'), settings.retry_dispositions.map(disposition).join(', ')],
     [t('campaigns-conversion-dispositions'), settings.conversion_dispositions.map(disposition).join(', ')],
     [t('campaigns-abandon-prompt'), settings.abandon_prompt],
     [

@@ -17,6 +17,7 @@ const RESULT_TONES = {
   'in-progress': 'accent',
   'no-answer': 'warn',
   busy: 'warn',
+  'call-again': 'warn',
   'answering-machine': 'violet',
   abandoned: 'bad',
   failed: 'bad',

@@ -139,6 +139,7 @@ export function settingsFields(settings, directory, prompts) {
         number('retry_machine_minutes', t('campaigns-retry-machine'), RETRY_MINUTES),
         choice('machine_disposition', t('campaigns-machine-disposition'), dispositions, {required: false}),
       ),
+      checkboxes(t('campaigns-retry-dispositions'), 'retry_dispositions', dispositions, settings.retry_dispositions),
       checkboxes(
         t('campaigns-conversion-dispositions'),
         'conversion_dispositions',
@@ -180,6 +181,7 @@ export function readSettings(form, createdAt) {
     weekdays: data.getAll('weekdays').map(Number),
     hours_to: hoursTo,
     ends_at: new Date(end).toISOString(),
+    retry_dispositions: data.getAll('retry_dispositions'),
     conversion_dispositions: data.getAll('conversion_dispositions'),
     abandon_limit_permille: isPredictive ? Math.round(10 * Number(text('abandon_limit_permille'))) : undefined,
     abandon_prompt: isPredictive ? text('abandon_prompt') : undefined,

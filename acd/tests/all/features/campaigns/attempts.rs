@@ -113,6 +113,21 @@ fn late_disposition_marks_an_answering_machine() {
 }
 
 #[test]
+fn retry_disposition_counts_as_answered_and_is_dialled_again() {
+    let mut s = scene(DialMode::Progressive);
+    let call = dial(&mut s, 0, false);
+    let (contact, token, disposition) = (contact(&call), s.token(&call), Some(label("later")));
+    s.bridge(&call);
+    s.end(&call);
+    s.apply_ok("anna", WorkCommand::Complete { contact, token, disposition, resolved: None });
+    let day = campaign(&s).day(today(&s));
+    assert_eq!((row(&s, 0).0, day.answered, day.machines), (RowResult::CallAgain, 1, 0));
+    s.advance(Millis::days(1));
+    dial(&mut s, 0, false);
+    assert_eq!(row(&s, 0).0, RowResult::InProgress);
+}
+
+#[test]
 fn script_ending_decides_the_row_result() {
     use acd::features::scripts::{Script, ScriptField};
 

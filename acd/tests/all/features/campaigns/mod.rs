@@ -36,6 +36,7 @@ pub fn create(mode: DialMode, now: u64) -> CampaignCommand {
         ends_ms: now + Millis::days(30).0,
         machine_disposition: Some("machine".into()),
         conversion_dispositions: vec!["sold".into()],
+        retry_dispositions: vec!["later".into()],
         abandon_limit_permille: 50,
         abandon_prompt: Some("sorry".into()),
         consent: Some("contract".into()),

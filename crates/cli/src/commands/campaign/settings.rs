@@ -62,6 +62,9 @@ pub(super) struct SettingsArgs {
     /// Disposition code with which agents mark an answering machine.
     #[arg(long, value_name = "CODE")]
     machine_disposition: Option<String>,
+    /// Disposition code after which a row is retried, as after no answer; repeatable.
+    #[arg(long, value_name = "CODE", value_delimiter = ',')]
+    retry_disposition: Option<Vec<String>>,
     /// Disposition code that counts as a conversion; repeatable.
     #[arg(long, value_name = "CODE", value_delimiter = ',')]
     conversion: Option<Vec<String>>,
@@ -84,9 +87,9 @@ impl SettingsArgs {
     /// Returns `base` with the given options, validated as far as that needs no cluster.
     pub fn apply(&self, base: CampaignSettings, now: LogTime) -> Result<CampaignSettings, Failure> {
         let optional = |new: &Option<String>, old| new.clone().or(old).filter(|it| !it.is_empty());
-        let mut conversion_dispositions =
-            self.conversion.clone().unwrap_or(base.conversion_dispositions);
-        conversion_dispositions.retain(|code| !code.is_empty());
+        let codes = |new: &Option<Vec<String>>, old| -> Vec<String> {
+            new.clone().unwrap_or(old).into_iter().filter(|code| !code.is_empty()).collect()
+        };
         self.ends.map(|ends| ends.start(now)).transpose()?;
         let settings = CampaignSettings {
             queue: self.queue.as_ref().map_or(base.queue, QueueId::to_string),
@@ -103,7 +106,8 @@ impl SettingsArgs {
             retry_busy_minutes: self.retry_busy.unwrap_or(base.retry_busy_minutes),
             retry_machine_minutes: self.retry_machine.unwrap_or(base.retry_machine_minutes),
             machine_disposition: optional(&self.machine_disposition, base.machine_disposition),
-            conversion_dispositions,
+            retry_dispositions: codes(&self.retry_disposition, base.retry_dispositions),
+            conversion_dispositions: codes(&self.conversion, base.conversion_dispositions),
             abandon_limit_permille: self.abandon_limit.unwrap_or(base.abandon_limit_permille),
             abandon_prompt: optional(&self.abandon_prompt, base.abandon_prompt),
             inbound_reserve: self.inbound_reserve.unwrap_or(base.inbound_reserve),
@@ -119,7 +123,11 @@ impl SettingsArgs {
         connection: &ClusterConnection,
         settings: &CampaignSettings,
     ) -> Result<(), Failure> {
-        if self.queue.is_none() && self.conversion.is_none() && self.machine_disposition.is_none() {
+        if self.queue.is_none()
+            && self.conversion.is_none()
+            && self.machine_disposition.is_none()
+            && self.retry_disposition.is_none()
+        {
             return Ok(());
         }
         let queue = &settings.queue;
@@ -130,7 +138,11 @@ impl SettingsArgs {
             .filter(|code| code.queues.is_empty() || code.queues.contains(queue))
             .map(|code| code.id)
             .collect();
-        let mut used = settings.conversion_dispositions.iter().chain(&settings.machine_disposition);
+        let mut used = settings
+            .conversion_dispositions
+            .iter()
+            .chain(&settings.retry_dispositions)
+            .chain(&settings.machine_disposition);
         match used.find(|code| !known.contains(code)) {
             Some(code) => Err(Failure {
                 remedy: match known.is_empty() {

@@ -19,7 +19,7 @@ impl SettingsView {
     }
 
     /// Returns each setting's localised name and value. An absent setting has an empty value.
-    fn facts(&self) -> [(&'static str, String); 13] {
+    fn facts(&self) -> [(&'static str, String); 14] {
         let it = &self.0;
         let days = format_days(it, &tr!("campaign-weekdays").split(' ').collect::<Vec<_>>());
         let delays = [it.retry_no_answer_minutes, it.retry_busy_minutes, it.retry_machine_minutes];
@@ -35,6 +35,7 @@ impl SettingsView {
             (tr!("campaign-fact-attempts"), tr!("campaign-attempt-limits", total, daily)),
             (tr!("campaign-fact-retries"), tr!("campaign-retry-delays", unanswered, busy, machine)),
             (tr!("campaign-fact-machine"), it.machine_disposition().into()),
+            (tr!("campaign-fact-retry-codes"), it.retry_dispositions.join(", ")),
             (tr!("campaign-fact-conversion-codes"), it.conversion_dispositions.join(", ")),
             (tr!("campaign-fact-limit"), self.abandon_limit()),
             (tr!("campaign-fact-prompt"), it.abandon_prompt().into()),
@@ -81,6 +82,7 @@ impl Serialize for SettingsView {
             "retry_busy_minutes": it.retry_busy_minutes,
             "retry_machine_minutes": it.retry_machine_minutes,
             "machine_disposition": it.machine_disposition,
+            "retry_dispositions": it.retry_dispositions,
             "conversion_dispositions": it.conversion_dispositions,
             "abandon_limit_permille": it.abandon_limit_permille,
             "abandon_prompt": it.abandon_prompt,

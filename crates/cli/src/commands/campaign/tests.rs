@@ -39,7 +39,8 @@ fn undo_options_restore_every_setting() {
     let options = "--queue loans --caller-id 044-7654321 --mode predictive --hours 8:30-24:00 \
         --days sun-tue,thu --ends 2d --attempts 9 --attempts-per-day 1 --retry-no-answer 90m \
         --retry-busy 1m --retry-machine 90d --machine-disposition machine --conversion sale,lead \
-        --abandon-limit 2,5% --abandon-prompt sorry --inbound-reserve 2 --consent contract";
+        --abandon-limit 2,5% --abandon-prompt sorry --inbound-reserve 2 --consent contract \
+        --retry-disposition later,away";
     let changed = apply(base(), options).expect("valid");
     assert_eq!(changed.weekdays, [1, 2, 4, 7]);
     assert_eq!(

@@ -45,6 +45,8 @@ pub(super) struct CampaignSettings {
     retry_machine_minutes: u32,
     /// The disposition code with which agents mark an answering machine.
     machine_disposition: Option<String>,
+    /// The disposition codes after which a row is retried, as after no answer; at most 16.
+    retry_dispositions: Vec<String>,
     /// The disposition codes that count as conversions; at most 16.
     conversion_dispositions: Vec<String>,
     /// The limit on abandoned calls per 1,000 answered calls and day, at most 50.
@@ -90,6 +92,7 @@ impl From<stored::CampaignSettings> for CampaignSettings {
             retry_busy_minutes: settings.retry_busy_minutes,
             retry_machine_minutes: settings.retry_machine_minutes,
             machine_disposition: settings.machine_disposition,
+            retry_dispositions: settings.retry_dispositions,
             conversion_dispositions: settings.conversion_dispositions,
             abandon_limit_permille: settings.abandon_limit_permille,
             abandon_prompt: settings.abandon_prompt,
@@ -127,6 +130,7 @@ impl TryFrom<CampaignSettings> for stored::CampaignSettings {
             retry_busy_minutes: settings.retry_busy_minutes,
             retry_machine_minutes: settings.retry_machine_minutes,
             machine_disposition: settings.machine_disposition,
+            retry_dispositions: settings.retry_dispositions,
             conversion_dispositions: settings.conversion_dispositions,
             abandon_limit_permille: settings.abandon_limit_permille,
             abandon_prompt: settings.abandon_prompt,
