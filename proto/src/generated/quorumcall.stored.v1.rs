@@ -8176,6 +8176,9 @@ pub struct CampaignSettings {
     /// The basis of consent for rows without their own, 1-200 bytes.
     #[prost(string, optional, tag = "19")]
     pub consent: ::core::option::Option<::prost::alloc::string::String>,
+    /// The disposition codes after which a row is retried, as after no answer; at most 16.
+    #[prost(string, repeated, tag = "20")]
+    pub retry_dispositions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// The content of a list asset.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -8467,6 +8470,8 @@ pub enum RowResult {
     DoNotCall = 13,
     /// The customer was erased. Final.
     Erased = 14,
+    /// Reached, with one of the campaign's retry dispositions.
+    CallAgain = 15,
 }
 impl RowResult {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -8490,6 +8495,7 @@ impl RowResult {
             Self::Skipped => "ROW_RESULT_SKIPPED",
             Self::DoNotCall => "ROW_RESULT_DO_NOT_CALL",
             Self::Erased => "ROW_RESULT_ERASED",
+            Self::CallAgain => "ROW_RESULT_CALL_AGAIN",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -8510,6 +8516,7 @@ impl RowResult {
             "ROW_RESULT_SKIPPED" => Some(Self::Skipped),
             "ROW_RESULT_DO_NOT_CALL" => Some(Self::DoNotCall),
             "ROW_RESULT_ERASED" => Some(Self::Erased),
+            "ROW_RESULT_CALL_AGAIN" => Some(Self::CallAgain),
             _ => None,
         }
     }
