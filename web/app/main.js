@@ -1,5 +1,6 @@
 /** Starts the application: establishes the session, then shows the screen of the URL. */
 import {h, patch} from './core/dom.js'
+import {expireReviewDrafts} from './core/drafts.js'
 import {language, loadMessages} from './core/i18n.js'
 import {canOpen, loadResources, routeOf, routes, startRouter} from './core/router.js'
 import {startSession} from './core/session.js'
@@ -12,6 +13,7 @@ import {softphoneAgent} from './softphone/selection.js'
 
 /** The service worker downloads the whole application, so it waits for the screen's first data. */
 const SERVICE_WORKER_DELAY_MS = 2000
+const DRAFT_EXPIRY_INTERVAL_MS = 600_000
 
 /** Waits for the session, and meanwhile shows whether the gateways are unreachable. */
 async function awaitSession() {
@@ -62,3 +64,5 @@ document.documentElement.lang = language()
 // Another tab has changed the theme.
 addEventListener('storage', applyTheme)
 start()
+expireReviewDrafts()
+setInterval(() => expireReviewDrafts(), DRAFT_EXPIRY_INTERVAL_MS)

@@ -10,6 +10,8 @@
  */
 
 const PREFIX = 'quorumcall.draft '
+/** Matches the keys of `ReviewDraft`. */
+const REVIEW_KEY = / review \d+ /
 /** How long a draft waits for a contact that was requeued while its agent was disconnected. */
 const ORPHAN_LIFETIME_MS = 12 * 3_600_000
 
@@ -17,6 +19,9 @@ const storedKeys = () =>
   Array.from({length: localStorage.length}, (_, index) => localStorage.key(index) ?? '').filter(key =>
     key.startsWith(PREFIX),
   )
+
+/** @param {string} key @param {number} now */
+const isOld = (key, now) => now - JSON.parse(localStorage.getItem(key) ?? '{}').savedAt > ORPHAN_LIFETIME_MS
 
 export class Draft {
   /** The content, while the browser's storage is full. @type {string | undefined} */
@@ -59,9 +64,13 @@ export class Draft {
 /** Removes old drafts, except those in use. @param {Draft[]} inUse */
 export function expireDrafts(inUse, now = Date.now()) {
   for (const key of storedKeys()) {
-    const isOld = now - JSON.parse(localStorage.getItem(key) ?? '{}').savedAt > ORPHAN_LIFETIME_MS
-    if (isOld && !inUse.some(draft => draft.key === key)) localStorage.removeItem(key)
+    if (isOld(key, now) && !inUse.some(draft => draft.key === key)) localStorage.removeItem(key)
   }
+}
+
+/** Removes old drafts of reviews, whose comments may concern a customer who has since been erased. */
+export function expireReviewDrafts(now = Date.now()) {
+  for (const key of storedKeys()) if (REVIEW_KEY.test(key) && isOld(key, now)) localStorage.removeItem(key)
 }
 
 /** Removes all drafts, so that the browser's next user does not find them. */

@@ -3,9 +3,10 @@ import './environment.js'
 import assert from 'node:assert/strict'
 import {beforeEach, test} from 'node:test'
 import {splitLinks, splitMatches, splitQuote} from '../../app/components/transcript-text.js'
-import {clearDrafts, Draft, expireDrafts} from '../../app/core/drafts.js'
+import {clearDrafts, Draft, expireDrafts, expireReviewDrafts} from '../../app/core/drafts.js'
 import {Outbox} from '../../app/screens/agent/conversation/outbox.js'
 import {fillNames, findNumber, matchReplies, shortcutAt} from '../../app/screens/agent/conversation/text.js'
+import {ReviewDraft} from '../../app/screens/quality/review/draft.js'
 import {Refusal} from '../../link.js'
 import {kept, settle} from '../browser.js'
 
@@ -125,4 +126,18 @@ test('the dialler gets the number that the customer wrote last', () => {
     ])
   assert.equal(numberIn('Not 067 000 00 00 but +380 (67) 000-12-34.\n> +380 44 000 00 01'), '+380670001234')
   assert.equal(numberIn('Order 58213 of 2027-01-31, card 4111 1111 1111 1111'), '')
+})
+
+test('review drafts expire independently of replies, and sign-out removes them', () => {
+  const review = new ReviewDraft('anna', {id: 1, opened_at: '2027-01-04T10:00:00Z'})
+  const reply = new Draft('anna', 'review')
+  review.save()
+  reply.write({text: 'Dear'})
+  expireReviewDrafts()
+  assert.equal(kept.size, 2)
+  expireReviewDrafts(Date.now() + 13 * 3_600_000)
+  assert.deepEqual([...kept.keys()], [reply.key])
+  review.save()
+  clearDrafts()
+  assert.equal(kept.size, 0)
 })

@@ -1,6 +1,6 @@
 import {Draft} from '../../../core/drafts.js'
 
-/** An evaluation in progress, which this browser keeps until it is submitted or the reviewer signs out. */
+/** An evaluation in progress, which this browser keeps until submission, sign-out or 12 hours without an edit. */
 export class ReviewDraft {
   #stored
 
