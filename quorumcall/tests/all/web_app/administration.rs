@@ -308,10 +308,12 @@ fn queue_form_sets_and_clears_call_treatment() {
     page.click("switch", "Call back callers who abandon");
     choices.iter().for_each(|(label, choice, _)| page.select_option(label, choice));
     page.fill("spinbutton", "Interval", "45");
+    page.fill("spinbutton", "Calls to record", "25");
     page.click("button", "Review changes");
-    confirm(&page, &["Greeting", "When no agent is on duty", "every"]);
+    confirm(&page, &["Greeting", "When no agent is on duty", "every", "25% of calls"]);
     let after = export().replace('"', "");
     assert!(after.contains("call_back_abandoned = true"), "{after}");
+    assert!(after.contains("share = 25") && after.contains("keep = 90d"), "{after}");
     for set in ["ring_all = 3", "empty = reject", "greeting = jazz", "music = jazz", "val = 45s"] {
         assert!(after.contains(set), "{set}: {after}");
     }
@@ -319,6 +321,7 @@ fn queue_form_sets_and_clears_call_treatment() {
     page.wait_for_script("document.querySelector('#config-form') === null");
     page.click("link", "Hotline");
     page.fill("spinbutton", "Agents to ring at once", "1");
+    page.fill("spinbutton", "Calls to record", "");
     page.click("switch", "Call back callers who abandon");
     choices.iter().for_each(|(label, _, none)| page.select_option(label, none));
     page.click("button", "Review changes");

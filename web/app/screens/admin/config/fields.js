@@ -20,7 +20,7 @@ import {formatDay, formatDurationText, formatHours, weekdayName} from './values.
 /** The fields with a translated label. Others keep their name in centre.toml. */
 const LABELLED = new Set(
   `auto_answer calendar call_back_abandoned channels closed empty greeting holidays home_site key length_max music name
-  offer_timeout only overflow periodic_announcement phone queues ring_all roles site softphone strategy
+  offer_timeout only overflow periodic_announcement phone queues recording ring_all roles site softphone strategy
   target.percent target.within teams time_zone wait_max web_owned work wrap_up`.split(/\s+/),
 )
 const DURATIONS = new Set(['offer_timeout', 'target.within', 'wait_max', 'wrap_up'])
@@ -120,6 +120,10 @@ function describeValue(field, toml, config) {
     case 'periodic_announcement': {
       const [prompt, interval] = [/prompt = "(.*?)"/, /interval = "(.*?)"/].map(it => it.exec(toml)?.[1] ?? '')
       return t('config-prompt-every', {prompt, interval: formatDurationText(interval)})
+    }
+    case 'recording': {
+      const [share, keep] = [/share = (\d+)/, /keep = "(.*?)"/].map(it => it.exec(toml)?.[1] ?? '')
+      return t('config-recording-summary', {share, keep: formatDurationText(keep)})
     }
     case 'closed':
     case 'empty':

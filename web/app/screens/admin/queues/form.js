@@ -9,6 +9,7 @@ import {durationMs} from '../config/values.js'
 import {listEditor} from '../list-editor.js'
 import {inputValue} from '../section.js'
 import {cannedRepliesSection} from './canned-replies.js'
+import {readRecording, recordingSection} from './recording.js'
 
 const CHANNELS = ['voice', 'callback', 'chat', 'email', 'message']
 const STRATEGIES = ['longest-idle', 'least-occupied', 'most-skilled', 'round-robin']
@@ -187,6 +188,7 @@ export function queueForm(entry, config, prompts) {
         ),
     ),
     hasPbxFeatures && promptsSection(queue, prompts),
+    recordingSection(queue.recording),
     config.feature_level >= CANNED_REPLIES_LEVEL && replies.element,
   ]
 
@@ -223,6 +225,7 @@ export function queueForm(entry, config, prompts) {
       greeting: inputValue(form, 'greeting') || undefined,
       music: inputValue(form, 'music') || undefined,
       [PERIODIC]: prompt ? {prompt, interval: duration('interval')} : undefined,
+      recording: readRecording(form),
       canned_replies: replies.read(form, errors),
     }
   }
@@ -230,6 +233,7 @@ export function queueForm(entry, config, prompts) {
   /** @param {string} name */
   function controlOf(name) {
     if (name.startsWith(PERIODIC)) return 'interval'
+    if (name === 'recording') return 'recording.keep'
     // The server cannot name a required member of the target.
     if (name === 'target') return percent.querySelector(':invalid') ? 'target.percent' : 'target.within'
     return name.replace(/\.queue$/, '')
