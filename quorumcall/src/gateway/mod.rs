@@ -33,7 +33,7 @@ pub enum GatewayVerb {
     /// Inspects the running Asterisk and shows a plan. Writes only its own files and `#include`
     /// lines, and does not contact a cluster. Later runs default to the options of earlier ones.
     Setup(Box<SetupArgs>),
-    /// Diagnose Asterisk, the softphone, web chat, mailboxes and bots
+    /// Diagnose Asterisk, the softphone, web chat, mailboxes, bots and transcription.
     ///
     /// Checks ARI, SRTP, the softphone's PJSIP endpoint, the SIP listener, the media address, and
     /// each STUN and TURN server. Signs in to each mailbox and bot, and checks their queues.
