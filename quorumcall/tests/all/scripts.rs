@@ -129,6 +129,8 @@ fn answers_survive_reload_transfer_and_site_loss() {
     let csv = export();
     let columns = "script,stopped_at_step,answer_amount,answer_mobile,answer_pays,answer_when";
     assert!(csv.contains(columns) && csv.contains("late,,120.50,"), "{csv}");
+    let subject = crate::world::json(&centre.world.must_run(&["customer", "export", CUSTOMER]));
+    assert_eq!(subject["contacts"][0]["script"]["answers"], answers);
     centre.world.must_run(&["customer", "erase", CUSTOMER, "--yes", "--reason", "test"]);
     let csv = export();
     assert!(!csv.contains("120.50"), "{csv}");

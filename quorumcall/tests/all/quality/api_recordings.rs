@@ -8,13 +8,17 @@ use test_support::ClusterPermit;
 
 use super::fixture::{CUSTOMER, QUALITY_TOML, QualityFixture, call_audio};
 use crate::web_app::admin_api::Session;
-use crate::world::json as parsed;
+use crate::world::{json as parsed, text, with_long_timeout};
 
 const RECORDINGS: &str = "/v1/contacts/call-1/recordings";
 const LISTENERS: &str = r#"
 [[principal]]
 id = "auditor"
 roles = ["listener"]
+
+[[principal]]
+id = "clerk"
+roles = ["viewer"]
 
 [[principal]]
 id = "outsider"
@@ -28,7 +32,8 @@ fn recording_is_streamed_and_searched_until_erased() {
     let mut centre = QualityFixture::start("quality-recordings");
     centre.apply(&format!("{QUALITY_TOML}{LISTENERS}"));
     let [part, later] = ["call-1", "call-2"].map(|contact| centre.record_call(contact));
-    let [auditor, outsider, lev] = ["auditor", "outsider", "lev"].map(|user| Session::of(&centre, user));
+    let [auditor, outsider, lev] =
+        ["auditor", "outsider", "lev"].map(|user| Session::of(&centre, user));
     let listed = &auditor.get(RECORDINGS)["recordings"][0];
     assert_eq!(
         json!([listed["part"], listed["agent"], listed["sites"], listed["transcript"]]),
@@ -40,6 +45,7 @@ fn recording_is_streamed_and_searched_until_erased() {
     centre.transcribe("call-2", later, &[(Speaker::Agent, 1_000, "It was refunded")]);
     check_search(&auditor);
     check_command_line(&centre);
+    check_customer_export(&centre);
 
     let assert_hidden = |user: &Session<'_>| {
         assert_eq!(user.get(RECORDINGS)["recordings"], json!([]));
@@ -61,9 +67,15 @@ fn check_ranges(listener: &Session<'_>, part: u64) {
     let whole = listener.send(&format!("GET {RECORDINGS}/audio"), "", &Value::Null);
     assert_eq!((whole.status, &*whole.headers["content-type"]), (200, "audio/wav"));
     assert!(whole.bytes() == audio);
-    let get = |range: &str| listener.send(&request, &format!("Range: bytes={range}\r\n"), &Value::Null);
+    let get =
+        |range: &str| listener.send(&request, &format!("Range: bytes={range}\r\n"), &Value::Null);
     // The second and third ranges need several reads from the node.
-    for (range, first, last) in [("0-1", 0, 1), ("45-", 45, size - 1), ("7-300000", 7, 300_000), ("300000-999999", 300_000, size - 1)] {
+    for (range, first, last) in [
+        ("0-1", 0, 1),
+        ("45-", 45, size - 1),
+        ("7-300000", 7, 300_000),
+        ("300000-999999", 300_000, size - 1),
+    ] {
         let response = get(range);
         assert_eq!(response.status, 206, "{range}");
         assert_eq!(response.headers["content-range"], format!("bytes {first}-{last}/{size}"));
@@ -92,7 +104,9 @@ fn check_search(listener: &Session<'_>) {
 
 fn check_command_line(centre: &QualityFixture) {
     let identity = centre.identity_of("auditor");
-    let run = |args: &[&str]| centre.world.must_run(&[&["--identity", &identity, "recording"], args].concat());
+    let run = |args: &[&str]| {
+        centre.world.must_run(&[&["--identity", &identity, "recording"], args].concat())
+    };
     assert!(run(&["list", "call-1"]).contains("kyiv"));
     let transcript = run(&["transcript", "call-1"]);
     assert!(transcript.contains("0:07  customer: A refund, please"), "{transcript}");
@@ -105,4 +119,22 @@ fn check_command_line(centre: &QualityFixture) {
     for action in ["recording download", "recording transcript", "recording search"] {
         assert!(audit_log.contains(action), "{audit_log}");
     }
+}
+
+fn check_customer_export(centre: &QualityFixture) {
+    let [listener, viewer] = ["olena", "clerk"].map(|user| {
+        centre.world.run_as_operator(&with_long_timeout(&[
+            "--identity",
+            &centre.identity_of(user),
+            "customer",
+            "export",
+            CUSTOMER,
+        ]))
+    });
+    let (full, partial) = (parsed(text(&listener.stdout)), parsed(text(&viewer.stdout)));
+    assert_eq!(full["call_transcripts"][0]["segments"][1]["text"], "A refund, please", "{full}");
+    assert_eq!(full["omitted_transcripts"], json!([]));
+    assert_eq!(partial["call_transcripts"], json!([]));
+    assert_eq!(partial["omitted_transcripts"], json!(["call-1", "call-2"]));
+    assert!(text(&viewer.stderr).contains("listener role"), "{viewer:?}");
 }

@@ -4,13 +4,15 @@ use std::mem;
 
 use acd::features::conversations::INBOX_ATTRIBUTE;
 use proto::api::v1 as api;
+use proto::stored::v1::Channel;
 use serde::Serialize;
 
+use super::quality::{ExportedContact, QualityExport};
 use crate::commands::contact::LiveDetails;
 use crate::commands::message::{MessageRow, read_transcript};
 use crate::commands::report::ContactRecords;
 use crate::connection::ClusterConnection;
-use crate::failure::Failure;
+use crate::failure::{ErrorCode, Failure};
 use crate::options::ReadArgs;
 use crate::records::clock::CentreClock;
 use crate::records::record::attributes;
@@ -24,6 +26,8 @@ pub(super) struct CustomerExport {
     live: Vec<LiveDetails>,
     /// The transcripts of the closed and live contacts.
     messages: Vec<MessageRow>,
+    #[serde(flatten)]
+    pub quality: QualityExport,
 }
 
 impl CustomerExport {
@@ -52,10 +56,43 @@ impl CustomerExport {
             messages.extend(transcript.messages);
         }
 
+        let mut quality = QualityExport::default();
+        match add_quality(&mut quality, connection, &records, &live, read) {
+            // The records are still worth exporting during an outage.
+            Err(failure) if failure.code == ErrorCode::Unavailable => records.incomplete = true,
+            result => result?,
+        }
+        records.incomplete |= quality.incomplete;
+
         let now_ms = records.freshness.now_ms;
         let live = live.into_iter().map(|contact| LiveDetails::of(contact, now_ms)).collect();
-        Ok(Self { records, live, messages })
+        Ok(Self { records, live, messages, quality })
     }
+}
+
+fn add_quality(
+    quality: &mut QualityExport,
+    connection: &ClusterConnection,
+    records: &ContactRecords,
+    live: &[api::ContactStatus],
+    read: ReadArgs,
+) -> Result<(), Failure> {
+    for row in &records.contacts {
+        let contact = ExportedContact::new(row.id(), row.period_ms());
+        if row.is_recorded() {
+            quality.add_transcripts(connection, &contact, true)?;
+        }
+        quality.add_comments(connection, &contact, read)?;
+    }
+    // A live call can have finished parts, and reviews of those parts.
+    for call in live {
+        if matches!(call.channel(), Channel::Voice | Channel::Callback | Channel::Outgoing) {
+            let contact = ExportedContact::new(&call.id, call.arrived_ms..u64::MAX);
+            quality.add_transcripts(connection, &contact, false)?;
+            quality.add_comments(connection, &contact, read)?;
+        }
+    }
+    Ok(())
 }
 
 /// Returns whether a live contact came from an inbox. No other contact is queried, because nodes of

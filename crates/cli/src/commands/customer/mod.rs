@@ -3,6 +3,7 @@
 mod erase;
 mod erased;
 mod export;
+mod quality;
 
 use std::io::Write;
 use std::iter;
@@ -120,7 +121,8 @@ impl Noun for CustomerVerb {
                 let connection = ClusterConnection::open(options)?;
                 let export = CustomerExport::read(&connection, customer, *read)?;
                 // Warn on the terminal too, since a field in an exported file is easily missed.
-                if let Some(warning) = export.records.warning() {
+                for warning in export.records.warning().into_iter().chain(export.quality.warnings())
+                {
                     terminal.say(&warning);
                 }
                 warn_of_call_lists(&connection, terminal);

@@ -11,6 +11,7 @@ use clap::Subcommand;
 use self::parts::{RecordingArgs, RecordingDownloadArgs};
 use self::play::RecordingPlayArgs;
 use self::transcripts::RecordingSearchArgs;
+pub(super) use self::transcripts::TranscriptRow;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
 use crate::noun::{Effect, Noun};

@@ -44,7 +44,7 @@ pub struct RecordingDownloadArgs {
 
 /// One agent's stretch of a recorded call.
 #[derive(Debug, Serialize)]
-pub(super) struct PartRow {
+pub(crate) struct PartRow {
     pub contact: String,
     pub started_ms: u64,
     duration_ms: u64,
@@ -55,7 +55,9 @@ pub(super) struct PartRow {
 
 impl From<stored::RecordingPart> for PartRow {
     fn from(part: stored::RecordingPart) -> Self {
-        let stored::RecordingPart { contact, started_ms, duration_ms, queue, agent, channels, .. } = part;
+        let stored::RecordingPart {
+            contact, started_ms, duration_ms, queue, agent, channels, ..
+        } = part;
         let agent = Some(agent).filter(|agent| !agent.is_empty());
         Self { contact, started_ms, duration_ms, queue, agent, channels }
     }
@@ -88,7 +90,8 @@ impl Printable for RecordingList {
             whole("SITES"),
             left("TRANSCRIPT"),
         ]);
-        for (RecordingRow { part, sites, state, .. }, number) in self.recordings.iter().zip(1_u32..) {
+        for (RecordingRow { part, sites, state, .. }, number) in self.recordings.iter().zip(1_u32..)
+        {
             table.row([
                 number.to_string(),
                 time(part.started_ms),
@@ -120,7 +123,10 @@ pub(super) fn unreachable_warning(sites: &[String]) -> String {
     }
 }
 
-pub(super) fn list(connection: &ClusterConnection, contact: &ContactId) -> Result<RecordingList, Failure> {
+pub(super) fn list(
+    connection: &ClusterConnection,
+    contact: &ContactId,
+) -> Result<RecordingList, Failure> {
     let response = connection.read(api::ListRecordingsRequest { contact: contact.to_string() })?;
     let rows = response.parts.into_iter().map(|listed| RecordingRow {
         transcript: transcript_state(listed.transcript()),
@@ -167,6 +173,7 @@ pub(super) fn download(
         client.download_recording(None, contact.as_str(), row.part.started_ms).await
     })?)?;
     output.publish()?;
-    let download = Download { file: file.display().to_string(), part: *part, parts: recordings.len() };
+    let download =
+        Download { file: file.display().to_string(), part: *part, parts: recordings.len() };
     Ok(keep_stdout_for_data(file, print(&download, options.output)?.into(), terminal))
 }

@@ -9,7 +9,9 @@ use proto::api::v1::TranscriptState;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use super::parts::{PartRow, RecordingList, RecordingRow, describe_state, list, unreachable_warning};
+use super::parts::{
+    PartRow, RecordingList, RecordingRow, describe_state, list, unreachable_warning,
+};
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::ReadArgs;
@@ -58,7 +60,7 @@ struct SegmentRow {
 
 /// A part with its whole transcript, or with the segments that match a search.
 #[derive(Debug, Serialize)]
-struct TranscriptRow {
+pub(crate) struct TranscriptRow {
     #[serde(flatten)]
     part: PartRow,
     transcript: &'static str,
@@ -68,14 +70,40 @@ struct TranscriptRow {
 }
 
 impl TranscriptRow {
-    fn new(part: PartRow, state: TranscriptState, segments: Vec<stored::TranscriptSegment>) -> Self {
+    fn new(
+        part: PartRow,
+        state: TranscriptState,
+        segments: Vec<stored::TranscriptSegment>,
+    ) -> Self {
         let segments = segments.into_iter().map(|segment| SegmentRow {
             speaker: labels::speaker(segment.speaker()),
             start_ms: segment.start_ms,
             end_ms: segment.end_ms,
             text: segment.text,
         });
-        Self { part, transcript: labels::transcript_state(state), state, segments: segments.collect() }
+        Self {
+            part,
+            transcript: labels::transcript_state(state),
+            state,
+            segments: segments.collect(),
+        }
+    }
+
+    /// Reads a part's whole transcript, if it is ready.
+    pub(crate) fn read(
+        connection: &ClusterConnection,
+        part: PartRow,
+        state: TranscriptState,
+    ) -> Result<Self, Failure> {
+        let request = api::GetRecordingTranscriptRequest {
+            contact: part.contact.clone(),
+            started_ms: part.started_ms,
+        };
+        let segments = match state {
+            TranscriptState::Ready => connection.read(request)?.segments,
+            _ => Vec::new(),
+        };
+        Ok(Self::new(part, state, segments))
     }
 
     fn format(&self) -> String {
@@ -112,27 +140,29 @@ impl Printable for TranscriptList {
             self.more.then(|| tr!("transcript-more-matches")),
         ];
         let notes = notes.into_iter().flatten().map(|note| format!("{note}\n"));
-        let parts: Vec<_> = self.recordings.iter().map(TranscriptRow::format).chain(notes).collect();
+        let parts: Vec<_> =
+            self.recordings.iter().map(TranscriptRow::format).chain(notes).collect();
         parts.join("\n") + &unreachable_warning(&self.unreachable_sites)
     }
 }
 
 /// Reads the transcripts of all parts of a contact.
-pub(super) fn read(connection: &ClusterConnection, contact: &ContactId) -> Result<TranscriptList, Failure> {
+pub(super) fn read(
+    connection: &ClusterConnection,
+    contact: &ContactId,
+) -> Result<TranscriptList, Failure> {
     let RecordingList { recordings, unreachable_sites } = list(connection, contact)?;
     let mut found = TranscriptList { unreachable_sites, ..TranscriptList::default() };
     for RecordingRow { part, state, .. } in recordings {
-        let request = api::GetRecordingTranscriptRequest { contact: contact.to_string(), started_ms: part.started_ms };
-        let segments = match state {
-            TranscriptState::Ready => connection.read(request)?.segments,
-            _ => Vec::new(),
-        };
-        found.recordings.push(TranscriptRow::new(part, state, segments));
+        found.recordings.push(TranscriptRow::read(connection, part, state)?);
     }
     Ok(found)
 }
 
-pub(super) fn search(connection: &ClusterConnection, args: &RecordingSearchArgs) -> Result<TranscriptList, Failure> {
+pub(super) fn search(
+    connection: &ClusterConnection,
+    args: &RecordingSearchArgs,
+) -> Result<TranscriptList, Failure> {
     let mut request = api::SearchTranscriptsRequest {
         text: args.words.join(" "),
         speaker: args.speaker.unwrap_or_default().into(),
@@ -152,9 +182,15 @@ pub(super) fn search(connection: &ClusterConnection, args: &RecordingSearchArgs)
     loop {
         let page = connection.read(request.clone())?;
         found.unreachable_sites.extend(page.unreachable_sites);
-        found.recordings.extend(page.hits.into_iter().map(|api::TranscriptHit { part, segments }| {
-            TranscriptRow::new(part.unwrap_or_default().into(), TranscriptState::Ready, segments)
-        }));
+        found.recordings.extend(page.hits.into_iter().map(
+            |api::TranscriptHit { part, segments }| {
+                TranscriptRow::new(
+                    part.unwrap_or_default().into(),
+                    TranscriptState::Ready,
+                    segments,
+                )
+            },
+        ));
         found.more = found.recordings.len() > args.last as usize;
         if found.more || page.next_page.is_empty() {
             found.recordings.truncate(args.last as usize);

@@ -11,6 +11,7 @@ use clap::{Args, Subcommand};
 use proto::api::v1 as api;
 
 use self::list::ReviewListArgs;
+pub(super) use self::show::CommentRow;
 use self::show::ReviewShowArgs;
 use crate::failure::{CommandOutput, Failure};
 use crate::noun::{Effect, Noun};

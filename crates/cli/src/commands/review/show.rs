@@ -48,7 +48,7 @@ struct ItemRow {
 }
 
 #[derive(Debug, Serialize)]
-struct CommentRow {
+pub(crate) struct CommentRow {
     author: String,
     at_ms: u64,
     item: Option<String>,
@@ -56,6 +56,13 @@ struct CommentRow {
     part: Option<u64>,
     offset_ms: Option<u64>,
     text: String,
+}
+
+impl From<stored::ReviewComment> for CommentRow {
+    fn from(comment: stored::ReviewComment) -> Self {
+        let stored::ReviewComment { author, at_ms, item, part, offset_ms, text, .. } = comment;
+        Self { author, at_ms, item, part, offset_ms, text }
+    }
 }
 
 pub(super) fn run(options: &Options, args: &ReviewShowArgs) -> Result<String, Failure> {
@@ -66,12 +73,11 @@ pub(super) fn run(options: &Options, args: &ReviewShowArgs) -> Result<String, Fa
         let stored::ScoreItem { id, name, weight, critical, .. } = item;
         ItemRow { id, name, weight, critical, max_points }
     });
-    let comment = |stored::ReviewComment { author, at_ms, item, part, offset_ms, text, .. }| CommentRow { author, at_ms, item, part, offset_ms, text };
     let details = ReviewDetails {
         freshness: Freshness::of(found.freshness)?,
         review: found.review.unwrap_or_default().into(),
         items: items.collect(),
-        comments: found.comments.into_iter().map(comment).collect(),
+        comments: found.comments.into_iter().map(CommentRow::from).collect(),
         contact_removed: found.contact_removed,
     };
     print(&details, options.output)
@@ -79,7 +85,8 @@ pub(super) fn run(options: &Options, args: &ReviewShowArgs) -> Result<String, Fa
 
 impl ReviewDetails {
     fn item_table(&self) -> String {
-        let mut table = Table::new([whole("CRITERION"), right("WEIGHT"), whole("POINTS"), whole("DISPUTE")]);
+        let mut table =
+            Table::new([whole("CRITERION"), right("WEIGHT"), whole("POINTS"), whole("DISPUTE")]);
         for ItemRow { id, name, weight, critical, max_points } in &self.items {
             let answers = self.review.evaluations.iter().map(|it| match it.points.get(id) {
                 Some(Some(points)) => format!("{points}/{max_points}"),

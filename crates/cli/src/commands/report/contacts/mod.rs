@@ -4,6 +4,7 @@ mod number_suffix;
 mod script_columns;
 
 use std::mem;
+use std::ops::Range;
 
 use acd::features::campaigns::CAMPAIGN_ATTRIBUTE;
 use acd::features::ivr::PATH_ATTRIBUTE;
@@ -212,6 +213,15 @@ pub(crate) struct RecordRow {
 }
 
 impl RecordRow {
+    pub(crate) fn id(&self) -> &str {
+        &self.contact
+    }
+
+    /// Returns the time from the contact's arrival until it closed.
+    pub(crate) fn period_ms(&self) -> Range<u64> {
+        self.record.contact.arrived_ms..self.record.contact.closed_ms
+    }
+
     /// Returns the contact's id if the contact has messages.
     pub(crate) fn conversation_id(&self) -> Option<&str> {
         self.record.contact.conversation.as_ref().map(|_| self.contact.as_str())
@@ -235,6 +245,7 @@ impl RecordRow {
 
     pub(crate) fn is_recorded(&self) -> bool {
         self.record.contact.recording.is_some()
+            || self.amendments.iter().any(|amendment| amendment.recording.is_some())
     }
 
     /// Returns the time waited in the last queue.
