@@ -56,11 +56,61 @@ const WORDS: [(Numeral, &str); 5] = [
     ),
 ];
 
-static NUMERALS: LazyLock<HashMap<&str, Numeral>> = LazyLock::new(|| {
-    WORDS
-        .into_iter()
-        .flat_map(|(numeral, words)| words.split(' ').map(move |word| (word, numeral)))
-        .collect()
+/// The case endings of 5 to 80 in both languages.
+const SOFT_ENDINGS: &str = "и ью ьох ьом ьма ьома";
+
+/// The oblique cases of Ukrainian and Russian cardinals, as stems and endings. Each stem takes each
+/// ending; the combinations that are not words are harmless.
+const INFLECTIONS: [(Numeral, &str, &str); 17] = [
+    (Numeral::Digits(1), "нул нол", "ю ем е еві ям ями ях"),
+    (Numeral::Unit, "одн", "ого ому им ом ім у ой ою ієї ій ією"),
+    (Numeral::Unit, "дв", "ох ом ома ух ум умя"),
+    (Numeral::Unit, "тр чотир четыр", "ьох ьом ьома ма ех ем емя ьмя"),
+    (Numeral::Unit, "пят шест шіст восьм восем девят", SOFT_ENDINGS),
+    (Numeral::Unit, "сім вісьм", "ох ом ома а"),
+    // "Семью" is left out, because it usually means "family".
+    (Numeral::Unit, "сем", "и"),
+    (Numeral::Unit, "сьом", "а"),
+    (
+        Numeral::Digits(2),
+        "десят одинадцят дванадцят тринадцят чотирнадцят пятнадцят шістнадцят сімнадцят \
+         вісімнадцят девятнадцят одиннадцат двенадцат тринадцат четырнадцат пятнадцат шестнадцат \
+         семнадцат восемнадцат девятнадцат",
+        SOFT_ENDINGS,
+    ),
+    (
+        Numeral::Tens,
+        "двадцят тридцят пятдесят шістдесят сімдесят вісімдесят двадцат тридцат",
+        SOFT_ENDINGS,
+    ),
+    (Numeral::Tens, "сорок девяност", "а"),
+    (Numeral::Tens, "пяти шести семи восьми пятью шестью семью восемью восьмью", "десяти десятью"),
+    (Numeral::Digits(3), "ст", "а"),
+    (
+        Numeral::Digits(3),
+        "двох трьох чотирьох двом трьом чотирьом двух трех четырех двум трем четырем \
+         пяти шести семи восьми девяти",
+        "сот стам стах",
+    ),
+    (
+        Numeral::Digits(3),
+        "двома трьома чотирма пятьма пятьома шістьма шістьома сьома сімома вісьма вісьмома \
+         девятьма девятьома двумя тремя четырьмя пятью шестью семью восемью восьмью девятью",
+        "стами",
+    ),
+    (Numeral::Digits(3), "тисяч тысяч", "у е ею ей ью ам ами ах"),
+    (Numeral::Digits(3), "мільйон миллион", "а у ом е і и ы ів ов ові ам ами ах"),
+];
+
+static NUMERALS: LazyLock<HashMap<String, Numeral>> = LazyLock::new(|| {
+    let uninflected = WORDS.map(|(numeral, words)| (numeral, words, ""));
+    let mut numerals = HashMap::new();
+    for (numeral, stems, endings) in INFLECTIONS.into_iter().chain(uninflected) {
+        for stem in stems.split(' ') {
+            numerals.extend(endings.split(' ').map(|ending| (format!("{stem}{ending}"), numeral)));
+        }
+    }
+    numerals
 });
 
 impl Numeral {

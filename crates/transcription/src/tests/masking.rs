@@ -39,6 +39,23 @@ fn number_words_are_masked_in_three_languages() {
 }
 
 #[test]
+fn inflected_cardinals_count_like_their_nominatives() {
+    let by_missing_digits = [
+        "ста двохсот п'ятистам чотирмастами трёхсот восьмистах семьюстами тисячу тысячей мільйонів",
+        "десяти одинадцятьох двенадцатью двадцятьма сорока шістдесяти пятидесяти дев'яноста",
+        "нулём однієї одну двох двумя трьома трёх чотирма четырьмя п'яти шістьох семи сімома вісьмох",
+    ];
+    for (missing, words) in by_missing_digits.into_iter().enumerate() {
+        for word in words.split(' ') {
+            for digits in 0..=missing {
+                let text = format!("{}{word}", "1 ".repeat(digits));
+                assert_eq!(mask(&text) == "***", digits == missing, "{text}");
+            }
+        }
+    }
+}
+
+#[test]
 fn sequences_span_segments_and_filler_words() {
     assert_eq!(mask("It is 45.|39.|Yes.|1 thanks"), "It is ***.|***.|Yes.|*** thanks");
     assert_eq!(mask("seven and then two, um, one"), "*** and then ***, um, ***");
@@ -50,6 +67,8 @@ fn short_numbers_and_other_words_are_kept() {
         "",
         "One or two days.",
         "Twenty-five euros for the last 12 months.",
+        "Протягом двох-трьох днів.",
+        "Около двадцати пяти на семью, однако стаж пятый.",
         "Someone often phoned.",
         "Моя сім'я, сімейний тариф, стоимость, пятница, двадцять п'ять.",
     ] {
