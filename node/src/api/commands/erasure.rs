@@ -5,8 +5,9 @@
 //! preceding commands, each under a hash that matches no customer. The customer's own erasure comes
 //! last, because afterwards no record refers to the recordings. The listed contacts are the live
 //! ones, which the state machine erases, and the most recently closed ones, for which a partitioned
-//! connector may still report recordings. If a later command fails, the response reports a partial
-//! erasure.
+//! connector may still report recordings. Contacts with an open review are listed at any age, so
+//! that the state machine cancels pending reviews and drops comments that are already in flight. If
+//! a later command fails, the response reports a partial erasure.
 //!
 //! A node with missing records does not know all recordings. If another node may have some of those
 //! records, this node rejects the request and names the nodes that have everything still available.
@@ -20,6 +21,7 @@ use std::sync::Arc;
 use acd::board::Board;
 use acd::channel::Channel;
 use acd::customer_id::{canonical, is_withheld, plain};
+use acd::features::quality::{Review, ReviewTarget};
 use acd::ids::{ContactId, RequestId};
 use acd::limits::{CUSTOMER_BYTES_MAX, ERASED_CONTACTS_MAX, ERASED_RECORDINGS_MAX};
 use acd::record::{Amended, ContactRecord, Record};
@@ -139,8 +141,10 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         };
         spellings.extend(found.spellings.iter().take(SPELLINGS_MAX).cloned());
         let hashes: Vec<_> = spellings.iter().map(|name| hashed(key, name)).collect();
-        let (contacts, recordings) = (found.contacts_to_list(now), found.recordings);
-        let recordings: Vec<_> = recordings.into_iter().collect();
+        let mut contacts = found.contacts_to_list(now);
+        let quality = self.state.view().centre().fork_quality();
+        found.append_reviewed(&mut contacts, quality.reviews().map(|(review, _)| review));
+        let recordings: Vec<_> = found.recordings.into_iter().collect();
         let commands = recordings.len().div_ceil(ERASED_RECORDINGS_MAX);
         let commands = commands.max(contacts.len().div_ceil(ERASED_CONTACTS_MAX));
         for n in 1..commands {
@@ -296,6 +300,23 @@ impl CustomerReferences {
         let latest = latest.into_iter().take(room).map(|(id, _)| id);
         self.live.iter().chain(latest).map(ContactId::to_string).collect()
     }
+
+    /// Appends to `listed` the customer's other closed contacts that have one of the `open` reviews.
+    fn append_reviewed<'a>(
+        &self,
+        listed: &mut Vec<String>,
+        open: impl Iterator<Item = &'a Review>,
+    ) {
+        let mut reviewed = BTreeSet::new();
+        for ReviewTarget { contact, at_ms, .. } in open.map(Review::target) {
+            let closed = ContactId::new(contact).ok().and_then(|id| self.contacts.get(&id));
+            // A later contact may have reused the id.
+            if closed.is_some_and(|closed| *at_ms <= closed.0) && !listed.contains(contact) {
+                reviewed.insert(contact.clone());
+            }
+        }
+        listed.extend(reviewed);
+    }
 }
 
 /// Collects the references to a customer known by any of `customer_ids`. `recent` holds the latest
@@ -428,6 +449,26 @@ mod tests {
         let (mut found, recording) = (CustomerReferences::default(), Label::new("lviv:1").ok());
         found.add(&ContactRecord { channel: Channel::Callback, recording, ..contact(1) }, &[]);
         assert_eq!(found.contacts_to_list(LogTime(u64::MAX)), ["call-1"]);
+    }
+
+    #[test]
+    fn contact_with_open_review_is_listed_once_at_any_age() {
+        let mut found = CustomerReferences::default();
+        for n in 1..=3 {
+            found.add(&ContactRecord { closed: LogTime(10), ..contact(n) }, &[]);
+        }
+        // Another customer has call 4, and has reused the id of call 2.
+        let reviews = [(1, 5), (1, 6), (2, 11), (4, 5)].map(|(n, at_ms)| {
+            let target = ReviewTarget { contact: format!("call-{n}"), at_ms, ..Default::default() };
+            Review { target: Some(target), ..Default::default() }
+        });
+        let listed_at = |now| {
+            let mut listed = found.contacts_to_list(LogTime(now));
+            found.append_reviewed(&mut listed, reviews.iter());
+            listed
+        };
+        assert_eq!(listed_at(Millis::days(365).0), ["call-1"]);
+        assert_eq!(listed_at(20).len(), 3);
     }
 
     #[test]
