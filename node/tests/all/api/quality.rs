@@ -1,6 +1,7 @@
 //! Reviews on three nodes: sampling, access, the report, erasure and the loss of the leader.
 
-use acd::command::{ConfigCommand, ContactCommand, TransferTarget, WorkCommand};
+use acd::channel::{Channel, Channels};
+use acd::command::{ConfigCommand, ContactCommand, Enqueue, TransferTarget, WorkCommand};
 use acd::config::QueueConfig;
 use acd::features::quality::{QualityCommand as Q, *};
 use acd::ids::{AgentId, ContactId, OfferToken, PrincipalId, QueueId};
@@ -48,16 +49,20 @@ impl QualityNode<'_> {
             ScoreCard { id: "calls".into(), name: "Calls".into(), items: vec![item], revision: 0 };
         self.submit("sasha", Q::PutCard { card: card.into(), if_revision: None }).await;
         for queue in ["billing", "loans"] {
-            let policy = Box::new(QualityPolicy {
-                queue: queue.into(),
-                card: Some("calls".into()),
-                per_agent: 2,
-                dispute_window_ms: 0,
-                csat_below: Some(50),
-                ..default_policy()
-            });
-            self.submit("sasha", Q::PutPolicy { policy, if_revision: None }).await;
+            self.put_policy(queue).await;
         }
+    }
+
+    async fn put_policy(&self, queue: &str) {
+        let policy = Box::new(QualityPolicy {
+            queue: queue.into(),
+            card: Some("calls".into()),
+            per_agent: 2,
+            dispute_window_ms: 0,
+            csat_below: Some(50),
+            ..default_policy()
+        });
+        self.submit("sasha", Q::PutPolicy { policy, if_revision: None }).await;
     }
 
     async fn score(&self, who: &str, review: u64, points: u32) {
@@ -136,6 +141,39 @@ async fn handle_calls(centre: &TestCentre) {
     centre.hang_up("unrecorded").await;
 }
 
+/// Checks that a chat and an e-mail are sampled, although neither has a recording.
+async fn check_text_channels(node: &QualityNode<'_>) {
+    let QualityNode(centre, at) = *node;
+    let mut config = QueueConfig::new(QueueId::new("mail").unwrap(), label("mail"));
+    config.channels = Channels::of(&[Channel::Chat, Channel::Email]);
+    centre.configure(ConfigCommand::PutQueue { config, expected: None }).await;
+    centre.configure(put_agent("marta", "Marta", "kyiv", &["mail"])).await;
+    // The fixture reads offers as Vera.
+    let scope = Scope { queues: vec![QueueId::new("mail").unwrap()], ..Scope::default() };
+    let principal = principal("vera");
+    centre.configure(ConfigCommand::PutScope { principal, scope, expected: None }).await;
+    centre.log_in(at, "marta").await;
+    for (id, channel) in [("chat", Channel::Chat), ("email", Channel::Email)] {
+        let contact = ContactId::new(id).unwrap();
+        let enqueue = Enqueue::new(contact.clone(), QueueId::new("mail").unwrap(), channel);
+        centre.submit(at, "edge", ContactCommand::Enqueue(enqueue)).await;
+        let token = OfferToken(centre.wait_offer_token(id).await);
+        centre.submit(at, "marta", WorkCommand::Accept { contact: contact.clone(), token }).await;
+        let complete = WorkCommand::Complete { contact, token, disposition: None, resolved: None };
+        centre.submit(at, "marta", complete).await;
+    }
+    let before = node.list("sasha").await.len();
+    node.put_policy("mail").await;
+    let reviews = node.wait_for_reviews(before + 2).await;
+    let mut sampled: Vec<_> =
+        reviews[..2].iter().map(|it| (it.target().channel(), it.kind())).collect();
+    sampled.sort();
+    assert_eq!(
+        sampled,
+        [stored::Channel::Chat, stored::Channel::Email].map(|it| (it, ReviewKind::Sampled))
+    );
+}
+
 async fn check_blind_calibration(node: &QualityNode<'_>) {
     let (contact, agent) = (ContactId::new("transferred").unwrap(), AgentId::new("anna").ok());
     let open = Q::Open { contact, agent, card: None, calibration: true, target: None };
@@ -187,6 +225,7 @@ async fn reviews_are_sampled_per_agent_and_survive_erasure_and_leader_loss() {
     node.score("sasha", flagged.id, 0).await;
     check_blind_calibration(&node).await;
     assert_eq!(node.list("anna").await.len(), 2);
+    check_text_channels(&node).await;
 
     let leader = wait_for_leader(&centre.cluster).await;
     centre.cluster.stop(leader).await;
@@ -201,13 +240,17 @@ async fn reviews_are_sampled_per_agent_and_survive_erasure_and_leader_loss() {
     assert!(erased.contact_removed && erased.comments.is_empty());
     assert_eq!(erased.review.unwrap().score, Some(100));
     assert_eq!(node.get("sasha", flagged.id).await.comments.len(), 1);
-    assert_eq!(node.list("sasha").await.len(), 5);
+    assert_eq!(node.list("sasha").await.len(), 7);
 
     let report = node.report("sasha").await;
     let rows =
         report.agents.iter().map(|it| (&*it.agent, it.score.unwrap().mean, it.too_few_contacts));
-    let expected =
-        [("anna", Some(50.0), false), ("bohdan", None, true), ("iryna", Some(100.0), true)];
+    let expected = [
+        ("anna", Some(50.0), false),
+        ("bohdan", None, true),
+        ("iryna", Some(100.0), true),
+        ("marta", None, false),
+    ];
     assert_eq!(rows.collect::<Vec<_>>(), expected);
     assert_eq!(report.items[0].score.unwrap().count, 3);
     let own = node.report("iryna").await;

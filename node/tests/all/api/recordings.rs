@@ -17,6 +17,7 @@ use bytes::Bytes;
 use futures::stream;
 use node::bootstrap::CONFIG_FILE;
 use node::environment::{SystemClock, WallClock};
+use proto::api::v1::quality_client::QualityClient;
 use proto::api::v1::recordings_client::RecordingsClient;
 use proto::api::v1::{self as api, UploadOutcome};
 use proto::stored::v1::{self as stored, RecordingPart, RecordingTranscript};
@@ -27,8 +28,10 @@ use super::recorded::{audit_entries_of, decode_read};
 use crate::common::*;
 
 const CUSTOMER: &str = "+380441234567";
-/// Spans two chunks and two checksum blocks.
-const WAV_BYTES: usize = 66_000;
+/// The largest range that a node returns.
+const RANGE_BYTES: usize = 1 << 20;
+/// Spans two ranges, and ends in a partial chunk and checksum block.
+const WAV_BYTES: usize = RANGE_BYTES + 66_000;
 
 fn wav(bytes: u64) -> Bytes {
     let samples = (12..bytes).map(|at| (at % 251) as u8);
@@ -71,7 +74,12 @@ struct StoreFixture(TestCentre);
 
 impl StoreFixture {
     async fn open() -> Self {
+        Self::at_level(acd::limits::CLUSTER_VERSION_MAX).await
+    }
+
+    async fn at_level(feature_level: u32) -> Self {
         let options = ClusterOptions {
+            feature_level,
             prepare: &|_, dir| {
                 if !dir.ends_with("node-1") {
                     let text = fs::read_to_string(dir.join(CONFIG_FILE)).unwrap();
@@ -196,12 +204,16 @@ async fn parts_are_mirrored_repaired_and_served_only_to_their_listeners() {
     let audio = wav(call.bytes);
     for node in [1, 1, 3] {
         assert_eq!(store.upload(node, &call).await, UploadOutcome::Stored);
+        store.wait_mirrored(&call).await;
     }
-    store.wait_mirrored(&call).await;
+    for node in [2, 3] {
+        assert!(fs::read(store.files(node, &call).pop().unwrap()).unwrap() == audio, "node {node}");
+    }
 
-    for offset in [0, 65_530, WAV_BYTES] {
+    for offset in [0, 65_530, RANGE_BYTES - 1, RANGE_BYTES, WAV_BYTES] {
         let read = async || store.client(1, "lida").read_audio(range(&call, offset as u64)).await;
-        assert_eq!(with_retry(read).await.data, audio[offset..]);
+        let end = WAV_BYTES.min(offset + RANGE_BYTES);
+        assert!(with_retry(read).await.data == audio[offset..end], "from {offset}");
     }
     // A node audits reads in order, so the search's entry follows those of the ranges.
     store.search("lida", search_for("anything")).await;
@@ -224,7 +236,7 @@ async fn parts_are_mirrored_repaired_and_served_only_to_their_listeners() {
 
     let file = store.files(2, &call).pop().unwrap();
     fs::write(&file, vec![0; WAV_BYTES]).unwrap();
-    assert_eq!(store.read(2, "lida", &call).await.as_ref(), Ok(&audio));
+    assert!(store.read(2, "lida", &call).await.unwrap() == audio[..RANGE_BYTES]);
     wait_until("the copy is repaired", || fs::read(&file).unwrap() == audio).await;
 
     let valid = part("c-2", "billing", 2);
@@ -365,6 +377,59 @@ async fn reviewed_calls_are_transcribed_first_and_outlive_retention() {
     let review = store.0.cluster.node(1).state().view().centre().open_reviews().next().unwrap().id;
     store.0.submit(1, "sasha", QualityCommand::Close { review }).await;
     store.wait_deleted(&reviewed).await;
+    check_agent_access(&store, &new).await;
+}
+
+/// Checks that scoring gives Anna access to her own part of that call, and to no `unreviewed` call.
+async fn check_agent_access(store: &StoreFixture, unreviewed: &RecordingPart) {
+    let own = part("scored", "billing", 2);
+    let colleagues = RecordingPart { agent: "bohdan".into(), ..part("scored", "billing", 3) };
+    store.upload(2, &own).await;
+    store.upload(2, &colleagues).await;
+    store.transcribe(&own, "Ask my lawyer").await.unwrap();
+    store.0.cluster.assert_converged().await;
+    let review = store.0.cluster.node(1).state().view().centre().open_reviews().next().unwrap().id;
+    assert_eq!(store.read(1, "anna", &own).await, Err(Code::NotFound), "the review is pending");
+
+    let answers = vec![stored::ReviewAnswer { item: "calls".into(), points: Some(1) }];
+    store.apply(QualityCommand::Score { review, answers, comments: Vec::new() }).await;
+    assert_eq!(store.read(1, "anna", &own).await, Ok(wav(100)));
+    assert_eq!(store.list("anna", &own).await.parts.len(), 1);
+    for (who, part) in
+        [("anna", &colleagues), ("anna", unreviewed), ("bohdan", &own), ("bohdan", &colleagues)]
+    {
+        assert_eq!(store.read(1, who, part).await, Err(Code::NotFound), "{who}: {part:?}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn store_is_disabled_and_logs_nothing_at_feature_level_4() {
+    let store = StoreFixture::at_level(4).await;
+    let get = async || store.client(2, "edge").get_store(api::GetRecordingStoreRequest {}).await;
+    assert!(!with_retry(get).await.is_enabled);
+    let call = part("c-1", "billing", 0);
+    assert_eq!(store.upload(2, &call).await, UploadOutcome::NoHolders);
+    assert!(store.files(2, &call).is_empty());
+    assert_eq!(store.read(2, "lida", &call).await, Err(Code::NotFound));
+    assert_eq!(store.claim(0).await.part, None);
+    assert!(store.search("lida", search_for("refund")).await.is_empty());
+
+    let policy = Box::new(QualityPolicy {
+        queue: "billing".into(),
+        transcript_share: 100,
+        ..default_policy()
+    });
+    let command = stored_command(QualityCommand::PutPolicy { policy, if_revision: None });
+    let stored::submission::Command::Quality(command) = command else { panic!() };
+    let put = api::SubmitQualityRequest {
+        request: Some(request()),
+        reason: None,
+        command: Some(command),
+    };
+    let mut quality = QualityClient::with_origin(store.0.shared_channel(1, ADMIN), origin());
+    let (index, code, _) = refused(quality.submit(put)).await;
+    assert_eq!((index, &*code), (0, "needs-upgrade"), "rejected without a log entry");
+    assert!(audit_entries_of(&store.0, "lida", 0).await.is_empty());
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
