@@ -47,10 +47,13 @@ fn main() {
         })
         .collect();
     let messages: Vec<_> = messages.into_values().collect();
+    // `ENTRIES` must be an array, not a reference to one. `tr!` constants point into the table, and
+    // rustc copies an anonymous allocation into every codegen unit that refers to it.
     let tables = format!(
-        "static ENTRIES: &[CatalogueEntry] = &[{}];
+        "static ENTRIES: [CatalogueEntry; {}] = [{}];
         static BY_TEXT: &[(&str, usize, bool)] = &{:?};
         static TEMPLATES: &[(&str, usize)] = &{:?};",
+        entries.len(),
         entries.join(",\n"),
         index_by_text(&messages),
         sorted_templates(&messages),

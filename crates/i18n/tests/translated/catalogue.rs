@@ -57,3 +57,10 @@ fn all_languages_have_the_same_messages_and_variables() {
         }
     }
 }
+
+#[test]
+fn other_crates_share_one_copy_of_the_catalogue() {
+    let constant = const { i18n::Message::checked("agent-count", &["count"]) };
+    let looked_up = i18n::Message::with_id(std::hint::black_box("agent-count")).expect("a message");
+    assert!(std::ptr::eq(constant.english(), looked_up.english()));
+}
