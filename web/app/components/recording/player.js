@@ -26,7 +26,7 @@ const numberIn = ({target}) => Number(/** @type {HTMLInputElement} */ (target).v
 export class RecordingPlayer {
   #partList = h('div', {class: 'choices'})
   #track = svg('svg', {'aria-hidden': 'true'})
-  #slider = h('input', {type: 'range', 'aria-label': t('recording-position')})
+  #slider = h('input', {type: 'range', step: 'any', 'aria-label': t('recording-position')})
   #transport = h('div', {class: 'row grow'})
   #notices = h('div', {class: 'stack'})
   #transcript = h('div')
@@ -94,7 +94,7 @@ export class RecordingPlayer {
     this.#segments = new SegmentList(part, {isOpen, highlight, onPlay})
     this.#transcript.replaceWith(this.#segments.element)
     this.#transcript = this.#segments.element
-    this.#slider.max = String(Math.ceil(part.duration_ms / 1000))
+    this.#slider.max = String(part.duration_ms / 1000)
     this.#playback.select(`${recordingsPath(part.contact)}/audio?part=${part.part}`)
     patch(this.#partList, this.parts.map(this.#partLabel, this))
   }
@@ -153,7 +153,7 @@ export class RecordingPlayer {
       this.#markers.map(marker => marker.part === part && svg('circle', {cx: share(marker.offset_ms), cy: 3, r: 3})),
     )
     const time = `${formatDuration(positionMs)} / ${formatDuration(durationMs)}`
-    Object.assign(this.#slider, {value: Math.round(positionMs / 1000), ariaValueText: time})
+    Object.assign(this.#slider, {value: positionMs / 1000, ariaValueText: time})
 
     const [back, toggle, forward] = this.#controls()
     const control = (/** @type {typeof back} */ {keys, label, run}, /** @type {string} */ icon, kind = '') =>

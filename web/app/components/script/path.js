@@ -1,4 +1,5 @@
 /** Follows answers through an agent script. The cluster applies the same rules. */
+import {formatInstant} from '../../core/format.js'
 
 /**
  * @typedef {'text' | 'number' | 'date' | 'phone'} FieldType
@@ -11,7 +12,7 @@
  * } & Transition} Step
  * @typedef {{id: string, name: string, queues?: string[], campaigns?: string[], objections?: Objection[], step: Step[]}} Script
  * @typedef {Record<string, string>} Answers Values and choice ids, by step id.
- * @typedef {{step: Step, value: string, label: string}} AnsweredStep `label` is the value or the choice's name.
+ * @typedef {{step: Step, value: string, label: string}} AnsweredStep `label` is the answer as the agent reads it.
  * @typedef {{answered: AnsweredStep[], step?: Step, ending?: string}} Path Only a draft can lack both `step` and `ending`.
  */
 
@@ -51,7 +52,8 @@ export function follow(script, answers) {
     const value = text === undefined ? undefined : parseAnswer(step, text)
     if (value === undefined) return {answered, step}
     const choice = step.choices?.find(({id}) => id === value)
-    answered.push({step, value, label: choice?.name ?? value})
+    const date = step.field === 'date' && value && formatInstant(value, {dateStyle: 'long', timeZone: 'UTC'})
+    answered.push({step, value, label: choice?.name ?? (date || value)})
     at = choice?.next || choice?.end ? choice : step
   }
 }

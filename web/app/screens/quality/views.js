@@ -63,6 +63,7 @@ export function mountViews({root, toolbar, user, signal: screenSignal, onLocatio
       current: name === view.name,
     }))
     patch(subbar, tabs(options.title, links))
+    subbar.querySelector('[aria-current]')?.scrollIntoView({block: 'nearest', inline: 'nearest'})
     if (shownPath !== location.pathname) filters.replaceChildren()
     shownPath = location.pathname
     // New elements, so that a late update by the previous view stays invisible.

@@ -69,7 +69,13 @@ export async function mount({page, signal, user, onLocation}) {
     sessions.set(key, session)
     const onEnd = async (/** @type {string | null} */ script) => {
       sessions.delete(key)
-      config = await loadConfig()
+      // Edits during the reload would be lost with this editor.
+      page.inert = true
+      try {
+        config = await loadConfig()
+      } finally {
+        page.inert = false
+      }
       if (!signal.aborted) setQuery({script, new: null}, {replace: true})
     }
     const editor = createEditor({session, config, isEditable, signal: shown.signal, onEnd})

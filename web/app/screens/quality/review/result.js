@@ -88,9 +88,13 @@ function itemResult(context, item) {
       'div',
       {class: 'row row--wrap'},
       itemTitle(item),
-      isDisputable && action(t('quality-dispute'), () => openDispute(context, item)),
-      dispute?.points != null && [h('del', null, answerBadge(item, points)), icon('arrow-right', 'icon--sm')],
-      answerBadge(item, dispute?.points ?? points),
+      h(
+        'div',
+        {class: 'row row--wrap push'},
+        isDisputable && action(t('quality-dispute'), () => openDispute(context, item)),
+        dispute?.points != null && [h('del', null, answerBadge(item, points)), icon('arrow-right', 'icon--sm')],
+        answerBadge(item, dispute?.points ?? points),
+      ),
     ),
     commentList(
       context,
