@@ -149,7 +149,7 @@ fn sampled_call_is_scored_disputed_and_corrected() {
     maria.wait_for_all(&[COMMENT, "I said Monday", "upheld by maria", "100%", "Originally 63%"]);
     inspect(&maria, "result");
     lev.click("link", "Report");
-    lev.wait_for_all(&["100%", "±0 · Reviews: 2"]);
+    lev.wait_for_all(&["100%", "±78 · Reviews: 2"]);
 }
 
 #[test]
