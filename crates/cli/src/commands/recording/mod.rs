@@ -7,6 +7,7 @@ mod transcripts;
 use std::io::Write;
 
 use clap::Subcommand;
+use proto::api::v1::GetClusterRequest;
 
 use self::parts::{RecordingArgs, RecordingDownloadArgs};
 use self::play::RecordingPlayArgs;
@@ -16,7 +17,7 @@ use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
 use crate::noun::{Effect, Noun};
 use crate::options::Options;
-use crate::output::print;
+use crate::output::{Printable, note_zone, print};
 use crate::terminal::Terminal;
 
 /// Recording subcommands.
@@ -49,14 +50,29 @@ impl Noun for RecordingVerb {
         terminal: &mut dyn Terminal,
         _out: &mut dyn Write,
     ) -> Result<CommandOutput, Failure> {
-        let (connection, format) = (&ClusterConnection::open(options)?, options.output);
-        let text = match self {
-            Self::Play(args) => return play::run(options, connection, args),
-            Self::Download(args) => return parts::download(options, connection, args, terminal),
-            Self::List(args) => print(&parts::list(connection, &args.contact)?, format),
-            Self::Transcript(args) => print(&transcripts::read(connection, &args.contact)?, format),
-            Self::Search(args) => print(&transcripts::search(connection, args)?, format),
-        };
-        text.map(CommandOutput::from)
+        let connection = &ClusterConnection::open(options)?;
+        match self {
+            Self::Play(args) => play::run(options, connection, args),
+            Self::Download(args) => parts::download(options, connection, args, terminal),
+            Self::List(args) => show(options, connection, &parts::list(connection, &args.contact)?),
+            Self::Transcript(args) => {
+                show(options, connection, &transcripts::read(connection, &args.contact)?)
+            }
+            Self::Search(args) => {
+                show(options, connection, &transcripts::search(connection, args)?)
+            }
+        }
     }
+}
+
+/// Prints `list` in the centre's time zone, or in UTC if the caller's roles cannot read the zone.
+fn show(
+    options: &Options,
+    connection: &ClusterConnection,
+    list: &impl Printable,
+) -> Result<CommandOutput, Failure> {
+    if let Ok(response) = connection.read(GetClusterRequest::default()) {
+        note_zone(&response.cluster.unwrap_or_default().time_zone);
+    }
+    print(list, options.output).map(CommandOutput::from)
 }

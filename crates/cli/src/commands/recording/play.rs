@@ -51,18 +51,22 @@ impl Printable for PlaybackResult {
     }
 }
 
-pub(super) fn run(options: &Options, connection: &ClusterConnection, args: &RecordingPlayArgs) -> Result<CommandOutput, Failure> {
-let RecordingPlayArgs { contact, phone, site, reason } = args;
-        let sent = SentCommand::send_with(connection, |client, request| async move {
-            client.play_recording(contact, phone, site.as_ref(), request, reason.as_str()).await
-        })?;
-        sent.committed(tr!("phone-ring-outcome-unknown"), "quorumcall audit list")?;
-        let played = PlaybackResult {
-            contact: contact.to_string(),
-            phone: phone.to_string(),
-            site: site.as_ref().map(SiteId::to_string),
-        };
-        print(&played, options.output).map(CommandOutput::from)
+pub(super) fn run(
+    options: &Options,
+    connection: &ClusterConnection,
+    args: &RecordingPlayArgs,
+) -> Result<CommandOutput, Failure> {
+    let RecordingPlayArgs { contact, phone, site, reason } = args;
+    let sent = SentCommand::send_with(connection, |client, request| async move {
+        client.play_recording(contact, phone, site.as_ref(), request, reason.as_str()).await
+    })?;
+    sent.committed(tr!("phone-ring-outcome-unknown"), "quorumcall audit list")?;
+    let played = PlaybackResult {
+        contact: contact.to_string(),
+        phone: phone.to_string(),
+        site: site.as_ref().map(SiteId::to_string),
+    };
+    print(&played, options.output).map(CommandOutput::from)
 }
 
 #[cfg(test)]
