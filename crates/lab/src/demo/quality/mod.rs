@@ -32,9 +32,10 @@ pub(super) async fn install(
     if calls.is_empty() {
         return Ok(());
     }
-    reviews::score_sample(operator, calls).await?;
+    let unscored = reviews::score_sample(operator, calls).await?;
     for call in calls {
         gateway.put_transcript(&call.part, call.dialogue.transcript()).await?;
     }
-    reviews::open_calibration(operator, &calls[0]).await
+    let Some(call) = unscored.first() else { return Ok(()) };
+    reviews::open_calibration(operator, call).await
 }

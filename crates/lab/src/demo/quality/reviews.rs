@@ -64,11 +64,12 @@ pub(super) async fn configure(client: &Client) -> Result<(), ClientError> {
     submit(client, QualityCommand::PutPolicy { policy, if_revision: None }).await.map(drop)
 }
 
-/// Waits for the leader's sample of `calls`, and scores most of its reviews.
-pub(super) async fn score_sample(
+/// Waits for the leader's sample of `calls`, and scores most of its reviews. Returns the unscored
+/// calls.
+pub(super) async fn score_sample<'a>(
     client: &Client,
-    calls: &[RecordedCall],
-) -> Result<(), ClientError> {
+    calls: &'a [RecordedCall],
+) -> Result<Vec<&'a RecordedCall>, ClientError> {
     let request =
         ListReviewsRequest { kinds: vec![ReviewKind::Sampled.into()], ..Default::default() };
     let mut sample = Vec::new();
@@ -76,13 +77,14 @@ pub(super) async fn score_sample(
         sleep(POLL_INTERVAL).await;
         sample = client.ask(request.clone()).await?.reviews;
     }
+    let mut unscored = Vec::from_iter(calls);
     for review in sample.chunks(PENDING_EVERY).flat_map(|reviews| &reviews[1..]) {
         let contact = review.target.as_ref().map(|target| &target.contact);
-        if let Some(call) = calls.iter().find(|call| Some(&call.part.contact) == contact) {
-            score(client, review.id, call).await?;
+        if let Some(at) = unscored.iter().position(|call| Some(&call.part.contact) == contact) {
+            score(client, review.id, unscored.remove(at)).await?;
         }
     }
-    Ok(())
+    Ok(unscored)
 }
 
 /// Opens a calibration with one evaluation, which the user sees after adding their own.
