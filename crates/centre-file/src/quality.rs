@@ -47,7 +47,8 @@ impl ScoreCardEntry {
     pub(crate) fn to_object(&self) -> Result<ScoreCard, Rejection> {
         let items = self.items.iter().cloned().map(|item| {
             let ItemEntry { id, name, weight, critical, optional, points } = item;
-            let mut choices: Vec<_> = points.into_iter().map(|(name, points)| ScoreChoice { name, points }).collect();
+            let mut choices: Vec<_> =
+                points.into_iter().map(|(name, points)| ScoreChoice { name, points }).collect();
             choices.sort_by_key(|choice| choice.points);
             let (id, name, weight) = (owned(&id), owned(&name), weight.unwrap_or(WEIGHT_DEFAULT));
             ScoreItem { id, name, weight, critical, optional, choices }
@@ -160,7 +161,8 @@ impl QualityPolicyEntry {
             card: policy.card.clone(),
             per_agent: non_default(policy.per_agent, &default.per_agent),
             period: non_default(policy.period_ms, &default.period_ms).map(duration),
-            dispute_window: non_default(policy.dispute_window_ms, &default.dispute_window_ms).map(duration),
+            dispute_window: non_default(policy.dispute_window_ms, &default.dispute_window_ms)
+                .map(duration),
             csat_below: policy.csat_below,
             transcript_share: non_default(policy.transcript_share, &default.transcript_share),
             transcript_language: policy.transcript_language.clone(),

@@ -67,9 +67,22 @@ impl Fixture {
     pub fn running(&self) -> RunningConfig {
         let flows = self.centre.flows().map(|entry| ((*entry.flow).clone().into(), entry.revision));
         let scripts = self.centre.scripts().map(|it| ((*it.script).clone().into(), it.revision));
-        let cards = self.centre.score_cards().map(|it| (ScoreCard { revision: 0, ..it.clone() }.into(), Revision(it.revision)));
-        let policies = self.centre.quality_policies().map(|it| (QualityPolicy { revision: 0, ..it.clone() }.into(), Revision(it.revision)));
-        let objects = self.centre.configuration().wholes().chain(flows).chain(cards).chain(policies).chain(scripts);
+        let cards = self
+            .centre
+            .score_cards()
+            .map(|it| (ScoreCard { revision: 0, ..it.clone() }.into(), Revision(it.revision)));
+        let policies = self
+            .centre
+            .quality_policies()
+            .map(|it| (QualityPolicy { revision: 0, ..it.clone() }.into(), Revision(it.revision)));
+        let objects = self
+            .centre
+            .configuration()
+            .wholes()
+            .chain(flows)
+            .chain(cards)
+            .chain(policies)
+            .chain(scripts);
         let objects = objects
             .map(|(whole, revision)| (Object::of(&whole), VersionedObject { revision, whole }));
         RunningConfig {

@@ -84,7 +84,8 @@ impl QualityFixture {
         world.kill("kyiv");
         let config = world.data_path("kyiv/node.toml");
         let settings = fs::read_to_string(&config).expect("readable");
-        fs::write(config, format!("recordings_dir = \"../recordings\"\n{settings}")).expect("writable");
+        fs::write(config, format!("recordings_dir = \"../recordings\"\n{settings}"))
+            .expect("writable");
         world.start(&["run"], "kyiv");
         world.wait_for_status("the node leads again", |status| status["leader"] == 1);
         let web = WebFixture::start_in(world);
@@ -129,12 +130,16 @@ impl QualityFixture {
             address: address.into(),
             channel: channel.clone(),
         });
-        let desktop = &mut self.runtime.block_on(async { Desktop::new(AGENT, endpoints.collect(), TEST_TIMEOUT) });
+        let desktop = &mut self
+            .runtime
+            .block_on(async { Desktop::new(AGENT, endpoints.collect(), TEST_TIMEOUT) });
         self.request(desktop, Request::Ready(Ready {}));
         self.pbx.enqueue_call(contact, QUEUE, CUSTOMER);
         let (token, started_ms) = self.wait_for(desktop, |update| match update {
             DesktopUpdate::Changed { item, .. } => Some((item.token, item.arrived_ms)),
-            DesktopUpdate::Opened { all, .. } => all.items.first().map(|it| (it.token, it.arrived_ms)),
+            DesktopUpdate::Opened { all, .. } => {
+                all.items.first().map(|it| (it.token, it.arrived_ms))
+            }
             _ => None,
         });
         let accept = work_command::Accept { contact: id(), token };
@@ -158,13 +163,18 @@ impl QualityFixture {
 
     /// Stores a part's transcript. Each segment is a speaker, an offset in milliseconds and a text.
     pub fn transcribe(&self, contact: &str, part_id: u64, segments: &[(Speaker, u64, &str)]) {
-        let segments = segments.iter().map(|&(speaker, start_ms, text)| stored::TranscriptSegment {
-            speaker: speaker.into(),
-            start_ms,
-            end_ms: start_ms + 2_000,
-            text: text.into(),
-        });
-        let transcript = stored::RecordingTranscript { language: "en".into(), segments: segments.collect(), failed: false };
+        let segments =
+            segments.iter().map(|&(speaker, start_ms, text)| stored::TranscriptSegment {
+                speaker: speaker.into(),
+                start_ms,
+                end_ms: start_ms + 2_000,
+                text: text.into(),
+            });
+        let transcript = stored::RecordingTranscript {
+            language: "en".into(),
+            segments: segments.collect(),
+            failed: false,
+        };
         let (gateway, part) = (self.client_of("exchange"), part(contact, part_id));
         self.runtime.block_on(gateway.put_transcript(&part, transcript)).expect("it is stored");
     }
@@ -178,7 +188,11 @@ impl QualityFixture {
         result.expect("the agent's request succeeds");
     }
 
-    fn wait_for<T>(&self, desktop: &mut Desktop, extract: impl Fn(DesktopUpdate) -> Option<T>) -> T {
+    fn wait_for<T>(
+        &self,
+        desktop: &mut Desktop,
+        extract: impl Fn(DesktopUpdate) -> Option<T>,
+    ) -> T {
         let found = async {
             loop {
                 if let Some(found) = extract(desktop.next().await) {

@@ -156,7 +156,8 @@ impl HttpScenario {
         if let Some(Value::String(policy)) = answer.pointer_mut("/headers/content-security-policy")
         {
             // Unlike in the release, pages may play downloaded audio, and other gateways' recordings.
-            if let (Some(start), Some(end)) = (policy.find(" blob:"), policy.find("; connect-src")) {
+            if let (Some(start), Some(end)) = (policy.find(" blob:"), policy.find("; connect-src"))
+            {
                 policy.replace_range(start..end, "");
             }
             // They may also frame the gateways, for the originals of e-mails.

@@ -98,7 +98,9 @@ impl Noun for ReportVerb {
             Self::Surveys(args) => {
                 return surveys::run(options, args, terminal).map(CommandOutput::from);
             }
-            Self::Quality(args) => return quality::run(options, args, terminal).map(CommandOutput::from),
+            Self::Quality(args) => {
+                return quality::run(options, args, terminal).map(CommandOutput::from);
+            }
             Self::Mail(args) => return mail::run(args).map(CommandOutput::from),
         };
         stats::run(options, subject, args, repeats, terminal).map(CommandOutput::from)

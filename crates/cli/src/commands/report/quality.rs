@@ -44,7 +44,11 @@ struct QualityReport {
     is_by_item: bool,
 }
 
-pub(super) fn run(options: &Options, args: &QualityReportArgs, terminal: &mut dyn Terminal) -> Result<String, Failure> {
+pub(super) fn run(
+    options: &Options,
+    args: &QualityReportArgs,
+    terminal: &mut dyn Terminal,
+) -> Result<String, Failure> {
     let connection = ClusterConnection::open(options)?;
     let clock = CentreClock::of(&connection, args.read)?;
     let (linearizable, filter) = (args.read.linearizable, Some(args.filter.resolve(&clock)));
@@ -82,13 +86,21 @@ impl QualityReport {
             (&["card", "item", "name"], &[], self.items.iter().map(row).collect())
         } else {
             let rows = self.agents.iter().map(|it| {
-                let counts = [it.critical_failures, it.disputed, it.pending, it.skipped, it.too_few_contacts.into()];
+                let counts = [
+                    it.critical_failures,
+                    it.disputed,
+                    it.pending,
+                    it.skipped,
+                    it.too_few_contacts.into(),
+                ];
                 sheet_row(&[&it.agent], it.score, &counts)
             });
-            let counts = &["critical_failures", "disputed", "pending", "skipped", "too_few_contacts"];
+            let counts =
+                &["critical_failures", "disputed", "pending", "skipped", "too_few_contacts"];
             (&["agent"], counts, rows.collect())
         };
-        let mut columns: Vec<_> = keys.iter().map(|key| Heading::new(*key, ColumnType::Text)).collect();
+        let mut columns: Vec<_> =
+            keys.iter().map(|key| Heading::new(*key, ColumnType::Text)).collect();
         columns.push(Heading::new("count", ColumnType::Count));
         columns.extend(["mean", "margin"].map(|name| Heading::new(name, ColumnType::Decimal)));
         columns.extend(counts.iter().map(|name| Heading::new(*name, ColumnType::Count)));
@@ -108,15 +120,31 @@ impl QualityReport {
         ]);
         for row in &self.agents {
             let [count, mean, margin] = format_score(row.score);
-            let [critical, disputed, pending] = [row.critical_failures, row.disputed, row.pending].map(|count| count.to_string());
+            let [critical, disputed, pending] =
+                [row.critical_failures, row.disputed, row.pending].map(|count| count.to_string());
             let sample = if row.too_few_contacts { tr!("review-too-few-contacts") } else { "" };
-            table.row([row.agent.clone(), count, mean, margin, critical, disputed, pending, sample.into()]);
+            table.row([
+                row.agent.clone(),
+                count,
+                mean,
+                margin,
+                critical,
+                disputed,
+                pending,
+                sample.into(),
+            ]);
         }
         table.text("no reviews")
     }
 
     fn item_table(&self) -> String {
-        let mut table = Table::new([whole("SCORE CARD"), whole("CRITERION"), right("REVIEWS"), right("MEAN SCORE"), right("MARGIN")]);
+        let mut table = Table::new([
+            whole("SCORE CARD"),
+            whole("CRITERION"),
+            right("REVIEWS"),
+            right("MEAN SCORE"),
+            right("MARGIN"),
+        ]);
         for row in &self.items {
             let [count, mean, margin] = format_score(row.score);
             table.row([row.card.clone(), row.name.clone(), count, mean, margin]);

@@ -77,7 +77,11 @@ struct ReviewList {
     reviews: Vec<ReviewRow>,
 }
 
-pub(super) fn run(options: &Options, args: &ReviewListArgs, terminal: &mut dyn Terminal) -> Result<String, Failure> {
+pub(super) fn run(
+    options: &Options,
+    args: &ReviewListArgs,
+    terminal: &mut dyn Terminal,
+) -> Result<String, Failure> {
     let connection = ClusterConnection::open(options)?;
     let clock = CentreClock::of(&connection, args.read)?;
     let last = if args.file.file.is_some() { usize::MAX } else { args.last as usize };
@@ -97,7 +101,12 @@ pub(super) fn run(options: &Options, args: &ReviewListArgs, terminal: &mut dyn T
         let more = reviews.len() > last;
         if more || page.next.is_none() {
             reviews.truncate(last);
-            break ReviewList { freshness: Freshness::of(page.freshness)?, incomplete, more, reviews };
+            break ReviewList {
+                freshness: Freshness::of(page.freshness)?,
+                incomplete,
+                more,
+                reviews,
+            };
         }
         request.before = page.next;
     };
@@ -112,7 +121,8 @@ impl ReviewList {
     fn sheet(&self, clock: &CentreClock) -> Sheet {
         let items: BTreeSet<_> = self.reviews.iter().flat_map(|row| row.points.keys()).collect();
         let fixed = COLUMNS.iter().map(|(name, kind, _)| Heading::new(*name, *kind));
-        let points = items.iter().map(|item| Heading::new(format!("points.{item}"), ColumnType::Count));
+        let points =
+            items.iter().map(|item| Heading::new(format!("points.{item}"), ColumnType::Count));
         let rows = self.reviews.iter().map(|row| {
             let points = items.iter().map(|item| count(row.points.get(*item).copied().flatten()));
             COLUMNS.iter().map(|(_, _, cell)| cell(row)).chain(points).collect()
@@ -158,7 +168,10 @@ pub(super) fn review_table(reviews: &[ReviewRow]) -> String {
 
 impl Printable for ReviewList {
     fn table(&self) -> String {
-        let notes = [self.more.then(|| tr!("transcript-more-matches")), incomplete_warning(self.incomplete)];
+        let notes = [
+            self.more.then(|| tr!("transcript-more-matches")),
+            incomplete_warning(self.incomplete),
+        ];
         let mut parts = vec![review_table(&self.reviews)];
         parts.extend(notes.into_iter().flatten().map(|note| format!("{note}\n")));
         parts.push(self.freshness.footer());

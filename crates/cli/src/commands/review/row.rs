@@ -65,8 +65,15 @@ impl From<stored::Review> for ReviewRow {
         };
         let points = review.score.map(|_| by_item(corrected_answers(&review))).unwrap_or_default();
         let target = review.target.unwrap_or_default();
-        let evaluation = |stored::ReviewEvaluation { reviewer, at_ms, score, answers, .. }| EvaluationRow { reviewer, at_ms, score, points: by_item(answers) };
-        let dispute = |stored::ReviewDispute { item, at_ms, resolved_by, points, .. }| DisputeRow { item, at_ms, resolved_by, points };
+        let evaluation = |stored::ReviewEvaluation { reviewer, at_ms, score, answers, .. }| {
+            EvaluationRow { reviewer, at_ms, score, points: by_item(answers) }
+        };
+        let dispute = |stored::ReviewDispute { item, at_ms, resolved_by, points, .. }| DisputeRow {
+            item,
+            at_ms,
+            resolved_by,
+            points,
+        };
         Self {
             id: review.id,
             channel: labels::channel(target.channel()),

@@ -112,10 +112,18 @@ pub(super) fn routes() -> Vec<Route> {
             )
             .with_body::<NewDispute>(),
         action("/v1/reviews/{review}/resolve", resolve)
-            .with_docs("resolveDispute", "Decide a dispute of another reviewer's score", REVIEWER_ROLES)
+            .with_docs(
+                "resolveDispute",
+                "Decide a dispute of another reviewer's score",
+                REVIEWER_ROLES,
+            )
             .with_body::<DisputeDecision>(),
         action("/v1/reviews/{review}/close", close)
-            .with_docs("closeReview", "Cancel a pending review, or end a calibration", REVIEWER_ROLES)
+            .with_docs(
+                "closeReview",
+                "Cancel a pending review, or end a calibration",
+                REVIEWER_ROLES,
+            )
             .with_body::<ReviewClosure>(),
     ]
 }
@@ -134,8 +142,14 @@ async fn open(
     let NewReview { contact, agent, card, calibration, reason } = new;
     let command = Command::Open(Open { contact, agent, card, calibration, target: None });
     match context.commit(&idempotency, reason, wrap(command)).await?.reply {
-        Reply::ReviewOpened { review: id } => Ok(json_with_status(StatusCode::CREATED, &OpenedReview { id })),
-        _ => Err(Problem::new(StatusCode::BAD_GATEWAY, "node-failed", "the reply lacks the review's ID")),
+        Reply::ReviewOpened { review: id } => {
+            Ok(json_with_status(StatusCode::CREATED, &OpenedReview { id }))
+        }
+        _ => Err(Problem::new(
+            StatusCode::BAD_GATEWAY,
+            "node-failed",
+            "the reply lacks the review's ID",
+        )),
     }
 }
 
@@ -145,7 +159,13 @@ async fn score(
     Change(idempotency, NewEvaluation { answers, comments }): Change<NewEvaluation>,
 ) -> Result<Response<Body>, Problem> {
     let answer = |ReviewAnswer { item, points }| stored::ReviewAnswer { item, points };
-    let comment = |NewReviewComment { text, item, part, offset_ms }| stored::ReviewComment { text, item, part, offset_ms, ..Default::default() };
+    let comment = |NewReviewComment { text, item, part, offset_ms }| stored::ReviewComment {
+        text,
+        item,
+        part,
+        offset_ms,
+        ..Default::default()
+    };
     let command = Command::Score(Score {
         review: parse_review_id(&id)?,
         answers: answers.into_iter().map(answer).collect(),

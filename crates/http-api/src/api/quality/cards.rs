@@ -81,7 +81,10 @@ impl From<ScoreCard> for PutCard {
             stored::ScoreItem { id, name, weight, critical, optional, choices }
         };
         let items = items.into_iter().map(item).collect();
-        Self { card: Some(stored::ScoreCard { id, name, items, revision: 0 }), if_revision: revision }
+        Self {
+            card: Some(stored::ScoreCard { id, name, items, revision: 0 }),
+            if_revision: revision,
+        }
     }
 }
 

@@ -42,10 +42,13 @@ pub(super) fn routes() -> Vec<Route> {
         .collect()
 }
 
-async fn parse_filter(context: &RequestContext, query: &Query) -> Result<api::ReviewFilter, Problem> {
+async fn parse_filter(
+    context: &RequestContext,
+    query: &Query,
+) -> Result<api::ReviewFilter, Problem> {
     let (from_ms, to_ms) = context.resolve_open_period(query).await?;
-    let [agent, team, queue, card, contact] =
-        ["agent", "team", "queue", "card", "contact"].map(|name| query.text(name).map(str::to_owned));
+    let [agent, team, queue, card, contact] = ["agent", "team", "queue", "card", "contact"]
+        .map(|name| query.text(name).map(str::to_owned));
     Ok(api::ReviewFilter { from_ms, to_ms, agent, team, queue, card, contact })
 }
 

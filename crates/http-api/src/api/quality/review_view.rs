@@ -172,7 +172,9 @@ pub(crate) struct ReviewEvent {
 impl From<stored::ReviewNotice> for ReviewEvent {
     fn from(notice: stored::ReviewNotice) -> Self {
         let kind = review_kind(notice.kind());
-        let stored::ReviewNotice { review, agent, queue, card, score, critical_failure, item, .. } = notice;
+        let stored::ReviewNotice {
+            review, agent, queue, card, score, critical_failure, item, ..
+        } = notice;
         Self { review, kind, agent, queue, card, score, critical_failure, item }
     }
 }

@@ -71,7 +71,11 @@ pub(super) fn routes() -> Vec<Route> {
         Route::get("/v1/reviews", Access::KeyOrSession, list)
             .calls("Quality/ListReviews")
             .historical()
-            .with_docs("listReviews", "List the reviews of a period's contacts", REVIEW_READER_ROLES)
+            .with_docs(
+                "listReviews",
+                "List the reviews of a period's contacts",
+                REVIEW_READER_ROLES,
+            )
             .with_parameters(&[FILTERS, &list_parameters].concat())
             .with_response::<Page<Reviews>>(LIVE_STATUSES),
         Route::get("/v1/reviews/{review}", Access::KeyOrSession, get)
@@ -113,10 +117,14 @@ async fn list(context: RequestContext, query: Query) -> Result<Response<Body>, P
     Ok(ok(&views::page(body, page.next.map(|id| id.to_string()), page.freshness.as_ref())))
 }
 
-async fn get(context: RequestContext, ResourceId(id): ResourceId) -> Result<Response<Body>, Problem> {
+async fn get(
+    context: RequestContext,
+    ResourceId(id): ResourceId,
+) -> Result<Response<Body>, Problem> {
     let request = api::GetReviewRequest { linearizable: true, id: parse_review_id(&id)? };
     let found = context.query(request).await?;
-    let agreement = |api::ItemAgreement { item, agreeing, total }| ItemAgreement { item, agreeing, total };
+    let agreement =
+        |api::ItemAgreement { item, agreeing, total }| ItemAgreement { item, agreeing, total };
     let details = ReviewDetails {
         review: found.review.unwrap_or_default().into(),
         card: found.card.unwrap_or_default().into(),

@@ -51,7 +51,10 @@ struct RecordingPause {
 
 impl From<stored::RecordingPart> for RecordingPart {
     fn from(part: stored::RecordingPart) -> Self {
-        let pause = |stored::RecordingPause { start_ms, duration_ms }| RecordingPause { start_ms, duration_ms };
+        let pause = |stored::RecordingPause { start_ms, duration_ms }| RecordingPause {
+            start_ms,
+            duration_ms,
+        };
         Self {
             contact: part.contact,
             part: part.started_ms,
@@ -113,7 +116,11 @@ async fn list(
 }
 
 /// Returns the start, in Unix milliseconds, of the part that the request selects.
-async fn selected_part(context: &RequestContext, contact: &str, query: &Query) -> Result<u64, Problem> {
+async fn selected_part(
+    context: &RequestContext,
+    contact: &str,
+    query: &Query,
+) -> Result<u64, Problem> {
     if query.text(PART.name).is_some() {
         return query.number(PART.name);
     }

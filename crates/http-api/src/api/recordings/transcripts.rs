@@ -74,7 +74,11 @@ pub(super) fn routes() -> Vec<Route> {
         Route::get("/v1/contacts/{contact}/recordings/transcript", Access::KeyOrSession, get)
             .calls("Recordings/GetTranscript")
             .historical()
-            .with_docs("getRecordingTranscript", "Get the transcript of a recording's part", LISTENER_ROLES)
+            .with_docs(
+                "getRecordingTranscript",
+                "Get the transcript of a recording's part",
+                LISTENER_ROLES,
+            )
             .with_parameters(&[PART])
             .with_response::<CallTranscript>(&[(200, "The transcript.")]),
         Route::get("/v1/transcripts", Access::KeyOrSession, search)
@@ -113,7 +117,8 @@ async fn get(
     query: Query,
 ) -> Result<Response<Body>, Problem> {
     let started_ms = selected_part(&context, &contact, &query).await?;
-    let transcript = context.query(api::GetRecordingTranscriptRequest { contact, started_ms }).await?;
+    let transcript =
+        context.query(api::GetRecordingTranscriptRequest { contact, started_ms }).await?;
     Ok(ok(&CallTranscript {
         language: Some(transcript.language).filter(|language| !language.is_empty()),
         failed: transcript.failed,
