@@ -139,13 +139,13 @@ export function settingsFields(settings, directory, prompts) {
         number('retry_machine_minutes', t('campaigns-retry-machine'), RETRY_MINUTES),
         choice('machine_disposition', t('campaigns-machine-disposition'), dispositions, {required: false}),
       ),
-      checkboxes(t('campaigns-retry-dispositions'), 'retry_dispositions', dispositions, settings.retry_dispositions),
       checkboxes(
         t('campaigns-conversion-dispositions'),
         'conversion_dispositions',
         dispositions,
         settings.conversion_dispositions,
       ),
+      checkboxes(t('campaigns-retry-dispositions'), 'retry_dispositions', dispositions, settings.retry_dispositions),
     ),
   ]
 }
