@@ -197,7 +197,7 @@ mod tests {
     fn text_is_translated_even_if_it_has_several_lines() {
         for language in [crate::Language::Ukrainian, crate::Language::Russian] {
             let mut multiline = 0;
-            for entry in &ENTRIES.iter().filter(|entry| has_exact_placeholders(entry.text, &[])) {
+            for entry in ENTRIES.iter().filter(|entry| has_exact_placeholders(entry.text, &[])) {
                 let translation = language.scope(|| translate(entry.id, &[], "")).expect(entry.id);
                 let [text, again] = [(); 2].map(|()| language.scope(|| Message(entry).text()));
                 assert_eq!(text, translation, "{}", entry.id);
