@@ -2,6 +2,7 @@
 import {errorState, loadingState} from '../../components/widgets.js'
 import {get} from '../../core/api.js'
 import {h, patch} from '../../core/dom.js'
+import {setTimeZone} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {Directory} from '../reports/directory.js'
 import {showCampaign} from './detail.js'
@@ -16,7 +17,10 @@ import {showList} from './list.js'
  */
 
 async function loadDirectory() {
-  const [{queues}, {dispositions}] = await Promise.all([get('/v1/queues'), get('/seat/choices')])
+  const lists = [get('/v1/queues'), get('/seat/choices'), get('/v1/sites')]
+  const [{queues}, {dispositions}, {time_zone}] = await Promise.all(lists)
+  // The session lacks the zone just after a gateway starts, and a campaign's zone cannot be changed later.
+  setTimeZone(time_zone)
   return new Directory({queues, dispositions, agents: [], sites: [], reasons: []})
 }
 
