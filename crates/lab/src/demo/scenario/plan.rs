@@ -224,7 +224,7 @@ mod tests {
         let now = LogTime(1_800_000_000_000);
         let file = centre(AGENTS_MAX, now, false).expect("a centre");
         let commands = file.to_commands(now).expect("commands");
-        assert_eq!(commands.len(), 3 + 2 + 1 + 5 + 61 + 8 + 7 + 1);
+        assert_eq!(commands.len(), 3 + 2 + 1 + 5 + 61 + 8 + 8 + 1);
         let mut kinds: BTreeMap<&str, BTreeSet<Vec<&str>>> = BTreeMap::new();
         let mut skilled: BTreeSet<(&str, &str)> = BTreeSet::new();
         for agent in file.agents.iter().filter(|agent| agent.id.0.as_str() != USER_AGENT_ID) {
