@@ -63,6 +63,8 @@ fn ring_all_call_is_held_conferenced_transferred_and_recorded() {
         call.until_hears("music").await;
         anna.answer(&call).await;
         borys.wait_for_connections("");
+        // A leg reports its quality only after its first sample.
+        anna.wait_for_all(&["Loss ", "Jitter "]);
         call.hang_up();
         anna.wait_for_connections("");
         assert_eq!(centre.wait_until_closed(&contact), ("handled".into(), "anna".into()));
