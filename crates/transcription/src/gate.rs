@@ -56,7 +56,7 @@ fn rms_level(frame: &[u8]) -> u64 {
 }
 
 fn speech_threshold(levels: &[u64]) -> u64 {
-    // A muted phone or a paused recording says nothing about the line's noise.
+    // Muted and paused audio is excluded from the noise estimate.
     let mut unmuted: Vec<_> = levels.iter().filter(|level| **level > MUTED_LEVEL_MAX).collect();
     unmuted.sort_unstable();
     let floor = unmuted.get(unmuted.len() / 10).map_or(0, |level| **level);

@@ -121,7 +121,7 @@ async fn wait_for_parts(
     }
 }
 
-/// Returns everybody who is audible in each channel of a part, such as `["ann", "anna+vira"]`.
+/// Returns the audible speakers in each channel of a part, such as `["ann", "anna+vira"]`.
 fn speakers(player: &Player, part: &RecordingPart) -> Vec<String> {
     let of_channel = |samples: &Vec<i16>| {
         let voices = voices_in(samples);
