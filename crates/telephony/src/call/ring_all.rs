@@ -87,11 +87,15 @@ impl Call {
         true
     }
 
-    /// Handles the cluster's verdict that the offer `token` is current, which does not show whether
-    /// other offers are open too. Returns `true` if `token` belongs to a ring-all leg.
+    /// Handles the cluster's verdict that `token` is the oldest open offer. Earlier offers have
+    /// ended, and later ones may be open too. Returns `true` if `token` belongs to a ring-all leg.
     pub(super) fn reconcile_parallel_legs(&mut self, token: u64) -> bool {
         if self.bridged_token() == Some(token) {
             self.drop_parallel_legs();
+        }
+        let ended: Vec<_> = self.ring_all.legs.extract_if(.., |leg| leg.token < token).collect();
+        for leg in ended {
+            self.hang_up_leg(leg, ANSWERED_ELSEWHERE);
         }
         // `Accept` is idempotent, and is rejected for an offer that has ended.
         for leg in self.ring_all.legs.iter().filter(|leg| leg.is_on_line()) {

@@ -55,6 +55,17 @@ fn declining_or_a_verdict_leaves_the_other_phones_ringing() {
     assert_eq!(scenario.take_actions(), ["DELETE qc-8-all", "DELETE qc-9-all", "tell hang-up"]);
 }
 
+/// After a restart, the second stream's verdict can overtake the events that ended the old offers.
+#[test]
+fn verdict_for_a_newer_offer_stops_the_old_legs() {
+    let mut scenario = ringing();
+    (10..=11).for_each(|token| ring(&mut scenario, token));
+    scenario.take_actions();
+    scenario.call.apply_verdict(Verdict::WithAgent(acd::ids::OfferToken(10)));
+    assert_eq!(scenario.take_actions(), ["DELETE qc-7-all", "DELETE qc-8-all", "DELETE qc-9-all"]);
+    assert!(scenario.call.has_leg(10) && scenario.call.has_leg(11));
+}
+
 #[test]
 fn answer_during_a_restart_is_submitted_before_bridging() {
     let customer = line(CALLER, "Up", "quorumcall,call,support", CALLER);
