@@ -63,8 +63,9 @@ fn ring_all_call_is_held_conferenced_transferred_and_recorded() {
         call.until_hears("music").await;
         anna.answer(&call).await;
         borys.wait_for_connections("");
-        // A leg reports its quality only after its first sample.
-        anna.wait_for_all(&["Loss ", "Jitter "]);
+        // The queue has no wrap-up, so the report that follows the hang-up would be too late.
+        let show = ["contact", "show", &contact, "-o", "json"];
+        centre.cli().retry_until(&show, |output| text(&output.stdout).contains("call-quality"));
         call.hang_up();
         anna.wait_for_connections("");
         assert_eq!(centre.wait_until_closed(&contact), ("handled".into(), "anna".into()));
@@ -75,7 +76,7 @@ fn ring_all_call_is_held_conferenced_transferred_and_recorded() {
                 files.iter().flat_map(|file| recorded_voices(file)).flatten().collect();
             ["ann+anna", "ann+borys"].iter().all(|part| voices.contains(&(*part).to_owned()))
         });
-        let timeline = centre.cli().run_ok(&["contact", "show", &contact, "-o", "json"]);
+        let timeline = centre.cli().run_ok(&show);
         assert!(timeline.contains("call-quality"), "{timeline}");
         centre.cli().retry_until(&["report", "agents", "--quality", "-o", "json"], |output| {
             text(&output.stdout).contains("jitter_ms")
