@@ -65,7 +65,8 @@ impl Noun for RecordingVerb {
     }
 }
 
-/// Prints `list` in the centre's time zone, or in UTC if the caller's roles cannot read the zone.
+/// Prints `list` in the centre's time zone. If the zone cannot be read, as with the `listener` role
+/// alone, times are in UTC and marked `Z`.
 fn show(
     options: &Options,
     connection: &ClusterConnection,
