@@ -1,31 +1,15 @@
 // Administration of IVR flows: their list, and the editor at `?flow=ID` or `?new=flow`.
 
-import {badge} from '../../../components/widgets.js'
 import {h} from '../../../core/dom.js'
-import {formatNumber} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
-import {setQuery} from '../../../core/router.js'
 import {languageName} from '../config/fields.js'
-import {canEdit, findObject, loadConfig, nameIn, readOnlyNotice} from '../config/model.js'
-import {objectCard} from '../config/object-list.js'
+import {loadConfig, nameIn} from '../config/model.js'
+import {StepSection} from '../config/step-section.js'
 import {loadPrompts} from '../prompts/api.js'
 import {createEditor, isDirty} from './editor.js'
 import {toDraft} from './model.js'
 
 /** @typedef {import('../config/model.js').Entry} Entry */
-
-/** The flows that have been opened, by id. A new flow's is empty. @type {Map<string, import('./editor.js').EditSession>} */
-const sessions = new Map()
-
-addEventListener('beforeunload', event => {
-  if ([...sessions.values()].some(isDirty)) event.preventDefault()
-})
-
-/** @param {string} id */
-function dirtySession(id) {
-  const session = sessions.get(id)
-  return session && isDirty(session) ? session : undefined
-}
 
 /** @type {import('../config/object-list.js').KindView['columns']} */
 function columns(config) {
@@ -46,44 +30,17 @@ function columns(config) {
       class: 'hide-sm',
       cell: ({language}) => (language ? languageName(language) : '–'),
     },
-    {
-      id: 'steps',
-      label: t('flows-steps'),
-      numeric: true,
-      sortBy: entry => entry.step.length,
-      cell: ({id, step}) =>
-        h('span', null, dirtySession(id) && [badge(t('config-unsaved'), 'warn'), ' '], formatNumber(step.length)),
-    },
   ]
 }
 
-/** @param {import('../section.js').SectionContext} context */
-export async function mount({page, signal, user, onLocation}) {
-  let [config, {prompts}] = await Promise.all([loadConfig(), loadPrompts()])
-  let shown = new AbortController()
-  signal.addEventListener('abort', () => shown.abort())
+const section = new StepSection(
+  {kind: 'flow', icon: 'flow', columns},
+  (base, entry) => ({base, entry, draft: toDraft(entry)}),
+  isDirty,
+)
 
-  onLocation(({query}) => {
-    shown.abort()
-    shown = new AbortController()
-    const isEditable = canEdit(config, user, 'flow')
-    const notice = readOnlyNotice(config, user, 'flow') ?? ''
-    const entry = findObject(config, 'flow', query.get('flow') ?? '')?.entry
-    if (!entry && !(query.has('new') && isEditable)) {
-      page.replaceChildren(notice, objectCard({kind: 'flow', icon: 'flow', columns}, config, user, setQuery))
-      if (document.activeElement === document.body) document.querySelector('h1')?.focus()
-      return
-    }
-    const key = entry?.id ?? ''
-    const session = dirtySession(key) ?? {base: config, entry, draft: toDraft(entry)}
-    sessions.set(key, session)
-    const onEnd = async (/** @type {string | null} */ flow) => {
-      sessions.delete(key)
-      config = await loadConfig()
-      if (!signal.aborted) setQuery({flow, new: null}, {replace: true})
-    }
-    const editor = createEditor({session, config, prompts, isEditable, signal: shown.signal, onEnd})
-    page.replaceChildren(notice, ...editor.content)
-    editor.reveal()
-  })
+/** @param {import('../section.js').SectionContext} context */
+export async function mount(context) {
+  const [config, {prompts}] = await Promise.all([loadConfig(), loadPrompts()])
+  section.mount(context, config, options => createEditor({...options, prompts}))
 }
