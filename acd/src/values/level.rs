@@ -216,6 +216,9 @@ pub const SCRIPTS: u32 = 5;
 pub const SOFTPHONE: u32 = 5;
 /// The feature level that introduced Net Promoter Score (NPS) answers and chat surveys.
 pub const SURVEYS: u32 = 5;
+/// The feature level from which a requeued contact closes if its ingress reports that it bridged an
+/// earlier offer. Before, only stranded contacts and callbacks did.
+pub const UNREPORTED_BRIDGES: u32 = 5;
 /// The feature level from which verified backups are recorded in the audit log.
 pub const VERIFIED_BACKUPS: u32 = 5;
 /// The feature level from which the use of a wallboard's API key counts as a sign-in.

@@ -493,6 +493,15 @@ impl Centre {
                 self.close_unanswered(slot, Ending::Orphaned);
                 Verdict::Closed
             }
+            // A partition may end before a node at another site notices its dead stream, in which
+            // case the contact was requeued instead of stranded.
+            Stage::Queued | Stage::Offered { .. } | Stage::Accepted { .. }
+                if self.supports_level(level::UNREPORTED_BRIDGES)
+                    && self.has_unreported_conversation(slot, token) =>
+            {
+                self.close_before_answer(slot, Ending::Orphaned, OfferEnd::Withdrawn);
+                Verdict::Closed
+            }
             Stage::Stranded { .. } => {
                 self.emit_contact_event(slot, ContactEvent::Resumed);
                 self.return_to_queue(slot);

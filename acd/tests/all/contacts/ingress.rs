@@ -169,6 +169,53 @@ fn contact_bridged_just_before_partition_is_not_requeued() {
     }
 }
 
+/// Loses Lviv while its ingress is bridging `c1` and still has a stream to Kyiv. Returns the token of
+/// the ended offer.
+fn lose_site_during_bridge(s: &mut Scene) -> OfferToken {
+    s.put_queue(queue_config("billing"));
+    s.attach("edge-lviv", "kyiv");
+    s.add_ready_agent("anna", "lviv", &[("billing", 1)]);
+    s.call("c1", "billing", "lviv");
+    s.accept("c1");
+    let token = s.token("c1");
+    s.lose("lviv");
+    token
+}
+
+#[test]
+fn contact_bridged_during_short_partition_is_not_offered_again() {
+    for stage in ["queued", "offered", "accepted"] {
+        let mut s = Scene::new();
+        let token = lose_site_during_bridge(&mut s);
+        if stage != "queued" {
+            s.add_ready_agent("bohdan", "kyiv", &[("billing", 1)]);
+        }
+        if stage == "accepted" {
+            s.accept("c1");
+        }
+        assert_eq!(s.state("c1"), stage);
+        assert_eq!(claim_conversation(&mut s, token), Reply::Verdicts(vec![Verdict::Closed]));
+        assert_eq!(s.record("c1").outcome, Outcome::Orphaned);
+    }
+}
+
+#[test]
+fn contact_bridged_during_short_partition_waits_at_level_4() {
+    let mut s = Scene::at_level(4);
+    let token = lose_site_during_bridge(&mut s);
+    assert_eq!(claim_conversation(&mut s, token), Reply::Verdicts(vec![Verdict::Waiting]));
+}
+
+#[test]
+fn outdated_claim_does_not_end_later_conversation() {
+    let mut s = Scene::new();
+    let outdated = lose_site_during_bridge(&mut s);
+    s.add_ready_agent("bohdan", "kyiv", &[("billing", 1)]);
+    s.connect("c1");
+    let verdict = Verdict::WithAgent(s.token("c1"));
+    assert_eq!(claim_conversation(&mut s, outdated), Reply::Verdicts(vec![verdict]));
+}
+
 #[test]
 fn contact_transferred_while_ingress_was_down_waits_again() {
     let mut s = scene_with_attached_ingress();

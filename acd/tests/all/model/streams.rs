@@ -217,6 +217,11 @@ impl Model {
         } else if self.c(id).stage == Stage::Stranded {
             self.emit_contact_event(id, ContactEvent::Resumed);
             self.return_to_queue(id);
+        } else if self.feature_level >= 5
+            && matches!(self.c(id).stage, Stage::Queued | Stage::Offered | Stage::Accepted)
+            && self.is_bridged_unreported(id, token)
+        {
+            self.close_before_answer(id, Ending::Orphaned, OfferEnd::Withdrawn);
         } else {
             self.restore_orphan(id);
         }

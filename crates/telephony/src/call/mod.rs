@@ -402,7 +402,16 @@ impl Call {
         {
             return;
         }
-        if outcome == O::LostIngress && !self.has_agent_hung_up() && self.re_enqueue() {
+        let is_waiting = match outcome {
+            O::LostIngress => !self.has_agent_hung_up(),
+            // The end of the offer dropped the agent while the report of the bridge was in flight.
+            O::Orphaned => {
+                self.leg.is_none()
+                    && self.pending_confirmation != PendingConfirmation::VerdictAgentGone
+            }
+            _ => false,
+        };
+        if is_waiting && self.re_enqueue() {
             return;
         }
         let word = match outcome {

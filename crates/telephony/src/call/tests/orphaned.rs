@@ -75,6 +75,15 @@ fn waiting_callers_are_enqueued_again_after_outage() {
 }
 
 #[test]
+fn caller_is_enqueued_again_if_agent_was_dropped_before_contact_is_orphaned() {
+    let mut scenario = Scenario::talking();
+    scenario.apply_event(Happened::OfferEnded(OfferEnded { token: 7, ..OfferEnded::default() }));
+    scenario.take_actions();
+    scenario.apply_event(closed(stored::Outcome::Orphaned));
+    assert!(re_enqueues(&mut scenario));
+}
+
+#[test]
 fn held_customer_is_retrieved_when_contact_is_orphaned() {
     let mut scenario = Scenario::talking();
     scenario.apply_event(Happened::Held(nothing()));
