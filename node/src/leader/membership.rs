@@ -208,6 +208,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             changing_to,
             ready,
             gone,
+            skewed: self.peer_probes.nodes_with_skewed_clocks(),
             ca_key_holders: self.ca_key_holders(),
             missing_ranges: self.missing_ranges(),
             lacking_assets,

@@ -385,6 +385,16 @@ impl PeerProbes {
         readings
     }
 
+    /// Returns the peers whose clocks are known to be out of tolerance. The set is empty if there
+    /// are too few readings to identify the skewed clock.
+    pub fn nodes_with_skewed_clocks(&self) -> BTreeSet<NodeId> {
+        if self.clock_error_ms().is_none() {
+            return BTreeSet::new();
+        }
+        let accurate = self.accurate_readings();
+        self.readings().into_keys().filter(|node| !accurate.contains_key(node)).collect()
+    }
+
     /// Returns the node in `candidates` with the highest applied index whose clock is within
     /// tolerance.
     pub fn most_up_to_date(&self, candidates: &[NodeId]) -> Option<NodeId> {
