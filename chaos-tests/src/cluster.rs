@@ -279,8 +279,13 @@ impl Cluster {
         alive.map(|(number, _)| *number).collect()
     }
 
-    /// Returns the running node with ID `node_id`, or `None` if it was never started or has
-    /// crashed.
+    /// Returns the node with ID `node_id` if its process is running.
+    pub fn running_node(&self, node_id: u64) -> Option<Node<NodeRuntime>> {
+        self.node(node_id).filter(|_| self.running().contains(&node_id))
+    }
+
+    /// Returns the node with ID `node_id`, if it has started. A crashed node remains, with its last
+    /// state, until it restarts.
     pub fn node(&self, node_id: u64) -> Option<Node<NodeRuntime>> {
         lock(&self.running).get(&node_id).map(|(_, node)| node.clone())
     }

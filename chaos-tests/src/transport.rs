@@ -147,9 +147,7 @@ impl SimTransport {
 
     /// Passes a command directly to a node, as if the node had authenticated the client.
     async fn submit_directly(&self, node_id: u64, submission: Submission) -> Outcome {
-        let running =
-            self.cluster.node(node_id).filter(|_| self.cluster.running().contains(&node_id));
-        let Some(node) = running else { return Outcome::Unavailable };
+        let Some(node) = self.cluster.running_node(node_id) else { return Outcome::Unavailable };
         let call = async move { node.call(&submission).await };
         // The node may crash meanwhile.
         self.world
@@ -184,7 +182,7 @@ impl Transport for SimTransport {
 
     async fn watch(&self, node: u64, from: Option<ResumeToken>) -> Option<Self::Watch> {
         let lifetime = self.world.lifetime(Host::Node(node));
-        let state = self.cluster.node(node)?.state().clone();
+        let state = self.cluster.running_node(node)?.state().clone();
         let (inner, listed) = match from {
             None => {
                 let (contacts, watch) = state.watch(contacts_of);

@@ -33,7 +33,7 @@ pub(super) fn check_fencing(log: &AgreedLog) -> Verdict {
         Some(event) => {
             if !has_cause(ledger, entry, event) {
                 findings.report_at_index(entry.index, || {
-                    format!("{event:?}, and nobody with the present fence asked for it")
+                    format!("no command with the current fencing token caused {event:?}")
                 });
             }
         }
@@ -78,7 +78,7 @@ fn check_executed(
     changes: &EntryChanges,
     submission: &Submission,
 ) -> Result<(), String> {
-    let stale = || Err(format!("{:?} was carried out under an old fence", submission.command));
+    let stale = || Err(format!("{:?} succeeded with a stale fencing token", submission.command));
     match &submission.command {
         Command::Work(work) => {
             let (contact, token) = work.subject();
@@ -298,6 +298,12 @@ fn has_cause(ledger: &Ledger, entry: &AppliedEntry, event: &Event) -> bool {
                             || over(FencedRequest::Decline)(answered)
                     })
                 }
+                ContactEvent::OfferEnded { end: OfferEnd::Transferred, .. }
+                | ContactEvent::WrapUpStarted { .. }
+                    if is_split_at_deadline(ledger, entry, id) =>
+                {
+                    true
+                }
                 ContactEvent::OfferEnded { end: OfferEnd::Transferred, .. } => {
                     let is_left = ledger::is_transferred(entry, id);
                     let is_left_alone = contact.is_some_and(|contact| {
@@ -382,6 +388,20 @@ fn has_cause(ledger: &Ledger, entry: &AppliedEntry, event: &Event) -> bool {
         }
         _ => true,
     }
+}
+
+/// Returns whether `entry` separates an orphaned call from its agent because its deadline has
+/// passed. The call is stranded instead of closed if it awaits a rescue or an island merge.
+fn is_split_at_deadline(ledger: &Ledger, entry: &AppliedEntry, id: &ContactId) -> bool {
+    let Some(contact) = ledger.contacts.get(id) else { return false };
+    let is_due = match contact.stage {
+        // The start of the wrap-up replaced the deadline, and was itself checked against it.
+        Stage::WrapUp(_) => {
+            ledger::has_event(entry, id, |what| matches!(what, ContactEvent::WrapUpStarted { .. }))
+        }
+        _ => ledger.attended() >= contact.due,
+    };
+    is_due && ledger::has_event(entry, id, |what| matches!(what, ContactEvent::Stranded { .. }))
 }
 
 fn is_rescue_or_redial(event: &Event) -> bool {

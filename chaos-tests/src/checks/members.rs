@@ -235,8 +235,11 @@ impl MembershipModel {
         let at_end = || "the end".to_owned();
         let intended: BTreeSet<_> = self.intents.keys().collect();
         let are: BTreeSet<_> = self.membership.incarnations.keys().collect();
-        if intended != are || self.intents.values().any(|intent| intent.leaving) {
-            findings.at(|| format!("{intended:?} are meant to be members, {are:?} are"), at_end);
+        if intended != are {
+            findings.at(|| format!("the members are {are:?}, expected {intended:?}"), at_end);
+        }
+        if let Some((node, _)) = self.intents.iter().find(|(_, intent)| intent.leaving) {
+            findings.at(|| format!("the retirement of node {node} is unfinished"), at_end);
         }
         let keeps = |node: &u64| self.intents.get(node).is_some_and(|intent| intent.votes);
         match self.membership.configs.as_slice() {

@@ -17,6 +17,7 @@ use chaos_tests::sim::clock::START_MS;
 use chaos_tests::sim::faults::{FaultTarget, set_fsync};
 use chaos_tests::sim::{Host, Link, Network, World, run};
 use chaos_tests::transport::SimTransport;
+use chaos_tests::workload::Transport;
 use node::config::Profile;
 use node::raft::LogId;
 use node::replica::{ObservedEntry, Observer};
@@ -69,6 +70,18 @@ pub(super) fn put_skill(name: &str) -> Submission {
     let skill = SkillId::new(name).unwrap();
     let put = ConfigCommand::PutSkill { skill, name: Label::new(name).unwrap(), expected: None };
     Submission::new(PrincipalId::new(ADMIN).unwrap(), put.into())
+}
+
+#[test]
+fn crashed_node_cannot_be_watched() {
+    run(1, |world| async move {
+        let network = Network::new(&world);
+        let cluster = Cluster::found(&world, &network, &["kyiv"], Profile::Metro, noop_observers());
+        let transport = SimTransport::new(&world, &network, &start_all(cluster).await);
+        assert!(transport.watch(1, None).await.is_some());
+        world.crash(Host::Node(1));
+        assert!(transport.watch(1, None).await.is_none());
+    });
 }
 
 #[test]

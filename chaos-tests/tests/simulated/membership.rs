@@ -6,7 +6,7 @@ use chaos_tests::layer1::{Mode, run_repeated};
 
 #[test]
 #[ignore = "slow: `chaos-tests/before-release` runs 200 seeds"]
-fn members_come_and_go_whatever_else_goes_wrong_and_one_seed_is_one_history() {
+fn membership_changes_under_faults_are_safe_and_reproducible() {
     let outcome = run_repeated(1, Mode::DynamicMembership);
     assert!(
         outcome.report.passes(),

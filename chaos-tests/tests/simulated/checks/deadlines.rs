@@ -3,13 +3,13 @@
 use acd::channel::{Channel, Channels};
 use acd::command::{
     AgentCommand, BridgeFailure, ClusterCommand, ConfigCommand, ContactCommand, Enqueue,
-    HeldContact, WorkCommand,
+    HeldContact, Put, SiteCommand, WorkCommand,
 };
-use acd::config::{Phone, PhoneName, QueueConfig};
+use acd::config::{Phone, PhoneName, QueueConfig, Settings, SiteConfig, SiteOptions, WholeSite};
 use acd::event::{ContactEvent, Event, OfferEnd};
 use acd::ids::{NodeId, QueueId, SiteId};
 use acd::roles::{Role, Roles};
-use acd::time::LogTime;
+use acd::time::{LogTime, Millis};
 use chaos_tests::checks::Invariant;
 
 use super::BOTH_REPLICAS;
@@ -123,6 +123,41 @@ fn stranded_call_closes_early_only_if_customer_is_talking() {
         entry.submissions[0].command = ClusterCommand::Tick.into();
     });
     assert_violated(&history, Invariant::I11);
+}
+
+#[test]
+fn orphaned_call_is_split_only_at_its_deadline() {
+    let mut builder = HistoryBuilder::new();
+    for to in 2..=acd::limits::CLUSTER_VERSION_MAX {
+        builder.must_execute("olena", ClusterCommand::RaiseVersion { to });
+    }
+    let site = SiteId::new("lviv").expect("a slug");
+    let config = SiteConfig::new(site.clone(), label("Lviv"));
+    let options = SiteOptions { island: Some(Millis::seconds(10)), ..SiteOptions::default() };
+    builder.must_execute("olena", Put::new(WholeSite { config, options }));
+    let (ingress, node) = (principal("edge"), NodeId(1));
+    let connector = ConfigCommand::PutPrincipal {
+        principal: ingress.clone(),
+        roles: Roles::of(&[Role::Ingress, Role::Gateway]),
+        site: Some(site.clone()),
+        expected: None,
+    };
+    builder.must_execute("olena", connector);
+    builder.must_execute("edge", ContactCommand::Attach { ingress: ingress.clone(), node });
+    builder.ready("ada");
+    builder.call("c-1");
+    let (contact, token) = (contact("c-1"), builder.token("c-1"));
+    builder.must_execute("ada", WorkCommand::Accept { contact: contact.clone(), token });
+    builder.must_execute("edge", ContactCommand::Bridged { contact, token });
+    builder.must_execute("node-1", SiteCommand::Lost { site });
+    builder.must_execute("node-1", ContactCommand::Detach { ingress, node });
+    builder.advance_time(Settings::default().orphan_after.0);
+    builder.tick();
+    let split = builder.index;
+    let mut history = builder.finish();
+    assert_all_hold(&history);
+    modify_entry(&mut history, split, &BOTH_REPLICAS, |entry| entry.stamp.0 -= 1);
+    assert_violated(&history, Invariant::I8);
 }
 
 #[test]
