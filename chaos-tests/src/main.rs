@@ -128,11 +128,15 @@ enum Format {
 
 fn minutes(text: &str) -> Result<f64, String> {
     let minutes = text.parse().map_err(|_| format!("{text:?} is not a number"))?;
-    if (0.1..=1_440.0).contains(&minutes) { Ok(minutes) } else { Err("say 0.1 to 1440".into()) }
+    if (0.1..=1_440.0).contains(&minutes) {
+        Ok(minutes)
+    } else {
+        Err("expected 0.1 to 1440".into())
+    }
 }
 
 fn range(text: &str) -> Result<Range<u64>, String> {
-    let (from, to) = text.split_once("..").ok_or("say from..to")?;
+    let (from, to) = text.split_once("..").ok_or("expected FROM..TO")?;
     let number = |text: &str| text.parse().map_err(|_| format!("{text:?} is not a number"));
     Ok(number(from)?..number(to)?)
 }
@@ -154,13 +158,13 @@ fn main() -> ExitCode {
         (Some(seed), _) => seed..seed + 1,
         (None, Some(seeds)) => seeds,
         (None, None) => {
-            eprintln!("layer 1 runs seeds: say --seed or --seeds");
+            eprintln!("layer 1 requires --seed or --seeds");
             return ExitCode::FAILURE;
         }
     };
     if arguments.layer == 2 {
         if arguments.members || arguments.islands {
-            eprintln!("members come and go in layer 1 only, and so do islands");
+            eprintln!("--members and --islands require --layer 1");
             return ExitCode::FAILURE;
         }
         if let (Some(times), Some(seed)) = (arguments.failover, arguments.seed) {
@@ -374,11 +378,11 @@ impl Totals {
         }
         let layer = report.layer;
         if let Some(path) = &report.history {
-            eprintln!("  what happened: {}", path.display());
+            eprintln!("  history: {}", path.display());
         }
         let option = self.option;
         eprintln!(
-            "  again: cargo run --release -p chaos-tests -- --layer {layer}{option} --seed {seed} -o json"
+            "  reproduce: cargo run --release -p chaos-tests -- --layer {layer}{option} --seed {seed} -o json"
         );
     }
 
@@ -396,7 +400,7 @@ impl Totals {
             println!("found by: {}; seeds: {:?}", found.join(", "), self.failed);
         }
         if !self.caught.is_empty() {
-            println!("caught as it must be, in seeds {:?}", self.caught);
+            println!("the injected bug was detected by seeds {:?}", self.caught);
         }
     }
 }

@@ -28,14 +28,14 @@ pub(super) fn check_one_place(history: &History, log: &AgreedLog) -> Verdict {
         let Some(contact) = enqueued_contact(&operation.submission, reply) else { continue };
         if !ledger.contacts.contains_key(contact) && !ledger.closed.contains_key(contact) {
             findings
-                .report_at_index(*index, || format!("{contact} was acknowledged and is nowhere"));
+                .report_at_index(*index, || format!("{contact} was acknowledged but is missing"));
         }
     }
     for node in history.final_state.iter().flat_map(|ending| &ending.nodes) {
         if node.applied >= log.last_index()
             && let Err(why) = check_same_contacts(&ledger, &node.contacts)
         {
-            findings.at(|| why, || format!("node {} in the end", node.node));
+            findings.at(|| why, || format!("node {} at the end", node.node));
         }
     }
     check_unavailable_not_logged(history, log, &mut findings);
@@ -67,25 +67,26 @@ fn check_lifecycle(
         | ContactEvent::ResolvedSet { .. } => {}
         ContactEvent::Enqueued { .. } => {
             if live {
-                findings.report_at_index(index, || format!("{id} came in twice"));
+                findings.report_at_index(index, || format!("{id} was enqueued twice"));
             }
             let now = ledger.clocks.now;
             let closed = ledger.closed.get(id).map(|record| now.since(record.closed));
             if closed.is_some_and(|ago| ago <= limits::REMEMBERED_FOR) {
-                findings
-                    .report_at_index(index, || format!("{id} came in again after it was closed"));
+                findings.report_at_index(index, || {
+                    format!("{id} was enqueued again after it was closed")
+                });
             }
             let mut answers = entry.submissions.iter().zip(&entry.results);
             let requested = answers.any(|(submission, answer)| {
                 answer.as_ref().is_ok_and(|reply| enqueued_contact(submission, reply) == Some(id))
             });
             if !requested {
-                findings.report_at_index(index, || format!("nobody put {id} in"));
+                findings.report_at_index(index, || format!("no command enqueued {id}"));
             }
         }
         _ if !live => {
             findings.report_at_index(index, || {
-                format!("{event:?} happened to {id}, which is not there")
+                format!("{event:?} happened to {id}, which does not exist")
             });
         }
         ContactEvent::Closed(record) if record.contact != *id => {
@@ -127,7 +128,7 @@ fn check_unavailable_not_logged(history: &History, log: &AgreedLog, findings: &m
             if possible.get(&codec::encode_submission(submission)) == Some(&false) {
                 let command = &submission.command;
                 findings.report_at_index(entry.index, || {
-                    format!("{command:?} is in the log although its client was told otherwise")
+                    format!("{command:?} is in the log although its response ruled that out")
                 });
             }
         }
@@ -158,7 +159,7 @@ pub(super) fn check_same_contacts(ledger: &Ledger, contacts: &Contacts) -> Resul
         }
     }
     match contacts.keys().find(|id| !ledger.contacts.contains_key(*id)) {
-        Some(invented) => Err(format!("{invented} is there, and nobody put it in or it is closed")),
+        Some(invented) => Err(format!("{invented} exists, but was closed or never enqueued")),
         None => Ok(()),
     }
 }
@@ -180,8 +181,7 @@ pub(super) fn check_one_engagement(log: &AgreedLog) -> Verdict {
                     });
                 }
                 if token.0 <= last_token {
-                    findings
-                        .report_at_index(entry.index, || format!("{token:?} was given out before"));
+                    findings.report_at_index(entry.index, || format!("{token:?} was issued twice"));
                 }
                 last_token = last_token.max(token.0);
             }

@@ -15,7 +15,7 @@ pub(super) fn check_durability(history: &History, log: &AgreedLog) -> Verdict {
     report_conflicts(log, &mut findings, Conflict::is_log_divergence);
     let Some(ending) = &history.final_state else {
         return match findings.verdict() {
-            Verdict::True => Verdict::Unknown { why: "nobody looked in the end".into() },
+            Verdict::True => Verdict::Unknown { why: "the final state was not recorded".into() },
             other => other,
         };
     };
@@ -25,11 +25,11 @@ pub(super) fn check_durability(history: &History, log: &AgreedLog) -> Verdict {
         let place = || format!("operation {number} at index {index}");
         let command = &operation.submission.command;
         if index > reached {
-            findings.at(|| format!("{command:?} was acknowledged and is gone"), place);
+            findings.at(|| format!("{command:?} was acknowledged but is lost"), place);
             continue;
         }
         let Some(entry) = log.entries.get(&index) else {
-            findings.at(|| format!("{command:?} was acknowledged, and nobody applied it"), place);
+            findings.at(|| format!("{command:?} was acknowledged but never applied"), place);
             continue;
         };
         let answers = entry.submissions.iter().zip(&entry.results);
@@ -37,8 +37,10 @@ pub(super) fn check_durability(history: &History, log: &AgreedLog) -> Verdict {
             answers.filter(|(found, _)| is_same_submission(found, &operation.submission));
         if !same.any(|(_, answer)| Outcome::of(index, answer) == operation.outcome) {
             let outcome = &operation.outcome;
-            findings
-                .at(|| format!("{command:?} was answered {outcome:?}; the log says other"), place);
+            findings.at(
+                || format!("{command:?} returned {outcome:?}, which contradicts the log"),
+                place,
+            );
         }
     }
     records::check_purged_coverage(history, &mut findings);
@@ -77,7 +79,7 @@ pub(super) fn check_replicas_agree(history: &History, log: &AgreedLog) -> Verdic
     for node in history.final_state.iter().flat_map(|ending| &ending.nodes) {
         let place = || format!("node {} at index {}", node.node, node.applied);
         if *hashes.entry(node.applied).or_insert(node.hash) != node.hash {
-            findings.at(|| "two nodes have applied the same and differ".into(), place);
+            findings.at(|| "two nodes differ at the same index".into(), place);
         }
         if log.hash_at(node.applied).is_some_and(|hash| hash != node.hash) {
             findings.at(|| "the node differs from the log".into(), place);
@@ -95,21 +97,24 @@ fn report_conflicts(log: &AgreedLog, findings: &mut Findings, which: impl Fn(&Co
     for conflict in log.conflicts.iter().filter(|conflict| which(conflict)) {
         match conflict {
             Conflict::Content { index, node } => {
-                findings.report_at_index(*index, || format!("node {node} applied another entry"));
+                findings
+                    .report_at_index(*index, || format!("node {node} applied a different entry"));
             }
             Conflict::Skipped { index, node } => {
                 findings
-                    .report_at_index(*index, || format!("node {node} went past an applied entry"));
+                    .report_at_index(*index, || format!("node {node} skipped an applied entry"));
             }
             Conflict::OutOfOrder { index, node } => {
-                findings.report_at_index(*index, || format!("node {node} applied it out of order"));
+                findings.report_at_index(*index, || {
+                    format!("node {node} applied the entry out of order")
+                });
             }
             Conflict::Effect { index, node, what } => {
-                findings.report_at_index(*index, || format!("node {node} came to another {what}"));
+                findings.report_at_index(*index, || format!("node {node} differs in its {what}"));
             }
             Conflict::Restore { index, node } => {
                 findings.report_at_index(*index, || {
-                    format!("node {node} restored a snapshot that is not of the state there")
+                    format!("node {node} restored a snapshot that differs from the log")
                 });
             }
         }

@@ -17,10 +17,10 @@ use crate::history::{AgreedLog, History, Outcome};
 /// new writes commit (invariant I10).
 pub(super) fn check_recovery(history: &History, log: &AgreedLog, bounds: Bounds) -> Verdict {
     let Some(ending) = &history.final_state else {
-        return Verdict::Unknown { why: "nobody looked in the end".into() };
+        return Verdict::Unknown { why: "the final state was not recorded".into() };
     };
     let Some(first) = ending.nodes.first() else {
-        return Verdict::Unknown { why: "no node was there in the end".into() };
+        return Verdict::Unknown { why: "no node was running at the end".into() };
     };
     let mut findings = Findings::default();
     let at_end = || format!("{} ms after healing", ending.recorded_at - ending.healed);
@@ -46,15 +46,15 @@ pub(super) fn check_recovery(history: &History, log: &AgreedLog, bounds: Bounds)
         }
     }
     if ending.recorded_at.saturating_sub(ending.healed) > bounds.drained {
-        findings.at(|| "it took longer than it may".into(), at_end);
+        findings.at(|| "the time limit was exceeded".into(), at_end);
     }
     if !has_committed_write(history, ending.healed, ending.healed + bounds.fresh_write) {
-        findings.at(|| "no fresh write was carried out in time".into(), at_end);
+        findings.at(|| "no new write committed in time".into(), at_end);
     }
     for (from, to) in &history.slow_disks {
         if !has_committed_write(history, *from, *to) {
             findings.at(
-                || "all disks were slow, and no write was carried out".into(),
+                || "no write committed while all disks were slow".into(),
                 || format!("{from} to {to} ms"),
             );
         }
@@ -81,7 +81,7 @@ fn check_callbacks_due(findings: &mut Findings, log: &AgreedLog) {
         });
         let before = std::mem::replace(&mut due, contacts.collect());
         if let Some((id, until)) = due.intersection(&before).next() {
-            let why = || format!("{id} was to be called back at {until:?}, and is forgotten");
+            let why = || format!("callback {id} was due at {until:?} but was not queued");
             findings.report_at_index(entry.index, why);
         }
     });

@@ -130,7 +130,7 @@ impl PartitionSides {
         };
         match seen.entries.get(&index) {
             Some(existing) if existing != entry => {
-                let why = || "an island that was started again has done something else".to_owned();
+                let why = || "an island applied the entry differently after a restart".to_owned();
                 self.restart_findings.report_at_index(index, why);
             }
             None if index > seen.first_index => {
@@ -150,7 +150,7 @@ impl PartitionSides {
     pub fn record_disconnect(&mut self, held: &HeldContact, reason: impl Debug, time: LogTime) {
         if !self.entries().any(|entry| has_transfer(entry, held)) {
             let reason =
-                || format!("{} talked with an agent; its side says {reason:?}", held.contact);
+                || format!("the verdict {reason:?} disconnected {} from its agent", held.contact);
             self.call_findings.at(reason, || format!("log time {time}"));
         }
     }
@@ -218,7 +218,7 @@ impl PartitionSides {
         let (items, calls) = state_outside_islands(&without, &sites);
         let (items_now, calls_now) = state_outside_islands(after, &sites);
         if let Some((was, is)) = items.iter().zip(&items_now).find(|(was, is)| was != is) {
-            let why = || format!("an island that came back changed {was:?} to {is:?}");
+            let why = || format!("an island merge changed {was:?} to {is:?}");
             self.isolation_findings.report_at_index(entry.index, why);
         }
         let changed = calls.iter().find(|(id, place)| calls_now.get(*id) != Some(*place));
@@ -228,8 +228,7 @@ impl PartitionSides {
             self.isolation_findings.report_at_index(entry.index, why);
         }
         if items.len() != items_now.len() || calls.len() != calls_now.len() {
-            let why =
-                || "an island that came back added to what others have, or took it".to_owned();
+            let why = || "an island merge added or removed state outside the island".to_owned();
             self.isolation_findings.report_at_index(entry.index, why);
         }
     }
@@ -271,7 +270,7 @@ fn check_all_merged(
 ) {
     for (epoch, seen) in islands {
         if !end.merge_of(*epoch).is_some_and(|existing| existing.whole) {
-            let why = || format!("the cluster never got all that {} did alone", seen.site);
+            let why = || format!("the island of {} was not fully merged", seen.site);
             findings.at(why, || format!("island {epoch:016x}"));
         }
     }
@@ -291,7 +290,7 @@ fn check_closed_once(
             if let Event::Contact { contact, what: ContactEvent::Closed(_) } = event
                 && !closed.insert(contact)
             {
-                findings.report_at_index(entry.index, || format!("{contact} was closed once more"));
+                findings.report_at_index(entry.index, || format!("{contact} was closed twice"));
             }
         }
     }
@@ -328,7 +327,7 @@ fn check_counted_once(
     if counted != from_records {
         let why =
             || format!("reports count {counted:?}, and there are records of {from_records:?}");
-        findings.at(why, || "in the end".into());
+        findings.at(why, || "the end".into());
     }
 
     let mut since = BTreeMap::new();
@@ -350,8 +349,8 @@ fn check_counted_once(
         let original = since.get(agent).map_or(0, |since| final_state.now().since(*since).0);
         if spent > original + DOUBLE_COUNT_MS_MAX {
             let why =
-                || format!("{agent} was there for {original} ms, of which {spent} are counted");
-            findings.at(why, || "in the end".into());
+                || format!("{agent} was logged in for {original} ms, of which {spent} are counted");
+            findings.at(why, || "the end".into());
         }
     }
 }
@@ -438,8 +437,9 @@ fn check_unique_tokens(
                 _ => continue,
             };
             if !drawn.insert(number) {
-                findings
-                    .report_at_index(entry.index, || format!("{number} was drawn on two sides"));
+                findings.report_at_index(entry.index, || {
+                    format!("{number} was issued on both sides of a partition")
+                });
             }
         }
     }

@@ -50,7 +50,9 @@ pub(super) fn check_membership(history: &History, log: &AgreedLog) -> Option<Ver
     account.check_final(history, members, &mut findings);
     let nothing = account.removed.is_empty() || members.applied.len() < 2;
     Some(match findings.verdict() {
-        Verdict::True if nothing => Verdict::Unknown { why: "nobody came and went".into() },
+        Verdict::True if nothing => {
+            Verdict::Unknown { why: "the membership did not change".into() }
+        }
         verdict => verdict,
     })
 }
@@ -92,7 +94,8 @@ impl MembershipModel {
                 && answer.is_ok()
             {
                 let command = &submission.command;
-                let why = || format!("node {node} was removed, and is heard: {command:?}");
+                let why =
+                    || format!("node {node} submitted a command after its removal: {command:?}");
                 findings.report_at_index(index, why);
             }
         }
@@ -100,7 +103,7 @@ impl MembershipModel {
             match event {
                 Event::NodeAdded { node, site, role } => {
                     if node.0 <= self.highest_id {
-                        let why = || format!("number {} is given twice", node.0);
+                        let why = || format!("node ID {} was assigned twice", node.0);
                         findings.report_at_index(index, why);
                     }
                     self.highest_id = self.highest_id.max(node.0);
@@ -122,12 +125,15 @@ impl MembershipModel {
                     self.intents.remove(&node.0);
                     self.removed.insert(node.0);
                     if self.membership.incarnations.contains_key(&node.0) {
-                        let why = || format!("node {} is removed while Raft has it", node.0);
+                        let why =
+                            || format!("node {} was removed while still a Raft member", node.0);
                         findings.report_at_index(index, why);
                     }
                 }
                 Event::TermStarted { leader, .. } if self.removed.contains(&leader.0) => {
-                    findings.report_at_index(index, || format!("node {} leads, removed", leader.0));
+                    findings.report_at_index(index, || {
+                        format!("node {} is the leader after its removal", leader.0)
+                    });
                 }
                 _ => continue,
             }
@@ -189,7 +195,7 @@ impl MembershipModel {
                     let reached = to.last_indexes.get(node).copied().unwrap_or_default();
                     let lag = index.saturating_sub(reached);
                     if lag > PROMOTION_LAG_MAX {
-                        let why = || format!("node {node} gets its vote and lacks {lag} entries");
+                        let why = || format!("node {node} was promoted while {lag} entries behind");
                         findings.report_at_index(index, why);
                     }
                 }
@@ -217,12 +223,13 @@ impl MembershipModel {
         }
         let keeps = |node: &u64| self.intents.get(node).is_some_and(|w| w.votes && !w.leaving);
         if voters.len() < from.len() {
-            let why = || format!("{from:?} becomes {voters:?}, and nobody said so");
+            let why = || format!("{from:?} becomes {voters:?} without an operator's request");
             if from.iter().all(keeps) {
                 findings.report_at_index(index, why);
             } else if self.min_intended_voters.is_none_or(|intended| voters.len() < intended) {
-                findings
-                    .report_at_index(index, || format!("too few are left: {voters:?} of {from:?}"));
+                findings.report_at_index(index, || {
+                    format!("too few voters remain: {voters:?} of {from:?}")
+                });
             }
         }
         if before.len() > 1 {
@@ -249,22 +256,25 @@ impl MembershipModel {
                     && self.site_with_quorum(voters).is_none();
                 if !is_as_meant {
                     let intended = self.intended_voters();
-                    findings.at(|| format!("{voters:?} vote, {intended:?} should"), at_end);
+                    findings
+                        .at(|| format!("the voters are {voters:?}, expected {intended:?}"), at_end);
                 }
             }
-            configs => findings.at(|| format!("a change is not over: {configs:?}"), at_end),
+            configs => {
+                findings.at(|| format!("a membership change is unfinished: {configs:?}"), at_end)
+            }
         }
         if members.converged.is_none() {
-            findings.at(|| "it took longer than it may".into(), at_end);
+            findings.at(|| "the time limit was exceeded".into(), at_end);
         }
         for (node, at) in &members.removed {
             if !self.removed.contains(node) {
-                let why = || format!("node {node} ended as one that was removed, and was not");
+                let why = || format!("node {node} exited as removed, but is a member");
                 findings.at(why, || format!("{at} ms"));
             }
         }
         if let Some(node) = members.running.intersection(&self.removed).next() {
-            findings.at(|| format!("node {node} was removed, and goes on"), at_end);
+            findings.at(|| format!("node {node} is still running after its removal"), at_end);
         }
         for (node, at) in &members.wiped {
             let later = history.runs.iter().filter(|run| run.node == *node && run.started >= *at);
@@ -272,7 +282,7 @@ impl MembershipModel {
             let knows = actions
                 .filter(|action| !matches!(action, ReplicaAction::Restored { index: 0, .. }));
             if knows.count() > 0 {
-                let why = || format!("node {node} lost its disk, and took part as if it had not");
+                let why = || format!("node {node} kept participating after losing its disk");
                 findings.at(why, || format!("{at} ms"));
             }
         }

@@ -238,7 +238,8 @@ fn verdict(invariant: Invariant, history: &History, log: &AgreedLog, bounds: Bou
         Invariant::I10 => healing::check_recovery(history, log, bounds),
         Invariant::I11 => offers::check_routing_rules(history, log, bounds),
         Invariant::I12 => {
-            let not_applicable = || Verdict::Unknown { why: "nobody was to come or go".into() };
+            let not_applicable =
+                || Verdict::Unknown { why: "the run has no membership changes".into() };
             members::check_membership(history, log).unwrap_or_else(not_applicable)
         }
         Invariant::J2
@@ -246,6 +247,8 @@ fn verdict(invariant: Invariant, history: &History, log: &AgreedLog, bounds: Bou
         | Invariant::J4
         | Invariant::J6
         | Invariant::J7
-        | Invariant::J8 => Verdict::Unknown { why: "it takes both sides of a cut".into() },
+        | Invariant::J8 => {
+            Verdict::Unknown { why: "the check needs both sides of a partition".into() }
+        }
     }
 }

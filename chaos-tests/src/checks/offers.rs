@@ -24,8 +24,9 @@ pub(super) fn check_capacity(log: &AgreedLog) -> Verdict {
         };
         let (Some(contact), Some(free)) = (ledger.contacts.get(id), ledger.agents.get(agent))
         else {
-            findings
-                .report_at_index(entry.index, || format!("{id} was offered to nobody: {agent}"));
+            findings.report_at_index(entry.index, || {
+                format!("{id} was offered to the unknown agent {agent}")
+            });
             return;
         };
         let (medium, load) = (contact.channel.medium(), free.load);
@@ -60,9 +61,7 @@ pub(super) fn check_routing_rules(history: &History, log: &AgreedLog, bounds: Bo
                 let leaderless = leaderless_time(history, (index, entry.index), passed);
                 if leaderless > counted + bounds.leaderless {
                     findings.report_at_index(entry.index, || {
-                        format!(
-                            "nobody could be heard for {leaderless} ms, and {counted} ms were taken off"
-                        )
+                        format!("the log excludes {counted} ms of {leaderless} ms without a leader")
                     });
                 }
             }
@@ -111,21 +110,21 @@ fn check_offer(
     };
     let (Some(contact), Some(agent)) = (ledger.contacts.get(id), ledger.agents.get(agent_id))
     else {
-        return Err(format!("{id} or {agent_id} is not there"));
+        return Err(format!("{id} or {agent_id} does not exist"));
     };
     let refuse = |why: &str| Err(format!("{id} was offered to {agent_id}: {why}"));
     if contact.stage != Stage::Queued {
         return refuse(&format!("the contact is {}", contact.stage.name()));
     }
     if contact.queue != *queue {
-        return refuse(&format!("it waits in {}, not {queue}", contact.queue));
+        return refuse(&format!("the contact waits in {}, not {queue}", contact.queue));
     }
     if ledger.completes_transfer(entry, id, agent_id) {
         return Ok(());
     }
     if contact.channel == Channel::Outgoing {
         let is_present = matches!(agent.presence, Presence::Ready | Presence::NotReady);
-        return if is_present { Ok(()) } else { refuse("the agent who calls is not there") };
+        return if is_present { Ok(()) } else { refuse("the calling agent is not logged in") };
     }
     if agent.presence != Presence::Ready || agent.break_pending {
         return refuse(&format!(
@@ -144,12 +143,12 @@ fn check_offer(
         return refuse(&format!("site {site} is {:?}", ledger.sites.get(site)));
     }
     if agent.closed_media.contains(contact.channel.medium()) {
-        return refuse("the agent takes none of that medium");
+        return refuse("the agent does not take that medium");
     }
     let mut binding = contact.past_offers.iter().filter(|past| !past.may_be_waived);
     if binding.any(|past| ledger.clocks.now < past.excluded_until && past.offer.agent == *agent_id)
     {
-        return refuse("the agent is in a cool-down from it");
+        return refuse("the agent is in a cool-down for the contact");
     }
     let timeout = ledger.queues.get(queue).map(|config| config.offer_timeout.0);
     if timeout.is_none_or(|timeout| deadline.0 != ledger.attended() + timeout) {
@@ -158,12 +157,12 @@ fn check_offer(
     if reason.preferred {
         let wished =
             ledger.preferred_agents.get(id).is_some_and(|preferred| preferred.contains(agent_id));
-        return if wished { Ok(()) } else { refuse("nobody asked for this agent") };
+        return if wished { Ok(()) } else { refuse("the contact did not request this agent") };
     }
     if is_eligible(ledger, contact, agent, site, reason) {
         Ok(())
     } else {
-        refuse("they do not fit")
+        refuse("the agent does not match the contact")
     }
 }
 
@@ -229,7 +228,7 @@ fn check_timeout(
     if attended < due {
         let early = due - attended;
         return Err(format!(
-            "{event:?} happened to {id} {early} ms before its time, gaps taken off"
+            "{event:?} happened to {id} {early} ms early, excluding leaderless time"
         ));
     }
     Ok(())
@@ -255,7 +254,7 @@ fn is_claimed_connected(contact: &Contact, entry: &AppliedEntry, id: &ContactId)
 fn check_offline(ledger: &Ledger, agent: &AgentId) -> Result<(), String> {
     let due = ledger.agents.get(agent).map_or(0, |agent| agent.offline_due);
     if ledger.attended() < due {
-        return Err(format!("{agent} counts as offline before there was time to come back"));
+        return Err(format!("{agent} went offline before the reconnection deadline"));
     }
     Ok(())
 }

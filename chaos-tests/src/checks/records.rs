@@ -31,12 +31,12 @@ pub(super) fn check_recorded_once(history: &History, log: &AgreedLog, findings: 
     let mut others = Records::new();
     for (node, stored) in stored_records(history) {
         let covered_to = stored.covered_to.unwrap_or(0);
-        let place = || format!("the records of node {} in the end", node.node);
+        let place = || format!("the records of node {} at the end", node.node);
         let mut seen = BTreeMap::new();
         for LoggedRecord { index, ordinal, timestamp, record } in &stored.records {
             let key = (*index, *ordinal);
             if seen.insert(key, ()).is_some() {
-                findings.at(|| format!("record {ordinal} of entry {index} is there twice"), place);
+                findings.at(|| format!("record {ordinal} of entry {index} is duplicated"), place);
             }
             // Interval statistics and history chunks have no event of their own, so compare them
             // across nodes.
@@ -84,7 +84,7 @@ pub(super) fn check_recorded_once(history: &History, log: &AgreedLog, findings: 
         let is_present = |key: &Position| seen.contains_key(key) || erased.contains_key(key);
         let lost = expected.into_iter().find(|key| is_readable(key.0) && !is_present(key));
         if let Some((index, ordinal)) = lost {
-            findings.at(|| format!("record {ordinal} of entry {index} is not there"), place);
+            findings.at(|| format!("record {ordinal} of entry {index} is missing"), place);
         }
     }
 }
@@ -93,16 +93,19 @@ pub(super) fn check_recorded_once(history: &History, log: &AgreedLog, findings: 
 /// from its log (invariant I5).
 pub(super) fn check_purged_coverage(history: &History, findings: &mut Findings) {
     for (node, stored) in stored_records(history) {
-        let place = || format!("the records of node {} in the end", node.node);
+        let place = || format!("the records of node {} at the end", node.node);
         if let Some(why) = &stored.read_error {
             findings.at(|| why.clone(), place);
         }
         if let Some(missing) = stored.missing.first() {
-            findings.at(|| format!("those of entries {missing:?} are missing"), place);
+            findings.at(|| format!("the records of entries {missing:?} are missing"), place);
         }
         if node.purged > stored.covered_to {
             let (purged, to) = (node.purged, stored.covered_to);
-            findings.at(|| format!("the log is purged up to {purged:?}, they go to {to:?}"), place);
+            findings.at(
+                || format!("the log is purged up to {purged:?}, but the records end at {to:?}"),
+                place,
+            );
         }
     }
 }

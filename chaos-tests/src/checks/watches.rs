@@ -23,14 +23,14 @@ pub(super) fn check_delivery(history: &History, log: &AgreedLog) -> Verdict {
         if let (Some(due), false) = (due, followed.is_closed)
             && !matches!(followed.cursor, Cursor::At(at) if at.index >= due)
         {
-            let why = || format!("it was never told of {due}, nor that it is over");
-            findings.at(why, || format!("watch {name} in the end"));
+            let why = || format!("the watch neither received entry {due} nor closed");
+            findings.at(why, || format!("watch {name} at the end"));
         }
     }
     check_lists(history, log, &mut findings);
     let verdict = findings.verdict();
     if verdict.holds() && !received_any {
-        return Verdict::Unknown { why: "no watch was told of any entry".into() };
+        return Verdict::Unknown { why: "no watch received an entry".into() };
     }
     verdict
 }
@@ -82,7 +82,7 @@ fn replay_watch(
             }
             WatchMessage::Listed { token, .. } => {
                 if let Cursor::At(at) = cursor {
-                    let why = || format!("listed anew from {at:?} without a word");
+                    let why = || format!("relisted from {at:?} without a compaction notice");
                     findings.at(why, place);
                 }
                 cursor = Cursor::At(*token);
@@ -90,28 +90,34 @@ fn replay_watch(
             WatchMessage::Entry { token, events } => {
                 received_any = true;
                 let Cursor::At(at) = cursor else {
-                    findings.at(|| "told of an entry before the list".into(), place);
+                    findings.at(|| "received an entry before the listing".into(), place);
                     continue;
                 };
                 cursor = Cursor::At(*token);
                 if token.epoch != at.epoch {
-                    findings.at(|| format!("from {at:?} to {token:?} without a word"), place);
+                    findings.at(
+                        || format!("changed epoch from {at:?} to {token:?} without notice"),
+                        place,
+                    );
                     continue;
                 }
                 if token.index <= at.index {
-                    let why = || format!("told of {} after {}", token.index, at.index);
+                    let why = || format!("received entry {} after {}", token.index, at.index);
                     findings.at(why, place);
                     continue;
                 }
                 let between = log.entries.range(at.index + 1..token.index);
                 for (index, entry) in between {
                     if !entry.events.is_empty() {
-                        findings.at(|| format!("not told of {index}"), place);
+                        findings.at(|| format!("missed entry {index}"), place);
                     }
                 }
                 let whole = log.entries.get(&token.index).map(|entry| &entry.events);
                 if whole != Some(&**events) {
-                    findings.at(|| format!("told something else of {}", token.index), place);
+                    findings.at(
+                        || format!("received the wrong events for entry {}", token.index),
+                        place,
+                    );
                 }
             }
             WatchMessage::Compacted => cursor = Cursor::NeedsList,

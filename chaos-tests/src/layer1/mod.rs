@@ -206,7 +206,7 @@ fn bounds(seed: u64) -> Bounds {
 /// Extracts the message from a panic payload.
 fn panic_message(payload: &(dyn Any + Send)) -> String {
     let message = payload.downcast_ref::<String>().map(String::as_str);
-    message.or(payload.downcast_ref::<&str>().copied()).unwrap_or("no words").to_owned()
+    message.or(payload.downcast_ref::<&str>().copied()).unwrap_or("no panic message").to_owned()
 }
 
 #[cfg(test)]

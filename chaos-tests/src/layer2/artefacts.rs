@@ -25,7 +25,7 @@ impl RunDir {
         };
         fs::create_dir_all(path)?;
         if fs::read_dir(path)?.next().is_some() {
-            let message = format!("{} is not empty: name a folder of its own", path.display());
+            let message = format!("{} is not empty: choose an empty directory", path.display());
             return Err(io::Error::new(io::ErrorKind::AlreadyExists, message));
         }
         Ok(Self { kept: Some(path.canonicalize()?), temporary: None })

@@ -25,7 +25,7 @@ pub(super) async fn complete_history(
     rtt_ms: u64,
 ) -> Result<(), RunError> {
     let Some(ending) = &mut history.final_state else {
-        return Err(RunError("nobody looked in the end".into()));
+        return Err(RunError("the final state was not recorded".into()));
     };
     let upto = ending.nodes.iter().map(|node| node.applied).max().unwrap_or(0);
     let mut interned = InternedEntries::new();

@@ -68,7 +68,7 @@ impl Cluster {
         let output = found.output()?;
         if !output.status.success() {
             let stderr = String::from_utf8_lossy(&output.stderr);
-            return Err(RunError(format!("the cluster was not founded: {stderr}")));
+            return Err(RunError(format!("the cluster failed to bootstrap: {stderr}")));
         }
         let processes = nodes().map(|_| None).collect();
         let cluster = Self {
@@ -179,7 +179,7 @@ impl Cluster {
     fn run_with_pid(&self, node: u64, mut command: Command) -> Result<(), RunError> {
         let pid = match &self.processes()[node as usize - 1] {
             Some(process) => process.child.id().to_string(),
-            None => return Err(RunError(format!("node {node} does not run"))),
+            None => return Err(RunError(format!("node {node} is not running"))),
         };
         let done = command.arg(pid).output()?;
         if done.status.success() {
@@ -252,7 +252,7 @@ impl Cluster {
             while !self.output(node).contains(expected) {
                 if Instant::now() > until || !self.is_running(node) {
                     let last = self.output_tail(node);
-                    return Err(RunError(format!("node {node} does not say `{expected}`: {last}")));
+                    return Err(RunError(format!("node {node} did not log `{expected}`: {last}")));
                 }
                 tokio::time::sleep(POLL_INTERVAL).await;
             }
@@ -273,8 +273,9 @@ impl Cluster {
         for node in nodes() {
             if self.wait_for_exit(node, STOP_TIMEOUT).await != Some(0) {
                 let last = self.output_tail(node);
-                first_error
-                    .get_or_insert(RunError(format!("node {node} did not stop well: {last}")));
+                first_error.get_or_insert(RunError(format!(
+                    "node {node} did not shut down cleanly: {last}"
+                )));
                 self.kill(node);
             }
         }

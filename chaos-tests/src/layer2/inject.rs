@@ -94,7 +94,7 @@ impl Injector {
             if Instant::now() > until {
                 let views: Vec<_> = statuses.iter().map(|n| (n.node, n.term, n.leader)).collect();
                 return Err(RunError(format!(
-                    "nothing is wrong, and not all nodes follow one leader after \
+                    "without faults, the nodes still disagree on the leader after \
                      {RECOVERY_TIMEOUT:?}: (node, term, leader) {views:?}"
                 )));
             }
@@ -169,7 +169,7 @@ impl Injector {
                 if !eventually(|| count(&self.cluster.output(leader), STALLED_LOG) > before).await {
                     let last = self.cluster.output_tail(leader);
                     return Err(RunError(format!(
-                        "node {leader} stood still for {duration:?}, and does not say so: {last}"
+                        "node {leader} did not log its stall of {duration:?}: {last}"
                     )));
                 }
             }
@@ -254,9 +254,7 @@ impl Injector {
         self.net.heal();
         match is_logged {
             true => Ok(()),
-            false => {
-                Err(RunError(format!("nobody says that {} does not answer", SITES[site_index])))
-            }
+            false => Err(RunError(format!("no node reports {} as unreachable", SITES[site_index]))),
         }
     }
 
@@ -272,7 +270,7 @@ impl Injector {
             }
             if Instant::now() > until {
                 return Err(RunError(format!(
-                    "the clock of node {leader} jumped an hour; it said so: {logged}; node \
+                    "the clock of node {leader} jumped an hour; logged: {logged}; node \
                      {leads:?} leads: {}",
                     self.cluster.output_tail(leader)
                 )));

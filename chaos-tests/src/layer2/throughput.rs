@@ -265,7 +265,7 @@ impl Stream {
         let mut commands = Vec::with_capacity(response.outcomes.len());
         for (tag, answer) in response.outcomes.into_iter().map(outcome_from_wire) {
             let Some(slot) = usize::try_from(tag).ok().and_then(|tag| slots.get_mut(tag)) else {
-                return Err(RunError(format!("an answer to {tag}, which was not asked")));
+                return Err(RunError(format!("a response has the unknown tag {tag}")));
             };
             match answer {
                 Answer::Committed { .. } => {
