@@ -300,7 +300,7 @@ fn has_cause(ledger: &Ledger, entry: &AppliedEntry, event: &Event) -> bool {
                 }
                 ContactEvent::OfferEnded { end: OfferEnd::Transferred, .. }
                 | ContactEvent::WrapUpStarted { .. }
-                    if is_split_at_deadline(ledger, entry, id) =>
+                    if is_split_at_deadline(ledger, entry, id, what) =>
                 {
                     true
                 }
@@ -390,16 +390,22 @@ fn has_cause(ledger: &Ledger, entry: &AppliedEntry, event: &Event) -> bool {
     }
 }
 
-/// Returns whether `entry` separates an orphaned call from its agent because its deadline has
-/// passed. The call is stranded instead of closed if it awaits a rescue or an island merge.
-fn is_split_at_deadline(ledger: &Ledger, entry: &AppliedEntry, id: &ContactId) -> bool {
+/// Returns whether `event` is part of stranding a conversation whose deadline has passed, as happens
+/// to an orphaned call that awaits a rescue or an island merge.
+fn is_split_at_deadline(
+    ledger: &Ledger,
+    entry: &AppliedEntry,
+    id: &ContactId,
+    event: &ContactEvent,
+) -> bool {
     let Some(contact) = ledger.contacts.get(id) else { return false };
     let is_due = match contact.stage {
+        Stage::Connected(_) | Stage::Held(_) => ledger.attended() >= contact.due,
         // The start of the wrap-up replaced the deadline, and was itself checked against it.
-        Stage::WrapUp(_) => {
+        Stage::WrapUp(_) if matches!(event, ContactEvent::OfferEnded { .. }) => {
             ledger::has_event(entry, id, |what| matches!(what, ContactEvent::WrapUpStarted { .. }))
         }
-        _ => ledger.attended() >= contact.due,
+        _ => false,
     };
     is_due && ledger::has_event(entry, id, |what| matches!(what, ContactEvent::Stranded { .. }))
 }
