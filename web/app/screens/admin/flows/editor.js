@@ -31,15 +31,7 @@ import {actionOptions, bound, stepFields} from './step-form.js'
  * @property {Step} [selected]
  */
 
-/**
- * @typedef {object} EditorOptions
- * @property {EditSession} session
- * @property {Config} config The current configuration, for the lists of queues and calendars.
- * @property {import('../prompts/api.js').Prompt[]} prompts
- * @property {boolean} isEditable
- * @property {AbortSignal} signal
- * @property {(id: string | null) => Promise<void>} onEnd Ends the session, and opens the flow `id` or else the list.
- */
+/** @typedef {import('../config/step-section.js').EditorOptions<EditSession>} EditorOptions */
 
 /** Not available as `form.id`, which is the form's control named `id`. */
 const FORM_ID = 'flow-form'
@@ -47,7 +39,7 @@ const FORM_ID = 'flow-form'
 /** @param {EditSession} session */
 export const isDirty = ({entry, draft}) => !isEqual(toEntry(draft), toEntry(toDraft(entry)))
 
-/** Builds the fields of the flow itself. A new flow's id follows its name. @param {EditorOptions} options */
+/** Builds the fields of the flow itself. A new flow's id follows its name. @param {EditorOptions & {prompts: import('../prompts/api.js').Prompt[]}} options */
 function settingsFields({session: {entry, draft}, prompts}) {
   const setId = (/** @type {string} */ id) => Object.assign(draft, {id})
   const id = !entry && field({label: t('config-field-id'), hint: t('flows-id-hint'), ...bound('id', draft.id, setId)})
@@ -76,7 +68,7 @@ const legend = () =>
     h('li', null, h('i', {class: 'flow-legend__fallback'}), t('flows-legend-fallback')),
   )
 
-/** @param {EditorOptions} options */
+/** @param {EditorOptions & {prompts: import('../prompts/api.js').Prompt[]}} options */
 export function createEditor(options) {
   const {session, config, prompts, isEditable, signal, onEnd} = options
   const {draft, entry} = session

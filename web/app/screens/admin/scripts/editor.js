@@ -36,14 +36,7 @@ function problemOf({steps}, step) {
   return !isReached && t('flows-tag-unreachable')
 }
 
-/**
- * @param {object} options
- * @param {EditSession} options.session
- * @param {import('../config/model.js').Config} options.config The current configuration, for queues and dispositions.
- * @param {boolean} options.isEditable
- * @param {AbortSignal} options.signal
- * @param {(id: string | null) => Promise<void>} options.onEnd Ends the session, and opens the script `id` or else the list.
- */
+/** @param {import('../config/step-section.js').EditorOptions<EditSession>} options */
 export function createEditor({session, config, isEditable, signal, onEnd}) {
   const {draft, entry} = session
   /** @type {DraftStep | undefined} */
