@@ -340,6 +340,10 @@ impl Call {
             self.mark_enqueued();
         }
         match event {
+            // The verdict that closed the contact can overtake the events of its last offers.
+            Happened::Ring(_) | Happened::Accepted(_) | Happened::OfferEnded(_)
+                if self.contact_state == ContactState::Untracked
+                    && self.claimed_token().is_some() => {}
             Happened::Offered(offered) => {
                 self.arrival.queue = offered.queue;
                 self.offer_sites.insert(offered.token, offered.site);

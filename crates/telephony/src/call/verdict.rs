@@ -22,6 +22,13 @@ use crate::ari::cause::ANSWERED_ELSEWHERE;
 const LATE_EVENT_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Call {
+    /// Returns the offer token to report when reattaching the call. A customer whose agent's channel
+    /// was lost has none, so that the cluster keeps their queue position.
+    pub fn claimed_token(&self) -> Option<u64> {
+        let is_lost = self.leg.as_ref().is_some_and(|leg| leg.stage == LegStage::Gone);
+        self.bridged_token().filter(|_| !is_lost)
+    }
+
     /// Reconciles the call with its contact's authoritative state in the cluster (`verdict`), after
     /// events may have been missed.
     pub fn apply_verdict(&mut self, verdict: Verdict) {

@@ -304,7 +304,15 @@ impl Connector {
             }
             CallAction::Submit(Command::Enqueue(new)) => self.enqueue(new),
             CallAction::Submit(command) => self.submit(command),
-            CallAction::SubmitWork(command) => self.submit_for_agent(contact, command),
+            CallAction::SubmitWork(command) => {
+                // The streams remember the last bridged offer, even if its channel has been lost.
+                if matches!(command, stored::work_command::Command::Transfer(_))
+                    && let Some(call) = self.calls.get(contact)
+                {
+                    self.streams.current.hold(contact, call.claimed_token());
+                }
+                self.submit_for_agent(contact, command);
+            }
             CallAction::SetTimer(after, alarm) => {
                 self.timeline.schedule(
                     Instant::now() + after,
@@ -342,7 +350,7 @@ impl Connector {
                 self.uploader.on_event(name, event);
             }
             CallAction::Claim => {
-                let token = self.calls.get(contact).and_then(Call::bridged_token);
+                let token = self.calls.get(contact).and_then(Call::claimed_token);
                 let held = stored::HeldContact { contact: contact.to_owned(), token };
                 let consultations =
                     self.consultations.iter().filter(|(_, about)| *about == contact);

@@ -160,7 +160,7 @@ impl Connector {
 
     fn claim_calls(&self, streams: &mut Ingress) {
         for (contact, call) in &self.calls {
-            streams.hold(contact, call.bridged_token());
+            streams.hold(contact, call.claimed_token());
         }
         for consultation in self.consultations.keys() {
             streams.hold(consultation, None);

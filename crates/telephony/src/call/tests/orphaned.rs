@@ -84,6 +84,29 @@ fn caller_is_enqueued_again_if_agent_was_dropped_before_contact_is_orphaned() {
 }
 
 #[test]
+fn late_offer_events_do_not_disconnect_untracked_conversation() {
+    let mut scenario = Scenario::talking();
+    scenario.call.apply_verdict(Verdict::Closed);
+    scenario.take_actions();
+    scenario.apply_event(Happened::OfferEnded(OfferEnded { token: 7, ..OfferEnded::default() }));
+    let phone = Some(stored::Phone { name: "202".into(), site: "kyiv".into() });
+    scenario.apply_event(Happened::Ring(Ring { token: 8, phone, ..Ring::default() }));
+    scenario.apply_event(closed(stored::Outcome::Orphaned));
+    assert!(scenario.take_actions().is_empty());
+    assert_eq!(scenario.call.bridged_token(), Some(7));
+}
+
+#[test]
+fn conversation_is_claimed_after_hang_up_but_not_after_channel_loss() {
+    let (normal_clearing, media_timeout) = (16, 44);
+    for (cause, claimed) in [(normal_clearing, Some(7)), (media_timeout, None)] {
+        let mut scenario = Scenario::talking();
+        scenario.call.on_channel_gone("qc-7", cause);
+        assert_eq!(scenario.call.claimed_token(), claimed, "cause {cause}");
+    }
+}
+
+#[test]
 fn held_customer_is_retrieved_when_contact_is_orphaned() {
     let mut scenario = Scenario::talking();
     scenario.apply_event(Happened::Held(nothing()));
