@@ -112,6 +112,8 @@ fn estimate_write_times(history: &mut History) {
 
 /// Returns the leaderless intervals: from the arrival of a stopped leader's last messages until the
 /// next leader starts its term. The log identifies the leaders.
+///
+/// `downtimes` must be in chronological order. The returned intervals do not overlap.
 fn leaderless_intervals(history: &History, downtimes: &[Downtime], rtt_ms: u64) -> Vec<(u64, u64)> {
     let terms: Vec<(u64, u64)> = AgreedLog::of(history)
         .entries
@@ -124,7 +126,7 @@ fn leaderless_intervals(history: &History, downtimes: &[Downtime], rtt_ms: u64) 
             })
         })
         .collect();
-    let mut all = Vec::new();
+    let mut all: Vec<(u64, u64)> = Vec::new();
     for Downtime { nodes, from, until } in downtimes {
         let nodes: BTreeSet<_> = nodes.iter().collect();
         let led = terms.iter().rfind(|(at, _)| at <= from).map(|(_, leader)| leader);
@@ -132,7 +134,9 @@ fn leaderless_intervals(history: &History, downtimes: &[Downtime], rtt_ms: u64) 
         let (Some(led), Some(ended)) = (led, next.into_iter().chain(*until).min()) else {
             continue;
         };
-        let from = from + rtt_ms / 2 + downtime_margin_ms();
+        // The last leader may be stopped again before any successor has logged its term.
+        let covered_until = all.last().map_or(0, |(_, until)| *until);
+        let from = covered_until.max(from + rtt_ms / 2 + downtime_margin_ms());
         if nodes.contains(led) && from < ended {
             all.push((from, ended));
         }
@@ -203,6 +207,13 @@ mod tests {
         );
         assert_eq!(lead(silence(2, 3_000, None)), [], "the node was not the leader");
         assert_eq!(lead(silence(2, 8_100, None)), [], "no leader is elected afterwards");
+    }
+
+    #[test]
+    fn second_kill_before_next_term_is_not_counted_twice() {
+        let kills = [3_000, 7_000].map(|from| Downtime { nodes: vec![1], from, until: None });
+        let intervals = leaderless_intervals(&failover_history(), &kills, 0);
+        assert_eq!(intervals, [(3_000 + downtime_margin_ms(), 8_010)]);
     }
 
     #[test]
