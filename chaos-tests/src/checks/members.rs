@@ -406,7 +406,7 @@ mod tests {
             &mut findings,
         );
         let (why, _) = findings.0.unwrap();
-        assert!(why.contains("node 4 gets its vote and lacks 893"), "{why}");
+        assert!(why.contains("node 4 was promoted while 893 entries behind"), "{why}");
     }
 
     #[test]
@@ -417,6 +417,6 @@ mod tests {
             role: NodeRole::Voter,
         };
         let found = apply_events(&mut four_site_model(), 6, vec![again]).unwrap();
-        assert!(found.contains("given twice"), "{found}");
+        assert!(found.contains("assigned twice"), "{found}");
     }
 }
