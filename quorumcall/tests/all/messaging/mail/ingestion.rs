@@ -7,16 +7,16 @@ use std::time::{Duration, SystemTime};
 use encoding_rs::{KOI8_U, WINDOWS_1251};
 use phone_lab::network::run_isolated;
 
-use super::MailCentre;
+use super::{MailCentre, wait_until};
 
 const UKRAINIAN: &str = "Ґанок і їжа є, дякую";
 
 fn subjects(centre: &MailCentre) -> Vec<String> {
-    let messages = centre.transcripts().concat();
-    messages
-        .iter()
-        .map(|message| message["subject"].as_str().unwrap_or_default().to_owned())
-        .collect()
+    centre.transcripts().concat().iter().map(subject).collect()
+}
+
+fn subject(message: &serde_json::Value) -> String {
+    message["subject"].as_str().unwrap_or_default().to_owned()
 }
 
 fn write_old_mail(centre: &MailCentre) {
@@ -60,11 +60,15 @@ fn every_mail_arrives_once_and_broken_mail_blocks_nothing() {
         }
         centre.wait_for_message("reused");
         let expected =
-            ["Unread", "", "windows-1251", "KOI8-U", "", "Long", "Huge", "Twice", "Twice"];
-        assert_eq!(subjects(&centre), expected);
+            ["", "", "Huge", "KOI8-U", "Long", "Twice", "Twice", "Unread", "windows-1251"];
+        let mut messages = wait_until("every mail", || {
+            Some(centre.transcripts().concat()).filter(|all| all.len() >= expected.len())
+        });
+        // The gateway reads mails in the order of their UIDs, which the server assigns.
+        messages.sort_by_key(subject);
+        assert_eq!(messages.iter().map(subject).collect::<Vec<_>>(), expected);
 
-        let messages = centre.transcripts().concat();
-        let [_, placeholder, windows, koi, _, shortened, huge, ..] = &messages[..] else {
+        let [placeholder, _, huge, koi, shortened, .., windows] = &messages[..] else {
             unreachable!()
         };
         assert_eq!([&windows["text"], &koi["text"]], [UKRAINIAN; 2]);
