@@ -179,6 +179,11 @@ fn call_is_found_played_through_gateway_loss_and_calibrated() {
     olena.click("link", "Open contact");
     // A new document cannot reuse the audio that the search has buffered.
     olena.reload();
+    olena.find("button", "Show transcript");
+    // Only the page's own gateway serves scripts, and the browser's cache may have evicted them.
+    follow(&olena, "quality/transcripts");
+    olena.find("searchbox", "Words spoken");
+    olena.evaluate("history.back()");
     olena.click("button", "Show transcript");
     olena.find("button", "I want a refund");
     olena.select_option("Playback speed", "1.5×");
