@@ -232,6 +232,13 @@ fn flow_runs_at_three_sites_across_a_change_a_restart_and_an_island() {
 fn flow_reads_crm_data_requests_callbacks_and_transfers() {
     with_asterisk(async || {
         let centre = PhoneFixture::bootstrap_centre("ivr-self-service");
+        // The connector refreshes queues independently of flows, so it must start with the URL.
+        let queue = format!(
+            "[[queue]]\nid = \"support\"\nname = \"Support\"\nlookup_url = \"{}\"\n\
+             lookup_within = \"5s\"\nlookup_addresses = [\"127.0.0.1\"]\n",
+            start_crm()
+        );
+        centre.apply(&queue);
         let second = Duration::from_secs(1);
         let kyiv = kyiv_config().prompt("menu", PROMPT_LENGTH).prompt("enter-pin", PROMPT_LENGTH);
         let kyiv = ["digits/4", "digits/7", "digits/1", "goodbye"]
@@ -248,11 +255,7 @@ fn flow_reads_crm_data_requests_callbacks_and_transfers() {
         call.hang_up();
         centre.wait_for_no_contacts();
 
-        centre.apply(&format!(
-            "{SELF_SERVICE}[[queue]]\nid = \"support\"\nname = \"Support\"\nlookup_url = \"{}\"\n\
-             lookup_within = \"5s\"\nlookup_addresses = [\"127.0.0.1\"]\n",
-            start_crm()
-        ));
+        centre.apply(&format!("{SELF_SERVICE}{queue}"));
         connector.wait_for_log(FLOWS_LOADED);
         let dial = async || {
             let call = ann.dial(Dial::to(FLOW_NUMBER).from("+380441234567"));
