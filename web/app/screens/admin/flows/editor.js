@@ -31,7 +31,8 @@ import {actionOptions, bound, stepFields} from './step-form.js'
  * @property {Step} [selected]
  */
 
-/** @typedef {import('../config/step-section.js').EditorOptions<EditSession>} EditorOptions */
+/** @typedef {import('../prompts/api.js').Prompt} Prompt */
+/** @typedef {import('../config/step-section.js').EditorOptions<EditSession> & {prompts: Prompt[]}} EditorOptions */
 
 /** Not available as `form.id`, which is the form's control named `id`. */
 const FORM_ID = 'flow-form'
@@ -39,7 +40,7 @@ const FORM_ID = 'flow-form'
 /** @param {EditSession} session */
 export const isDirty = ({entry, draft}) => !isEqual(toEntry(draft), toEntry(toDraft(entry)))
 
-/** Builds the fields of the flow itself. A new flow's id follows its name. @param {EditorOptions & {prompts: import('../prompts/api.js').Prompt[]}} options */
+/** Builds the fields of the flow itself. A new flow's id follows its name. @param {EditorOptions} options */
 function settingsFields({session: {entry, draft}, prompts}) {
   const setId = (/** @type {string} */ id) => Object.assign(draft, {id})
   const id = !entry && field({label: t('config-field-id'), hint: t('flows-id-hint'), ...bound('id', draft.id, setId)})
@@ -68,7 +69,7 @@ const legend = () =>
     h('li', null, h('i', {class: 'flow-legend__fallback'}), t('flows-legend-fallback')),
   )
 
-/** @param {EditorOptions & {prompts: import('../prompts/api.js').Prompt[]}} options */
+/** @param {EditorOptions} options */
 export function createEditor(options) {
   const {session, config, prompts, isEditable, signal, onEnd} = options
   const {draft, entry} = session
