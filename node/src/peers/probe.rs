@@ -478,6 +478,13 @@ mod tests {
     }
 
     #[test]
+    fn skewed_peers_are_identified_by_the_median() {
+        assert_eq!(neighbours(&[0, 900]).nodes_with_skewed_clocks(), BTreeSet::from([3]));
+        assert!(neighbours(&[900, 910]).nodes_with_skewed_clocks().is_empty(), "own clock");
+        assert!(neighbours(&[900]).nodes_with_skewed_clocks().is_empty(), "too few readings");
+    }
+
+    #[test]
     fn leadership_is_not_given_to_skewed_clock() {
         assert_eq!(neighbours(&[-900, -901]).most_up_to_date(&[2, 3]), Some(3));
         assert_eq!(neighbours(&[0, 900]).most_up_to_date(&[2, 3]), Some(2));
