@@ -303,7 +303,7 @@ impl LoadTracker {
         let took = calls().map(|call| call.started).min().map_or(Duration::ZERO, |at| at.elapsed());
         let ended = |end: CallOutcome| calls().filter(|call| call.outcome == Some(end)).count();
         let mut text = format!(
-            "{} calls in {:.0} s: {} answered, {} gave up, {} were on the Asterisk that died, {} forgotten\n",
+            "{} calls in {:.0} s: {} answered, {} abandoned, {} were on the Asterisk that died, {} forgotten\n",
             state.calls.len(),
             took.as_secs_f64(),
             ended(CallOutcome::Served),
@@ -328,7 +328,7 @@ impl LoadTracker {
         let all = [near.as_slice(), remote.as_slice()].concat();
         text += "from arrival to ringing phone, ms    calls     p50     p90     p99     max\n";
         for (which, took) in
-            [("all", all), ("in the caller's city", near), ("in the other city", remote)]
+            [("all", all), ("at the caller's site", near), ("at the other site", remote)]
         {
             append_percentile_row(&mut text, which, took);
         }
