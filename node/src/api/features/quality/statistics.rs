@@ -27,14 +27,12 @@ impl RunningMean {
     pub fn summary(self) -> api::MeanScore {
         let Self { count, mean, squares } = self;
         let margin = (count > 1).then(|| {
-            if squares == 0.0 {
-                // Equal values do not estimate the variance. Bound the share of other values that
-                // the sample may have missed (the exact "rule of three").
-                let missed_share = 1.0 - 0.05_f64.powf(f64::from(count).recip());
-                return missed_share * mean.max(100.0 - mean);
-            }
+            // Similar values underestimate the variance. The floor allows for the share of extreme
+            // values that the sample may have missed (the exact "rule of three").
+            let missed_share = 1.0 - 0.05_f64.powf(f64::from(count).recip());
+            let floor = missed_share * mean.max(100.0 - mean);
             let standard_error = (squares / f64::from(count - 1) / f64::from(count)).sqrt();
-            (t_quantile(count - 1) * standard_error).min(100.0)
+            (t_quantile(count - 1) * standard_error).max(floor).min(100.0)
         });
         api::MeanScore { count, mean: (count > 0).then_some(mean), margin }
     }
@@ -62,11 +60,12 @@ mod tests {
         assert_eq!(summary(&[]), api::MeanScore::default());
         assert_eq!(summary(&[80.0]), api::MeanScore { count: 1, mean: Some(80.0), margin: None });
         assert_eq!(summary(&[0.0, 100.0]).margin, Some(100.0));
-        assert!((summary(&[70.0, 80.0, 90.0, 100.0]).margin() - 20.54).abs() < 0.01);
+        assert!((summary(&[20.0, 40.0, 60.0, 80.0]).margin() - 41.08).abs() < 0.01);
     }
 
     #[test]
-    fn equal_values_have_a_margin() {
+    fn similar_values_have_a_minimum_margin() {
+        assert_eq!(summary(&[89.0, 89.0, 88.0]).margin().round(), 56.0);
         assert_eq!(summary(&[89.0; 3]).margin().round(), 56.0);
         assert_eq!(summary(&[0.0; 100]).margin().round(), 3.0);
     }
