@@ -72,8 +72,8 @@ impl From<api::SurveyRow> for SurveyRow {
 /// Returns the mean of `count` scores between `lowest` and 100, and its 95% margin of error, both
 /// rounded to one decimal place.
 ///
-/// The margin is that of an adjusted Wald interval: three pseudo-responses are spread over the
-/// scale, so that a few identical answers do not yield a margin of zero.
+/// The margin is the distance from the mean to the farther bound of an adjusted Wald interval: three
+/// pseudo-responses are spread over the scale, so that identical answers also have a margin.
 fn estimate(count: u32, sum: f64, sum_of_squares: f64, lowest: f64) -> Option<(f64, f64)> {
     if count == 0 {
         return None;
@@ -85,8 +85,10 @@ fn estimate(count: u32, sum: f64, sum_of_squares: f64, lowest: f64) -> Option<(f
         squares += weight * score * score;
     }
     let variance = squares / n - (total / n).powi(2);
+    let mean = sum / f64::from(count);
+    let margin = (mean - total / n).abs() + 1.96 * (variance / n).sqrt();
     let round = |value: f64| (value * 10.0).round() / 10.0;
-    Some((round(sum / f64::from(count)), round(1.96 * (variance / n).sqrt())))
+    Some((round(mean), round(margin)))
 }
 
 #[cfg(test)]
@@ -98,12 +100,12 @@ mod tests {
         let row =
             api::SurveyRow { promoters: 20, passives: 30, detractors: 50, ..Default::default() };
         let SurveyRow { csat, nps, .. } = row.into();
-        assert_eq!((nps.responses, nps.score, nps.margin), (100, Some(-30.0), Some(15.1)));
+        assert_eq!((nps.responses, nps.score, nps.margin), (100, Some(-30.0), Some(15.9)));
         assert_eq!((csat.score, csat.margin), (None, None));
     }
 
     #[test]
     fn few_identical_answers_have_a_wide_margin() {
-        assert_eq!(estimate(2, 200.0, 20_000.0, 0.0), Some((100.0, 32.2)));
+        assert_eq!(estimate(2, 200.0, 20_000.0, 0.0), Some((100.0, 62.2)));
     }
 }

@@ -13,8 +13,8 @@ const row = (promoters, passives, detractors) => ({
 
 test('rows are weighted by their responses, with the same margins as in the API', () => {
   const {handled, csat, nps} = combine([row(10, 0, 0), row(10, 30, 50)])
-  assert.deepEqual([handled, nps.score, nps.margin?.toFixed(1)], [200, -30, '15.1'])
-  assert.deepEqual([csat.score, csat.margin?.toFixed(1)], [100, '32.2'])
+  assert.deepEqual([handled, nps.score, nps.margin?.toFixed(1)], [200, -30, '15.9'])
+  assert.deepEqual([csat.score, csat.margin?.toFixed(1)], [100, '62.2'])
 })
 
 test('a question without answers has no score', () => {

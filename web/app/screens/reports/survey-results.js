@@ -14,7 +14,8 @@ function estimate(responses, sum, sumOfSquares, lowest) {
   const [count, middle] = [responses + 3, (lowest + 100) / 2]
   const mean = (sum + 3 * middle) / count
   const meanSquare = (sumOfSquares + 0.75 * (lowest ** 2 + 100 ** 2) + 1.5 * middle ** 2) / count
-  return {responses, score: sum / responses, margin: 1.96 * Math.sqrt((meanSquare - mean ** 2) / count)}
+  const score = sum / responses
+  return {responses, score, margin: Math.abs(score - mean) + 1.96 * Math.sqrt((meanSquare - mean ** 2) / count)}
 }
 
 /** @param {SurveyRow[]} rows */

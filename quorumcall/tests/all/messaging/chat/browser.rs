@@ -97,7 +97,7 @@ fn check_survey_reports(centre: &WebFixture) {
     let page = centre.onboard("halyna", &centre.gateway);
     page.poll_until_some("the answers in the report", || {
         export(&["surveys", "--group", "agent"])
-            .contains(",olha,1,1,75,31.8,1,-100,73.5,0,0,1")
+            .contains(",olha,1,1,75,50.6,1,-100,148.5,0,0,1")
             .then_some(())
     });
     assert!(export(&["surveys", "--channel", "chat"]).contains(",shop,1,1,75,"));
@@ -108,7 +108,7 @@ fn check_survey_reports(centre: &WebFixture) {
         "{}/reports?subject=surveys&time=last-7-days",
         centre.gateway.web_app_url
     ));
-    page.wait_for_script("/Shop\\s+1\\s+75 ±32\\s+1\\s+-100 ±7/.test(document.body.innerText)");
+    page.wait_for_script("/Shop\\s+1\\s+75 ±51\\s+1\\s+-100 ±149/.test(document.body.innerText)");
     assert_accessible(&page);
     page.screenshot("report-surveys");
 }
