@@ -103,7 +103,9 @@ export class Toolbar {
   render() {
     const {workspace} = this
     const {state, over, lost, city, ahead} = workspace.session
-    const site = city && workspace.name('sites', city)
+    // A gateway can outlive its site's nodes. The session is then on a node of another site.
+    const siteId = city && state?.outages?.[city] ? (state.through ?? city) : city
+    const site = siteId && workspace.name('sites', siteId)
     const connection = joinParts([site ? t('agent-connected-to', {site: isolate(site)}) : '', workspace.phone.label])
     const isReconnecting = Boolean(lost && state)
     patch(
