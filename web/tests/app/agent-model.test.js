@@ -12,6 +12,13 @@ test('a code keeps the key that it has on the phone', () => {
   assert.deepEqual(digitsOf(codes), ['solved:1', 'complaint:2', 'other:0', 'long:'])
 })
 
+test('a disposition of another queue is listed only while chosen', () => {
+  const codes = [{id: 'sold', queues: ['sales']}, {id: 'solved'}]
+  const list = chosen => model.dispositionsFor(codes, 'support', chosen).map(({id, digit = ''}) => id + digit)
+  assert.deepEqual(list('solved'), ['solved1'])
+  assert.deepEqual(list('sold'), ['solved1', 'sold'])
+})
+
 test('codes beyond the ninth have no shortcut', () => {
   const codes = Array.from({length: 11}, (_, id) => ({id}))
   assert.deepEqual(digitsOf(codes).slice(8), ['8:9', '9:', '10:'])

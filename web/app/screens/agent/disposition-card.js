@@ -4,7 +4,7 @@ import {h} from '../../core/dom.js'
 import {nameOf, t} from '../../core/i18n.js'
 import {keyHint} from '../../core/shortcuts.js'
 import {lazy} from './lazy.js'
-import {isCall, withDigits} from './model.js'
+import {dispositionsFor, isCall} from './model.js'
 import {bind} from './shortcuts.js'
 
 /**
@@ -14,11 +14,8 @@ import {bind} from './shortcuts.js'
 
 /** @param {Workspace} workspace @param {Interaction} interaction */
 function codeChoices(workspace, interaction) {
-  const codes = workspace.choices.dispositions.filter(
-    ({queues}) => !queues?.length || queues.includes(interaction.contact.queue),
-  )
   const chosen = interaction.saved.disposition
-  return withDigits(codes).map(code => {
+  return dispositionsFor(workspace.choices.dispositions, interaction.contact.queue, chosen).map(code => {
     const {onclick: onchange, ...busy} = workspace.trigger(`disposition ${interaction.key} ${code.id}`, () =>
       interaction.setDisposition(code.id),
     )

@@ -174,3 +174,13 @@ export function withDigits(codes) {
   const rank = (/** @type {{digit?: string}} */ {digit}) => (digit ? Number(digit) || 10 : 11)
   return numbered.sort((a, b) => rank(a) - rank(b))
 }
+
+/**
+ * Returns a queue's dispositions with their shortcuts. A script can choose a code of another queue, which is listed last.
+ * @param {Code[]} codes @param {string} queue @param {string | null} [chosen]
+ * @returns {(Code & {digit?: string})[]}
+ */
+export function dispositionsFor(codes, queue, chosen) {
+  const offered = codes.filter(({queues}) => !queues?.length || queues.includes(queue))
+  return [...withDigits(offered), ...codes.filter(code => code.id === chosen && !offered.includes(code))]
+}
