@@ -126,10 +126,12 @@ fn sampled_call_is_scored_disputed_and_corrected() {
     inspect(&olena, "report");
     drop(olena);
 
+    centre.apply("[[agent]]\nid = \"olena\"\nname = \"Team lead\"\nhome_site = \"kyiv\"\n");
     let lev = centre.onboard("lev", &centre.gateway);
     lev.navigate(&format!("{}/my-reviews", centre.gateway.web_app_url));
     lev.wait_for_all(&["Hotline", "63%", "100%"]);
     follow(&lev, "my-reviews/reviews/1");
+    lev.wait_for_all(&["Scored by Team lead"]);
     lev.click("button", "Dispute: Solved");
     lev.find("dialog", "Dispute this item");
     // Typing is also the gesture that browsers require before playback.

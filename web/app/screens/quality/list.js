@@ -8,7 +8,7 @@ import {t} from '../../core/i18n.js'
 import {navigate, setQuery} from '../../core/router.js'
 import {channelIcon, channelName} from '../contacts/contact.js'
 import {filter} from '../reports/filters.js'
-import {loadQueueNames} from './views.js'
+import {loadNames} from './views.js'
 import {directoryFilters, incompleteBanner, moreFooter, pickQuery, scoreLabel, statusBadge} from './widgets.js'
 
 /**
@@ -103,7 +103,7 @@ export async function showReviews(context) {
   /** @param {string} [cursor] */
   async function readPage(cursor) {
     const {reviews, incomplete, next_cursor} = await get('/v1/reviews', {...filters, cursor}, {slow: true})
-    await loadQueueNames(context, reviews)
+    await loadNames(context, reviews)
     table.rows = [...table.rows, ...reviews]
     if (incomplete) patch(notice, incompleteBanner())
     patch(footer, next_cursor && moreFooter(() => readPage(next_cursor)))

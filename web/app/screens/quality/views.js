@@ -28,11 +28,23 @@ import {t} from '../../core/i18n.js'
 export const notFoundState = () =>
   emptyState({icon: 'search', title: t('quality-not-found'), detail: t('quality-not-found-detail')})
 
-/** Adds the reviews' queues to an agent's directory. @param {ViewContext} context @param {{queue: string}[]} reviews */
-export async function loadQueueNames({isOwn, directory}, reviews) {
+/**
+ * Adds the reviews' queues and reviewers to an agent's directory.
+ * @param {ViewContext} context @param {import('./model.js').Review[]} reviews
+ */
+export async function loadNames({isOwn, directory}, reviews) {
   if (!isOwn) return
-  const ids = [...new Set(reviews.map(({queue}) => queue))]
-  for (const [index, name] of (await namesOf('queues', ids)).entries()) directory.entries.queue.set(ids[index], {name})
+  /** @param {'queue' | 'agent'} kind @param {string[]} ids */
+  async function load(kind, ids) {
+    const names = await namesOf(`${kind}s`, ids)
+    for (const [index, name] of names.entries()) directory.entries[kind].set(ids[index], {name})
+  }
+  const queues = reviews.map(({queue}) => queue)
+  const reviewers = reviews.flatMap(({evaluations, disputes}) => [
+    ...evaluations.map(({reviewer}) => reviewer),
+    ...disputes.flatMap(({resolved_by}) => resolved_by ?? []),
+  ])
+  await Promise.all([load('queue', queues), load('agent', reviewers)])
 }
 
 /**

@@ -10,7 +10,7 @@ import {navigate} from '../../../core/router.js'
 import {hasRole} from '../../../core/store.js'
 import {channelName} from '../../contacts/contact.js'
 import {urlOf} from '../../reports/filters.js'
-import {loadQueueNames} from '../views.js'
+import {loadNames} from '../views.js'
 import {requestButton, statusBadge} from '../widgets.js'
 import {calibrationCard} from './calibration.js'
 import {commentList} from './comments.js'
@@ -122,7 +122,7 @@ export async function showReview(view, id) {
   const path = `/v1/reviews/${encodeURIComponent(id)}`
   /** @type {ReviewContext['details']} */
   const initial = await get(path)
-  await loadQueueNames(view, [initial.review])
+  await loadNames(view, [initial.review])
   const pane = new ContactPane(view, initial)
   await pane.load()
   const [head, comments, scores] = [h('div', {class: 'row row--wrap review__head'}), h('div'), h('div')]
