@@ -106,6 +106,15 @@ impl ClusterConnection {
         Ok(self.runtime.block_on(self.client.ask(query))?)
     }
 
+    /// Fails if the object that `query` names does not exist. Ignores other failures, because the
+    /// caller's role may not permit the query.
+    pub(crate) fn check_exists(&self, query: impl Question) -> Result<(), Failure> {
+        match self.read(query) {
+            Err(failure) if failure.code == ErrorCode::NotFound => Err(failure),
+            _ => Ok(()),
+        }
+    }
+
     /// Reads the whole configuration.
     pub(crate) fn read_configuration(&self) -> Result<RunningConfig, Failure> {
         let cluster = Cluster::new(self.client.clone());

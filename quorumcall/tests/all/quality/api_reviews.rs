@@ -90,6 +90,23 @@ fn sampled_call_is_scored_disputed_exported_and_erased() {
     );
 }
 
+#[test]
+fn mistyped_id_is_reported_instead_of_empty_result() {
+    let _turn = ClusterPermit::acquire_idle();
+    let centre = QualityFixture::start("quality-ids");
+    let identity = centre.identity_of("olena");
+    let run = |line: &str| {
+        let args: Vec<_> = ["--identity", &identity].into_iter().chain(line.split(' ')).collect();
+        centre.world.run_as_operator(&args)
+    };
+    for line in ["report quality --queue nope", "review list --agent nope", "recording list nope"] {
+        let stderr = String::from_utf8(run(line).stderr).unwrap();
+        assert!(stderr.contains("E-NOT-FOUND") && stderr.contains("nope"), "{line}: {stderr}");
+    }
+    let empty = run("review list --queue hotline --agent lev");
+    assert!(empty.status.success(), "{empty:?}");
+}
+
 fn check_calibration(centre: &QualityFixture, olena: &Session<'_>, maria: &Session<'_>) {
     let new = json!({ "contact": "call-2", "calibration": true });
     let [opened, retried] =

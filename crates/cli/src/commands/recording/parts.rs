@@ -128,6 +128,10 @@ pub(super) fn list(
     contact: &ContactId,
 ) -> Result<RecordingList, Failure> {
     let response = connection.read(api::ListRecordingsRequest { contact: contact.to_string() })?;
+    if response.parts.is_empty() && response.unreachable_sites.is_empty() {
+        let contact = contact.to_string();
+        connection.check_exists(api::GetContactRequest { linearizable: false, contact })?;
+    }
     let rows = response.parts.into_iter().map(|listed| RecordingRow {
         transcript: transcript_state(listed.transcript()),
         state: listed.transcript(),

@@ -53,6 +53,9 @@ pub(super) fn run(
     let clock = CentreClock::of(&connection, args.read)?;
     let (linearizable, filter) = (args.read.linearizable, Some(args.filter.resolve(&clock)));
     let response = connection.read(api::GetQualityReportRequest { linearizable, filter })?;
+    if response.agents.is_empty() && !response.incomplete {
+        args.filter.check_ids(&connection)?;
+    }
     let report = QualityReport {
         freshness: Freshness::of(response.freshness)?,
         overall: response.overall.unwrap_or_default().into(),

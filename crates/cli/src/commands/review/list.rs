@@ -110,6 +110,9 @@ pub(super) fn run(
         }
         request.before = page.next;
     };
+    if list.reviews.is_empty() && !incomplete {
+        args.filter.check_ids(&connection)?;
+    }
     args.file.emit(options, &list, || list.sheet(&clock), incomplete_warning(incomplete), terminal)
 }
 

@@ -13,6 +13,7 @@ use proto::api::v1 as api;
 use self::list::ReviewListArgs;
 pub(super) use self::show::CommentRow;
 use self::show::ReviewShowArgs;
+use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
 use crate::noun::{Effect, Noun};
 use crate::options::Options;
@@ -87,5 +88,19 @@ impl ReviewFilterArgs {
             card: self.card.clone(),
             contact: None,
         }
+    }
+
+    /// Fails if the queue or the agent does not exist. Call it only for an empty result, because
+    /// reviews outlast both.
+    pub(super) fn check_ids(&self, connection: &ClusterConnection) -> Result<(), Failure> {
+        if let Some(queue) = &self.queue {
+            let queue = Some(queue.to_string());
+            connection.check_exists(api::ListQueuesRequest { linearizable: false, queue })?;
+        }
+        if let Some(agent) = &self.agent {
+            let agent = agent.to_string();
+            connection.check_exists(api::GetAgentRequest { linearizable: false, agent })?;
+        }
+        Ok(())
     }
 }
