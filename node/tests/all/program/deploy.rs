@@ -116,7 +116,7 @@ fn dashboards_never_show_stale_values_as_current() {
             for target in panel["targets"].as_array().into_iter().flatten() {
                 let query = target["expr"].as_str().unwrap();
                 assert!(panel["type"] != "stat" || target["instant"] == true, "{query}");
-                let replicated = ["_queue_", "_site_", "_contacts{", "_raft_leader{"];
+                let replicated = ["_queue_", "_site_", "_contacts{", "_reviews_", "_raft_leader{"];
                 let selectors: usize =
                     replicated.iter().map(|name| query.matches(name).count()).sum();
                 let filter = "and on (job, instance) quorumcall_raft_heard_seconds";
