@@ -92,7 +92,7 @@ impl Centre {
     }
 
     /// Returns the values in a contact's `attributes` that may be the customer's phone number. Each
-    /// is tagged as coming from the telephone system or from free text.
+    /// is tagged as coming from the PBX or from free text.
     fn candidate_numbers<'a>(
         &'a self,
         channel: Channel,

@@ -124,7 +124,7 @@ impl MockPbx {
         let Self { ingress, runtime, .. } = self;
         let news = runtime.block_on(async { timeout(TEST_TIMEOUT, ingress.next()).await });
         let news = news.unwrap_or_else(|_| panic!("the PBX never {description}"));
-        println!("the telephone system hears: {news:?}");
+        println!("PBX received: {news:?}");
         news
     }
 }

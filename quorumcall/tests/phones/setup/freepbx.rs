@@ -138,7 +138,10 @@ fn freepbx_set_up_preserves_numbers_and_files() {
         let before = files(&kyiv.config_dir());
         let run = set_up(&kyiv, "");
         let stderr = String::from_utf8_lossy(&run.stderr);
-        assert!(!run.status.success() && stderr.contains("600 is \"600\" in"), "{run:?}");
+        assert!(
+            !run.status.success() && stderr.contains("600 conflicts with \"600\" in"),
+            "{run:?}"
+        );
         assert_eq!(files(&kyiv.config_dir()), before);
         let run = set_up(&kyiv, "--number 699");
         assert!(run.status.success(), "{run:?}");
