@@ -1,15 +1,16 @@
-//! Agent scripts in a browser: the editor, the workspace, and the answers in records.
+//! Agent scripts in a browser: the editor, the workspace, and the answers in records and webhooks.
 
 use std::fs;
 
 use serde_json::json;
 use test_support::ClusterPermit;
 
+use crate::receiver::start_receiver;
 use crate::web_app::agent::answer;
 use crate::web_app::axe::assert_accessible;
 use crate::web_app::fixture::{WebFixture, start_gateway};
 use crate::web_app::page::Page;
-use crate::world::reserve_address;
+use crate::world::{TEST_TIMEOUT, reserve_address};
 
 const MANUAL: &str = include_str!("../../../docs/scripts.md");
 const BILLING: &str = r#"
@@ -76,6 +77,12 @@ fn answers_survive_reload_transfer_and_site_loss() {
     let address = reserve_address();
     let lviv = start_gateway(&centre.world, "lviv", &address, &address);
 
+    let (receiver, deliveries) = start_receiver();
+    let add_webhook = format!(
+        "webhook add crm --url http://{receiver}/ --allow-address 127.0.0.1 --event contact.closed --yes"
+    );
+    centre.world.must_run(&add_webhook.split(' ').collect::<Vec<_>>());
+
     let anna = centre.start_agent("anna", &lviv);
     let customer = json!({ "name": "<b>Max</b>", "from": CUSTOMER, "balance": "120,50" });
     centre.enqueue_email("debt", "billing", &customer);
@@ -125,6 +132,9 @@ fn answers_survive_reload_transfer_and_site_loss() {
     let answers = json!({ "pays": "yes", "amount": "120.50", "when": "2027-02-05", "mobile": "+380441234567" });
     assert_eq!(record["script"]["answers"], answers);
     assert_eq!(record["disposition"], "solved");
+    let next = || deliveries.recv_timeout(TEST_TIMEOUT).expect("a delivery").event();
+    let event = std::iter::repeat_with(next).find(|event| event["subject"] == "debt").unwrap();
+    assert_eq!(event["data"]["script"]["answers"], answers, "{event}");
     let export = || centre.world.must_run(&["report", "contacts", "--linearizable", "--file", "-"]);
     let csv = export();
     let columns = "script,stopped_at_step,answer_amount,answer_mobile,answer_pays,answer_when";

@@ -3,6 +3,7 @@
 mod ingestion;
 mod login;
 mod replies;
+mod review;
 mod servers;
 
 use std::path::PathBuf;

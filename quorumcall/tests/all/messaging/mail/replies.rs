@@ -18,7 +18,7 @@ const ATTACH_FILE: &str = r"{
 }";
 
 /// Accepts the mail with `text`. Retries, because an action times out after 5 s on a busy machine.
-fn answer(agent: &Page<'_>, text: &str) {
+pub(super) fn answer(agent: &Page<'_>, text: &str) {
     agent.find("button", "Answer");
     agent.poll_until_some(text, || {
         agent.press("Alt+Enter");
@@ -26,7 +26,7 @@ fn answer(agent: &Page<'_>, text: &str) {
     });
 }
 
-fn reply(agent: &Page<'_>, text: &str) {
+pub(super) fn reply(agent: &Page<'_>, text: &str) {
     agent.fill("textbox", "Reply", text);
     agent.press("Ctrl+Enter");
 }
