@@ -8,7 +8,7 @@
 //! ```
 //!
 //! Setting the variable raises the rate to 25 calls per second. The last command injects no faults
-//! and measures 2,500 calls, or the number in the variable; [`tracker`] defines which calls are
+//! and measures 1,000 calls, or the number in the variable; [`tracker`] defines which calls are
 //! measured.
 //!
 //! Simulated users ([`agent`], [`caller`]) behave like people and report what they hear to the
@@ -16,7 +16,7 @@
 
 mod agent;
 mod caller;
-mod floor;
+mod tracker;
 
 use std::sync::Arc;
 use std::thread::{self, JoinHandle};
@@ -30,7 +30,7 @@ use tokio::time::{interval, sleep};
 use crate::fixture::{Connector, PhoneFixture};
 use crate::sites::Operator;
 use agent::Agent;
-use floor::LoadTracker;
+use tracker::LoadTracker;
 
 /// Environment variable that sets the number of calls in the phone load test.
 const CALLS_VAR: &str = "QUORUMCALL_PHONE_CALLS";
@@ -73,14 +73,15 @@ struct RunSize {
 }
 
 const SHORT: RunSize = RunSize { calls: 150, calls_per_second: 10, agents: 20 };
-const LONG: RunSize = RunSize { calls: 2_500, calls_per_second: 25, agents: 60 };
+/// At 25 calls per second, the Asterisks saturate two cores, and CPU contention dominates latency.
+const LATENCY: RunSize = RunSize { calls: 1_000, calls_per_second: 10, agents: 60 };
 
 impl RunSize {
     /// Returns `self`, or a long run if the environment variable sets the number of calls.
     fn or_env_override(self) -> Self {
         let calls = env::var(CALLS_VAR).ok();
         let calls = calls.map(|calls| calls.parse().expect("a number of calls"));
-        calls.map_or(self, |calls| Self { calls, ..LONG })
+        calls.map_or(self, |calls| Self { calls, calls_per_second: 25, agents: 60 })
     }
 }
 
@@ -99,7 +100,7 @@ fn no_call_is_lost_or_answered_twice_under_failures() {
 #[test]
 #[ignore = "benchmark: `chaos-tests/before-release` runs it"]
 fn measure_call_to_ring_latency() {
-    with_asterisk(async || LoadRun::start("rings", LONG.or_env_override()).finish().await);
+    with_asterisk(async || LoadRun::start("rings", LATENCY.or_env_override()).finish().await);
 }
 
 /// The cluster, Asterisks, connectors, agents and callers of a phone load test.

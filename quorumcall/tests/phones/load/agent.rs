@@ -9,7 +9,7 @@ use tokio::time::{sleep, timeout};
 
 use super::POLL_INTERVAL;
 use super::caller::{caller_hangs_up, caller_index, talk_time, voice};
-use super::floor::LoadTracker;
+use super::tracker::LoadTracker;
 
 /// Feature code that logs an agent in and makes them ready.
 const READY_CODE: &str = "*45";
@@ -60,11 +60,11 @@ impl Agent {
         self
     }
 
-    async fn dial_ready(&self, floor: &LoadTracker) {
+    async fn dial_ready(&self, tracker: &LoadTracker) {
         let start = Instant::now();
         let call = self.phone.call(READY_CODE);
         while !call.has_ended() {
-            if floor.has_died(self.site, start) || start.elapsed() > FEATURE_CODE_TIMEOUT {
+            if tracker.has_died(self.site, start) || start.elapsed() > FEATURE_CODE_TIMEOUT {
                 return call.hang_up();
             }
             sleep(POLL_INTERVAL).await;
@@ -87,18 +87,18 @@ impl Agent {
         ring
     }
 
-    async fn answer_call(&self, floor: &LoadTracker, ring: &Call) {
+    async fn answer_call(&self, tracker: &LoadTracker, ring: &Call) {
         let rang_at = ring.started_at();
         let Some(caller) = caller_index(&ring.header("From")) else {
-            floor.record_violation(format!(
+            tracker.record_violation(format!(
                 "{}'s phone shows {:?}",
                 self.name,
                 ring.header("From")
             ));
             return ring.hang_up();
         };
-        let count = floor.record_ring(caller, &self.name, self.site, rang_at);
-        let is_lost = || floor.has_died(self.site, rang_at);
+        let count = tracker.record_ring(caller, &self.name, self.site, rang_at);
+        let is_lost = || tracker.has_died(self.site, rang_at);
         let mood = ring_response(count);
         let rings_for = match mood {
             RingResponse::Miss => RING_MAX,
@@ -107,7 +107,7 @@ impl Agent {
         while !ring.has_ended() && !is_lost() && rang_at.elapsed() < rings_for {
             sleep(POLL_INTERVAL).await;
         }
-        floor.record_ring_end(caller, &self.name, rang_at);
+        tracker.record_ring_end(caller, &self.name, rang_at);
         if is_lost() {
             return ring.hang_up();
         }
@@ -115,13 +115,13 @@ impl Agent {
             _ if ring.has_ended() => {}
             RingResponse::Answer => {
                 ring.answer();
-                self.talk(floor, ring, caller).await;
+                self.talk(tracker, ring, caller).await;
             }
             RingResponse::Decline => ring.refuse(486),
             RingResponse::Miss => {
                 // A killed Asterisk does not cancel its ringing calls.
-                if !floor.overlaps_failure(rang_at, Instant::now()) {
-                    floor.record_violation(format!(
+                if !tracker.overlaps_failure(rang_at, Instant::now()) {
+                    tracker.record_violation(format!(
                         "{}'s phone rings on for caller {caller}",
                         self.name
                     ));
@@ -131,11 +131,11 @@ impl Agent {
         }
         if let RingResponse::Miss = mood {
             // After a RONA the agent must go ready again.
-            floor.request_ready(&self.name);
+            tracker.request_ready(&self.name);
         }
     }
 
-    async fn talk(&self, floor: &LoadTracker, call: &Call, caller: usize) {
+    async fn talk(&self, tracker: &LoadTracker, call: &Call, caller: usize) {
         let (rang_at, customer) = (call.started_at(), voice(caller));
         let mut last_audio = Instant::now();
         let mut talking_since: Option<Instant> = None;
@@ -143,22 +143,22 @@ impl Agent {
             let voices = call.audible_voices().await;
             if voices == [customer.as_str()] {
                 last_audio = Instant::now();
-                floor.record_audio(caller, &self.name);
+                tracker.record_audio(caller, &self.name);
                 talking_since.get_or_insert(last_audio);
             } else if !voices.is_empty() {
-                floor.record_violation(format!(
+                tracker.record_violation(format!(
                     "{} hears {voices:?} and not caller {caller}",
                     self.name
                 ));
                 return call.hang_up();
             }
             let is_done = talking_since.is_some_and(|since| since.elapsed() > talk_time(caller));
-            if is_done && !caller_hangs_up(caller) || floor.has_died(self.site, rang_at) {
+            if is_done && !caller_hangs_up(caller) || tracker.has_died(self.site, rang_at) {
                 return call.hang_up();
             }
             if last_audio.elapsed() > SILENCE_MAX {
-                if !floor.overlaps_failure(rang_at, Instant::now()) {
-                    floor.record_violation(format!(
+                if !tracker.overlaps_failure(rang_at, Instant::now()) {
+                    tracker.record_violation(format!(
                         "{} picked up and hears nobody: {caller}",
                         self.name
                     ));

@@ -7,7 +7,7 @@ use phone_lab::{Call, Dial, Phone};
 use tokio::time::sleep;
 
 use super::agent::SILENCE_MAX;
-use super::floor::{CallOutcome, LoadTracker};
+use super::tracker::{CallOutcome, LoadTracker};
 use super::{POLL_INTERVAL, is_agent};
 
 /// The extension that callers dial to reach the support queue.

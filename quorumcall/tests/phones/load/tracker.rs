@@ -398,7 +398,7 @@ fn stalled_call_is_fault_even_if_asterisk_dies_later() {
     const SECOND: Duration = Duration::from_secs(1);
     let started = Instant::now();
     for (killed_after, is_fault) in [(4, false), (6, true)] {
-        let floor = LoadTracker::default();
+        let tracker = LoadTracker::default();
         let (rings, connected_agents) = (Vec::new(), BTreeSet::new());
         let outcome = Some(CallOutcome::Lost);
         let caller = ObservedCall {
@@ -410,11 +410,11 @@ fn stalled_call_is_fault_even_if_asterisk_dies_later() {
             outcome,
         };
         let killed = started + SECOND * killed_after;
-        floor.state().calls.insert(0, caller);
-        floor.state().failures.push((killed, Some(killed + SECOND)));
-        floor.state().outages[1] = Some(PbxOutage { at: killed, recovered: None });
+        tracker.state().calls.insert(0, caller);
+        tracker.state().failures.push((killed, Some(killed + SECOND)));
+        tracker.state().outages[1] = Some(PbxOutage { at: killed, recovered: None });
         assert_eq!(
-            floor.violations().len(),
+            tracker.violations().len(),
             usize::from(is_fault),
             "killed after {killed_after} s"
         );
