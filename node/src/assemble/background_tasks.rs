@@ -75,7 +75,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
     /// Starts disk rollback detection, which queries peers for what this node previously
     /// acknowledged.
     pub(super) fn spawn_rollback_detection(&self) {
-        let recall = self.past.clone().run(
+        let recall = self.rollback.clone().run(
             self.raft.clone(),
             self.directory.clone(),
             self.peers.clone(),

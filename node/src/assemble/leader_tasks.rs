@@ -34,6 +34,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             lease: self.election_timeout_max(),
             max_feature_level: self.max_feature_level,
             transfer_lock: Arc::default(),
+            vote_lock: Arc::default(),
         };
         let duties = LeaderTasks {
             raft: self.raft.clone(),
@@ -47,7 +48,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             peers: self.peers.clone(),
             peer_probes: self.peer_probes.clone(),
             vitals: self.vitals.clone(),
-            rollback: self.past.clone(),
+            rollback: self.rollback.clone(),
             leadership: lead.clone(),
             checkpoint_interval: self.checkpoint_interval,
             timing,

@@ -151,18 +151,19 @@ impl<RT: AsyncRuntime> Node<RT> {
                 Some(halt) => StartError::Halted(halt.clone()),
                 None => StartError::Raft(fatal.to_string()),
             })?;
-        // After a disk rollback the node may have forgotten its votes; see `went_back`.
+        // After a disk rollback the node may have forgotten its votes; see `RollbackTracker`.
         raft.runtime_config().elect(false);
         if bootstrap.is_some() {
             initialize(&raft, members).await?;
         }
 
         let (records, identity) = (storage.records.clone(), credentials.clone());
-        let past = RollbackTracker::default();
+        let rollback = RollbackTracker::default();
         let recordings_dir = config.recordings_dir.clone().filter(|_| island_host.is_none());
         let holder = recordings_dir.map(|dir| Arc::new(HolderStatus { dir, ..Default::default() }));
         let disk = storage.disk.clone();
-        let vitals = OwnVitals::new::<RT>(disk, identity, records, assets, holder, past.clone());
+        let vitals =
+            OwnVitals::new::<RT>(disk, identity, records, assets, holder, rollback.clone());
         let assembly = Assembly {
             config,
             principal,
@@ -175,7 +176,7 @@ impl<RT: AsyncRuntime> Node<RT> {
             peers,
             peer_probes: PeerProbes::default(),
             vitals,
-            past,
+            rollback,
             credentials,
             secret_store,
             fence,
@@ -245,7 +246,7 @@ struct Assembly<RT: AsyncRuntime> {
     peers: Peers<RT>,
     peer_probes: PeerProbes,
     vitals: OwnVitals,
-    past: RollbackTracker,
+    rollback: RollbackTracker,
     credentials: Credentials,
     secret_store: Arc<dyn SecretStore>,
     fence: Fence,

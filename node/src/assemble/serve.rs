@@ -79,7 +79,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             secret_store: self.secret_store.clone(),
             ca_key_presence: ca_key_presence.clone(),
             vitals: self.vitals.clone(),
-            rollback: self.past.clone(),
+            rollback: self.rollback.clone(),
             #[cfg(any(debug_assertions, feature = "mutations"))]
             takes_later_commits: self.takes_later_commits,
         })

@@ -49,7 +49,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             state: self.state.clone(),
             clock: self.clock.clone(),
             peer_probes: self.peer_probes.clone(),
-            rollback: self.past.clone(),
+            rollback: self.rollback.clone(),
             lease: self.election_timeout_max(),
             heartbeat: Duration::from_millis(self.config.timing.heartbeat_ms),
             progress: TermProgress::default(),

@@ -76,8 +76,14 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         let previous = std::mem::replace(checked_at, now);
         let turns = || rank.turns(self.timing).map(move |turn| last_contact + turn);
         if turns().any(|turn| previous < turn && turn <= now) && self.can_campaign() {
+            let _guard = self.leadership.vote_lock.lock().await;
             // An error means that Raft has stopped.
-            self.raft.trigger().elect(true).await.ok()?;
+            let latest =
+                self.raft.with_raft_state(|state| state.vote_last_modified()).await.ok()?;
+            // Granting a vote changes the timestamp, and cancels this turn.
+            if latest == Some(last_contact) {
+                self.raft.trigger().elect(true).await.ok()?;
+            }
         }
         turns().find(|turn| *turn > now).map(|turn| turn.saturating_duration_since(now))
     }

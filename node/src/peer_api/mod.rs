@@ -233,6 +233,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         self.authorise_raft_call(&request)?;
         self.rollback.asked().await;
         let request = self.check_candidate(request.into_inner())?;
+        let _guard = self.leadership.vote_lock.lock().await;
         let response = self.raft.vote(request).await.map_err(error_status)?;
         Ok(Response::new(convert::vote_response_to_wire(response)))
     }

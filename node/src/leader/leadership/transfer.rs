@@ -78,6 +78,9 @@ pub struct Leadership<RT: AsyncRuntime> {
     pub max_feature_level: u32,
     /// Held during a leadership transfer, so that only one runs at a time.
     pub transfer_lock: Arc<Mutex<()>>,
+    /// Held while handling a vote request and while starting a campaign. A node that campaigned just
+    /// after granting its vote would depose the winner, and cause a second election.
+    pub vote_lock: Arc<Mutex<()>>,
 }
 
 impl<RT: AsyncRuntime> Clone for Leadership<RT> {
@@ -94,6 +97,7 @@ impl<RT: AsyncRuntime> Clone for Leadership<RT> {
             lease: self.lease,
             max_feature_level: self.max_feature_level,
             transfer_lock: self.transfer_lock.clone(),
+            vote_lock: self.vote_lock.clone(),
         }
     }
 }
