@@ -20,7 +20,7 @@ use quorumcall_proto::older;
 const DIR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released");
 
 /// The last release of each feature level since 3, in ascending order.
-const RELEASE_LEVELS: [(&str, u32); 2] = [("5d74c742", 3), ("092e8bd4", 4)];
+const RELEASE_LEVELS: [(&str, u32); 3] = [("5d74c742", 3), ("092e8bd4", 4), ("1fe1c4e5", 5)];
 
 /// A protobuf schema: the members of each message, enum and service, keyed by its kind and full
 /// name.
@@ -166,6 +166,31 @@ fn released_log_fields_keep_their_feature_level() {
     assert_eq!(fields.collect::<Vec<_>>(), released);
 }
 
+/// Checks that the fields of feature level 5 are those that release 1fe1c4e5 skips at level 4.
+#[test]
+fn level_5_log_fields_keep_their_feature_level() {
+    let fields = older::LATER.iter().filter(|(_, level)| *level == 5);
+    let dotted = |path: &[u32]| path.iter().map(u32::to_string).collect::<Vec<_>>().join(".");
+    let released = "\
+        5.1.29 5.19 5.31 5.37 5.38 5.39 5.40 5.41 5.42 6.16 6.17 6.18 8.30 8.31 8.32 8.33 8.34 \
+        9.31.3.5.3 9.31.3.5.4 9.31.3.5.5 9.31.3.6 9.31.5.2.3 9.31.5.2.4 9.31.10.6.2 9.31.10.6.3 \
+        9.31.10.6.4 9.31.10.6.5 9.31.10.6.6 9.31.22 9.31.23 9.31.24 9.31.25 9.43 9.44 11.8 11.9 \
+        12.1.1.6 12.1.1.7 12.1.1.8 12.4.1.6 12.4.1.7 12.4.1.8 12.5 12.6 12.7 13.11 13.20 15 16 \
+        17 18 19 25 26 27 28 29 30 31";
+    assert_eq!(fields.map(|(path, _)| dotted(path)).collect::<Vec<_>>().join(" "), released);
+}
+
+/// Returns the values that were added to the stored enums of `release`.
+fn added_enum_values(release: &str) -> Vec<String> {
+    let release = load_released_contract(&Path::new(DIR).join(release));
+    let later = current_contract().into_iter().filter_map(|(name, current_members)| {
+        let released_members =
+            release.get(&name).filter(|_| name.starts_with("enum quorumcall.stored."))?;
+        Some(current_members.difference(released_members).cloned().collect::<Vec<_>>())
+    });
+    later.flatten().collect()
+}
+
 /// Checks that every enum value added since the first release is known to require a later feature
 /// level.
 ///
@@ -173,12 +198,6 @@ fn released_log_fields_keep_their_feature_level() {
 /// once the command's metadata in `acd` requires a later level for it.
 #[test]
 fn new_enum_values_require_later_feature_level() {
-    let release = load_released_contract(&Path::new(DIR).join("5d74c742"));
-    let later = current_contract().into_iter().filter_map(|(name, current_members)| {
-        let released_members =
-            release.get(&name).filter(|_| name.starts_with("enum quorumcall.stored."))?;
-        Some(current_members.difference(released_members).cloned().collect::<Vec<_>>())
-    });
     let gated = [
         // Except for the role, no command has these: the state machine records them from level 5.
         "22 OBJECT_KIND_FLOW",
@@ -193,7 +212,9 @@ fn new_enum_values_require_later_feature_level() {
         "18 PLAIN_ANNOTATED",
         "10 ROLE_WALLBOARD",
     ];
-    assert_eq!(later.flatten().collect::<Vec<_>>(), gated);
+    assert_eq!(added_enum_values("5d74c742"), gated);
+    let gated_from_level_6: [&str; 0] = [];
+    assert_eq!(added_enum_values("1fe1c4e5"), gated_from_level_6);
 }
 
 #[test]

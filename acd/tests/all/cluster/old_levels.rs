@@ -67,6 +67,14 @@ fn level_4_logs_replay_as_released() {
     check(4);
 }
 
+/// Tests that feature level 5 logs give the same results as in the release of that level. The logs
+/// hold random commands and scenarios for that level's features, such as campaigns, conversations,
+/// IVR flows, incidents and reviews.
+#[test]
+fn level_5_logs_replay_as_released() {
+    check(5);
+}
+
 fn check(version: u32) {
     let dir = format!("{}/tests/all/rules_{version}", env!("CARGO_MANIFEST_DIR"));
     let read = |file: &str| std::fs::read(format!("{dir}/{file}")).expect("the entry exists");

@@ -6,3 +6,4 @@ mod durability;
 mod errors;
 mod log_suite;
 mod recordings;
+mod released_recordings;
