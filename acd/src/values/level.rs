@@ -4,7 +4,7 @@
 //! Released values never change. [`rules`](crate::rules) explains how to add a level.
 
 /// The highest feature level that this binary supports.
-pub const LATEST: u32 = 5;
+pub const LATEST: u32 = 6;
 
 // Level 1
 
@@ -230,3 +230,5 @@ pub const WORKFORCE: u32 = 5;
 /// The feature level from which a join token can admit several nodes of a site, and readmit a node
 /// that has lost its disk.
 pub const SITE_JOIN_TOKENS: u32 = 5;
+
+// Level 6: every change to replicated behaviour since release 0.1.5.

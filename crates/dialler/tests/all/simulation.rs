@@ -117,7 +117,7 @@ impl Simulation {
                 site: site.clone(),
                 admin,
                 replay: false,
-                rules: Some(5),
+                rules: Some(acd::level::LATEST),
             },
         )?;
         let roles = Roles::of(&[Role::Ingress, Role::Gateway]);
