@@ -8,6 +8,7 @@ pub mod files;
 pub mod older;
 pub mod passphrase;
 mod quality;
+mod rpc;
 mod secrets;
 mod softphone;
 pub mod text_file;

@@ -8,6 +8,7 @@
 //! ```
 
 mod released;
+mod stubs;
 
 use std::error::Error;
 use std::path::{Path, PathBuf};
@@ -63,11 +64,12 @@ fn generate(out_dir: &Path) -> Result<(), Box<dyn Error>> {
         // with them.
         .message_attribute(".quorumcall.stored.v1.SettingsOptions", "#[derive(Eq, Hash)]")
         .message_attribute(".quorumcall.stored.v1.DrillSettings", "#[derive(Eq, Hash)]")
+        .codec_path("crate::rpc::WireCodec")
         .build_transport(false)
         .emit_rerun_if_changed(false)
         .out_dir(out_dir)
-        .compile_fds(descriptors)?;
-    Ok(())
+        .compile_fds(descriptors.clone())?;
+    Ok(stubs::share_rpc_code(&descriptors, out_dir)?)
 }
 
 /// Generates the Rust source of the list of all gRPC method names, which `src/lib.rs` includes.

@@ -7,6 +7,7 @@ use acd::command::{ClusterCommand, Command, LeaderChoice};
 use acd::config::PhoneName;
 use acd::ids::{ContactId, SiteId};
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use proto::api::v1 as api;
 use proto::api::v1::administration_client::AdministrationClient;
 use proto::stored::v1 as stored;
@@ -270,7 +271,18 @@ pub async fn administer_at(
     reason: Option<String>,
     command: Group,
 ) -> Result<Response<api::Answer>, Status> {
-    let request = Some(request);
+    administer_boxed(channel, owner, Some(request), reason, command).await
+}
+
+/// Implements [`administer_at`]. The box keeps the calls of all command groups from being compiled
+/// again in every calling crate.
+fn administer_boxed(
+    channel: Channel,
+    owner: Option<&Bearer>,
+    request: Option<stored::Request>,
+    reason: Option<String>,
+    command: Group,
+) -> BoxFuture<'_, Result<Response<api::Answer>, Status>> {
     macro_rules! by_group {
         ($($group:ident: $method:ident($ask:ident)),+) => {
             match command {
@@ -284,14 +296,16 @@ pub async fn administer_at(
             }
         };
     }
-    by_group!(
-        Config: configure(ConfigureRequest),
-        Site: steer_site(SteerSiteRequest),
-        Agent: steer_agent(SteerAgentRequest),
-        Contact: steer_contact(SteerContactRequest),
-        Identity: steer_identity(SteerIdentityRequest),
-        Duty: steer_duty(SteerDutyRequest)
-    )
+    Box::pin(async move {
+        by_group!(
+            Config: configure(ConfigureRequest),
+            Site: steer_site(SteerSiteRequest),
+            Agent: steer_agent(SteerAgentRequest),
+            Contact: steer_contact(SteerContactRequest),
+            Identity: steer_identity(SteerIdentityRequest),
+            Duty: steer_duty(SteerDutyRequest)
+        )
+    })
 }
 
 /// Extracts the stored outcome of a request, or `None` if the cluster does not know it (yet).

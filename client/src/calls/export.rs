@@ -6,9 +6,8 @@ use tonic::metadata::MetadataValue;
 use tonic::transport::Channel;
 
 use super::query::Question;
-use crate::connection::error::ClientError;
-use crate::connection::{ANSWER_BYTES_MAX, Client};
-use crate::secrets::bearer::{Bearer, on_behalf_of};
+use crate::connection::ANSWER_BYTES_MAX;
+use crate::secrets::bearer::on_behalf_of;
 
 /// Marks a request for contacts as an export: its result is saved to a file or printed. The
 /// response is the same.
@@ -20,21 +19,17 @@ macro_rules! exports {
         $(impl Question for Export<api::$request> {
             type Answer = api::$response;
 
-            async fn put(
-                self,
-                client: &Client,
-                owner: Option<&Bearer>,
-            ) -> Result<Self::Answer, ClientError> {
+            $crate::calls::query::boxed_put!(|query: Export<api::$request>, client, owner| {
                 let ask = |channel: Channel| {
                     let node = ReadsClient::new(channel);
-                    let mut request = on_behalf_of(owner, self.0.clone());
+                    let mut request = on_behalf_of(owner, query.0.clone());
                     request.metadata_mut().insert(proto::EXPORT, MetadataValue::from_static("1"));
                     async move {
                         node.max_decoding_message_size(ANSWER_BYTES_MAX).$method(request).await
                     }
                 };
                 client.read_fresh(ask).await
-            }
+            });
         })+
     };
 }

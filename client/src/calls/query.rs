@@ -1,5 +1,6 @@
 //! Read-only queries, each mapped to its gRPC method.
 
+use futures::future::BoxFuture;
 use proto::api::v1 as api;
 use proto::api::v1::history_client::HistoryClient;
 use proto::api::v1::identities_client::IdentitiesClient;
@@ -45,25 +46,47 @@ impl Client {
     }
 }
 
+/// Defines [`Question::put`] with a boxed future. An unboxed one would be compiled again, with its
+/// retry loop, in every crate that awaits it.
+macro_rules! boxed_put {
+    (|$query:ident: $request:ty, $client:ident, $owner:ident| $body:block) => {
+        async fn put(
+            self,
+            client: &$crate::Client,
+            owner: Option<&$crate::Bearer>,
+        ) -> Result<Self::Answer, $crate::ClientError> {
+            #[inline(never)]
+            fn send<'a>(
+                $query: $request,
+                $client: &'a $crate::Client,
+                $owner: Option<&'a $crate::Bearer>,
+            ) -> $crate::calls::query::BoxedAnswer<'a, $request> {
+                Box::pin(async move $body)
+            }
+            send(self, client, owner).await
+        }
+    };
+}
+pub(crate) use boxed_put;
+
+/// The pending response to a query of type `Q`.
+pub(crate) type BoxedAnswer<'a, Q> = BoxFuture<'a, Result<<Q as Question>::Answer, ClientError>>;
+
 macro_rules! questions {
     ($($client:ident, $read:ident { $($method:ident($question:ident) -> $answer:ident,)+ })+) => {
         $($(impl Question for api::$question {
             type Answer = api::$answer;
 
-            async fn put(
-                self,
-                client: &Client,
-                owner: Option<&Bearer>,
-            ) -> Result<Self::Answer, ClientError> {
+            $crate::calls::query::boxed_put!(|query: api::$question, client, owner| {
                 let ask = |channel: Channel| {
                     let node = $client::new(channel);
-                    let request = on_behalf_of(owner, self.clone());
+                    let request = on_behalf_of(owner, query.clone());
                     async move {
                         node.max_decoding_message_size(ANSWER_BYTES_MAX).$method(request).await
                     }
                 };
                 client.$read(ask).await
-            }
+            });
         })+)+
     };
 }

@@ -324,24 +324,9 @@ pub mod administration_client {
             &mut self,
             request: impl tonic::IntoRequest<super::ConfigureRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Administration/Configure",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.Administration", "Configure"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Administration/Configure";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Configures or manages a site (operator; admin for nodes, tokens and deletion). Leader reports
         /// (suspect, heard, lost, caught up, node lost) and internal membership commands (add, redeem,
@@ -352,72 +337,27 @@ pub mod administration_client {
             &mut self,
             request: impl tonic::IntoRequest<super::SteerSiteRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Administration/SteerSite",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.Administration", "SteerSite"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Administration/SteerSite";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Sets an agent ready or not ready, or ends the session (supervisor).
         pub async fn steer_agent(
             &mut self,
             request: impl tonic::IntoRequest<super::SteerAgentRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Administration/SteerAgent",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.Administration", "SteerAgent"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Administration/SteerAgent";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Moves or removes a waiting contact (supervisor).
         pub async fn steer_contact(
             &mut self,
             request: impl tonic::IntoRequest<super::SteerContactRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Administration/SteerContact",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.Administration", "SteerContact"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Administration/SteerContact";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Revokes certificates, or registers a certificate that was signed directly with the CA key
         /// (admin). Use the Identities service to issue certificates. Each node closes a revoked
@@ -427,24 +367,9 @@ pub mod administration_client {
             &mut self,
             request: impl tonic::IntoRequest<super::SteerIdentityRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Administration/SteerIdentity",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.Administration", "SteerIdentity"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Administration/SteerIdentity";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Transfers leadership (operator, admin). The target must be a reachable voter with a correct
         /// clock and a nearly complete log, at a site in service, and no membership change may be in
@@ -458,24 +383,9 @@ pub mod administration_client {
             tonic::Response<super::TransferLeaderResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Administration/TransferLeader",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.Administration", "TransferLeader"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Administration/TransferLeader";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Finalises a rolling upgrade by raising the cluster to the next feature level (admin). Every
         /// member must recently have reported support for that level; otherwise the request is rejected
@@ -485,27 +395,9 @@ pub mod administration_client {
             &mut self,
             request: impl tonic::IntoRequest<super::FinalizeUpgradeRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Administration/FinalizeUpgrade",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new(
-                        "quorumcall.api.v1.Administration",
-                        "FinalizeUpgrade",
-                    ),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Administration/FinalizeUpgrade";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Advances log time in a cluster whose clients control time, as in replays and tests (operator,
         /// gateway). Idempotent, so it takes no request id. Not audited.
@@ -515,24 +407,9 @@ pub mod administration_client {
                 super::super::super::stored::v1::cluster_command::AdvanceTo,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Administration/AdvanceTime",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.Administration", "AdvanceTime"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Administration/AdvanceTime";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Starts a drill or aborts its simulated failure (operator, admin). Once the drill starts, the
         /// site's nodes stop serving, including the node that received this request. A drill that would
@@ -542,24 +419,9 @@ pub mod administration_client {
             &mut self,
             request: impl tonic::IntoRequest<super::SteerDrillRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Administration/SteerDrill",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.Administration", "SteerDrill"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Administration/SteerDrill";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Grants a console temporary write access, or acknowledges an alarm (supervisor, operator,
         /// admin). Only the leader may send `raise_alarm` and `clear_alarm`; clients get `wrong-method`.
@@ -567,24 +429,9 @@ pub mod administration_client {
             &mut self,
             request: impl tonic::IntoRequest<super::SteerDutyRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Administration/SteerDuty",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.Administration", "SteerDuty"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Administration/SteerDuty";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Plays the recording of a live or closed contact to a phone (listener). The connector at the
         /// recording's site places the call. Requires a reason. Rejected with `no-connector` if there is
@@ -593,24 +440,9 @@ pub mod administration_client {
             &mut self,
             request: impl tonic::IntoRequest<super::PlayRecordingRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Administration/PlayRecording",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.Administration", "PlayRecording"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Administration/PlayRecording";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Erases a customer's data (admin). Data recorded so far is no longer served, is removed from the
         /// records on all nodes, and is omitted when a backup is restored. Pending callbacks are
@@ -620,24 +452,9 @@ pub mod administration_client {
             &mut self,
             request: impl tonic::IntoRequest<super::EraseCustomerRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Administration/EraseCustomer",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.Administration", "EraseCustomer"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Administration/EraseCustomer";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -822,551 +639,18 @@ pub mod administration_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.Administration/Configure" => {
-                    #[allow(non_camel_case_types)]
-                    struct ConfigureSvc<T: Administration>(pub Arc<T>);
-                    impl<
-                        T: Administration,
-                    > tonic::server::UnaryService<super::ConfigureRequest>
-                    for ConfigureSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ConfigureRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Administration>::configure(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ConfigureSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Administration/SteerSite" => {
-                    #[allow(non_camel_case_types)]
-                    struct SteerSiteSvc<T: Administration>(pub Arc<T>);
-                    impl<
-                        T: Administration,
-                    > tonic::server::UnaryService<super::SteerSiteRequest>
-                    for SteerSiteSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SteerSiteRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Administration>::steer_site(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SteerSiteSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Administration/SteerAgent" => {
-                    #[allow(non_camel_case_types)]
-                    struct SteerAgentSvc<T: Administration>(pub Arc<T>);
-                    impl<
-                        T: Administration,
-                    > tonic::server::UnaryService<super::SteerAgentRequest>
-                    for SteerAgentSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SteerAgentRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Administration>::steer_agent(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SteerAgentSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Administration/SteerContact" => {
-                    #[allow(non_camel_case_types)]
-                    struct SteerContactSvc<T: Administration>(pub Arc<T>);
-                    impl<
-                        T: Administration,
-                    > tonic::server::UnaryService<super::SteerContactRequest>
-                    for SteerContactSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SteerContactRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Administration>::steer_contact(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SteerContactSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Administration/SteerIdentity" => {
-                    #[allow(non_camel_case_types)]
-                    struct SteerIdentitySvc<T: Administration>(pub Arc<T>);
-                    impl<
-                        T: Administration,
-                    > tonic::server::UnaryService<super::SteerIdentityRequest>
-                    for SteerIdentitySvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SteerIdentityRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Administration>::steer_identity(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SteerIdentitySvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Administration/TransferLeader" => {
-                    #[allow(non_camel_case_types)]
-                    struct TransferLeaderSvc<T: Administration>(pub Arc<T>);
-                    impl<
-                        T: Administration,
-                    > tonic::server::UnaryService<super::TransferLeaderRequest>
-                    for TransferLeaderSvc<T> {
-                        type Response = super::TransferLeaderResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::TransferLeaderRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Administration>::transfer_leader(&inner, request)
-                                    .await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = TransferLeaderSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Administration/FinalizeUpgrade" => {
-                    #[allow(non_camel_case_types)]
-                    struct FinalizeUpgradeSvc<T: Administration>(pub Arc<T>);
-                    impl<
-                        T: Administration,
-                    > tonic::server::UnaryService<super::FinalizeUpgradeRequest>
-                    for FinalizeUpgradeSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::FinalizeUpgradeRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Administration>::finalize_upgrade(&inner, request)
-                                    .await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = FinalizeUpgradeSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Administration/AdvanceTime" => {
-                    #[allow(non_camel_case_types)]
-                    struct AdvanceTimeSvc<T: Administration>(pub Arc<T>);
-                    impl<
-                        T: Administration,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::cluster_command::AdvanceTo,
-                    > for AdvanceTimeSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::cluster_command::AdvanceTo,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Administration>::advance_time(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = AdvanceTimeSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Administration/SteerDrill" => {
-                    #[allow(non_camel_case_types)]
-                    struct SteerDrillSvc<T: Administration>(pub Arc<T>);
-                    impl<
-                        T: Administration,
-                    > tonic::server::UnaryService<super::SteerDrillRequest>
-                    for SteerDrillSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SteerDrillRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Administration>::steer_drill(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SteerDrillSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Administration/SteerDuty" => {
-                    #[allow(non_camel_case_types)]
-                    struct SteerDutySvc<T: Administration>(pub Arc<T>);
-                    impl<
-                        T: Administration,
-                    > tonic::server::UnaryService<super::SteerDutyRequest>
-                    for SteerDutySvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SteerDutyRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Administration>::steer_duty(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SteerDutySvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Administration/PlayRecording" => {
-                    #[allow(non_camel_case_types)]
-                    struct PlayRecordingSvc<T: Administration>(pub Arc<T>);
-                    impl<
-                        T: Administration,
-                    > tonic::server::UnaryService<super::PlayRecordingRequest>
-                    for PlayRecordingSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::PlayRecordingRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Administration>::play_recording(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = PlayRecordingSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Administration/EraseCustomer" => {
-                    #[allow(non_camel_case_types)]
-                    struct EraseCustomerSvc<T: Administration>(pub Arc<T>);
-                    impl<
-                        T: Administration,
-                    > tonic::server::UnaryService<super::EraseCustomerRequest>
-                    for EraseCustomerSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::EraseCustomerRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Administration>::erase_customer(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = EraseCustomerSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.Administration/Configure" => crate::rpc::dispatch!(self, <T as Administration>::configure, req),
+                "/quorumcall.api.v1.Administration/SteerSite" => crate::rpc::dispatch!(self, <T as Administration>::steer_site, req),
+                "/quorumcall.api.v1.Administration/SteerAgent" => crate::rpc::dispatch!(self, <T as Administration>::steer_agent, req),
+                "/quorumcall.api.v1.Administration/SteerContact" => crate::rpc::dispatch!(self, <T as Administration>::steer_contact, req),
+                "/quorumcall.api.v1.Administration/SteerIdentity" => crate::rpc::dispatch!(self, <T as Administration>::steer_identity, req),
+                "/quorumcall.api.v1.Administration/TransferLeader" => crate::rpc::dispatch!(self, <T as Administration>::transfer_leader, req),
+                "/quorumcall.api.v1.Administration/FinalizeUpgrade" => crate::rpc::dispatch!(self, <T as Administration>::finalize_upgrade, req),
+                "/quorumcall.api.v1.Administration/AdvanceTime" => crate::rpc::dispatch!(self, <T as Administration>::advance_time, req),
+                "/quorumcall.api.v1.Administration/SteerDrill" => crate::rpc::dispatch!(self, <T as Administration>::steer_drill, req),
+                "/quorumcall.api.v1.Administration/SteerDuty" => crate::rpc::dispatch!(self, <T as Administration>::steer_duty, req),
+                "/quorumcall.api.v1.Administration/PlayRecording" => crate::rpc::dispatch!(self, <T as Administration>::play_recording, req),
+                "/quorumcall.api.v1.Administration/EraseCustomer" => crate::rpc::dispatch!(self, <T as Administration>::erase_customer, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -1729,7 +1013,7 @@ pub mod watches_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::rpc::WireCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Watches/Watch",
             );
@@ -1879,7 +1163,7 @@ pub mod watches_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = WatchSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::rpc::WireCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -2785,22 +2069,9 @@ pub mod announcements_client {
             &mut self,
             request: impl tonic::IntoRequest<super::SubmitAnnouncementRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Announcements/Submit",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Announcements", "Submit"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Announcements/Submit";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Lists the current announcements whose audience is within the caller's scope.
         pub async fn list(
@@ -2810,22 +2081,9 @@ pub mod announcements_client {
             tonic::Response<super::ListAnnouncementsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Announcements/List",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Announcements", "List"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Announcements/List";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -2934,96 +2192,8 @@ pub mod announcements_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.Announcements/Submit" => {
-                    #[allow(non_camel_case_types)]
-                    struct SubmitSvc<T: Announcements>(pub Arc<T>);
-                    impl<
-                        T: Announcements,
-                    > tonic::server::UnaryService<super::SubmitAnnouncementRequest>
-                    for SubmitSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SubmitAnnouncementRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Announcements>::submit(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SubmitSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Announcements/List" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListSvc<T: Announcements>(pub Arc<T>);
-                    impl<
-                        T: Announcements,
-                    > tonic::server::UnaryService<super::ListAnnouncementsRequest>
-                    for ListSvc<T> {
-                        type Response = super::ListAnnouncementsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListAnnouncementsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Announcements>::list(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.Announcements/Submit" => crate::rpc::dispatch!(self, <T as Announcements>::submit, req),
+                "/quorumcall.api.v1.Announcements/List" => crate::rpc::dispatch!(self, <T as Announcements>::list, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -3189,7 +2359,7 @@ pub mod backups_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::rpc::WireCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Backups/Save",
             );
@@ -3338,7 +2508,7 @@ pub mod backups_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SaveSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::rpc::WireCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -4788,22 +3958,9 @@ pub mod reads_client {
             tonic::Response<super::GetClusterResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Reads/GetCluster",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Reads", "GetCluster"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Reads/GetCluster";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Lists queues by id. Scans all agents and contacts.
         pub async fn list_queues(
@@ -4813,22 +3970,9 @@ pub mod reads_client {
             tonic::Response<super::ListQueuesResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Reads/ListQueues",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Reads", "ListQueues"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Reads/ListQueues";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Lists agents by id, in pages. Scans all agents.
         pub async fn list_agents(
@@ -4838,22 +3982,9 @@ pub mod reads_client {
             tonic::Response<super::ListAgentsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Reads/ListAgents",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Reads", "ListAgents"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Reads/ListAgents";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns one agent.
         pub async fn get_agent(
@@ -4863,22 +3994,9 @@ pub mod reads_client {
             tonic::Response<super::GetAgentResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Reads/GetAgent",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Reads", "GetAgent"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Reads/GetAgent";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Lists live contacts by queue position, in pages. Scans all contacts.
         pub async fn list_contacts(
@@ -4888,22 +4006,9 @@ pub mod reads_client {
             tonic::Response<super::ListContactsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Reads/ListContacts",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Reads", "ListContacts"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Reads/ListContacts";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns a live contact, or this node's records of it. Scans all contacts. Fails with
         /// UNAVAILABLE if the contact is not found and another node may have records that this node lacks.
@@ -4914,22 +4019,9 @@ pub mod reads_client {
             tonic::Response<super::GetContactResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Reads/GetContact",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Reads", "GetContact"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Reads/GetContact";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Explains a live contact's routing. Scans all agents.
         pub async fn explain_contact(
@@ -4939,22 +4031,9 @@ pub mod reads_client {
             tonic::Response<super::ExplainContactResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Reads/ExplainContact",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Reads", "ExplainContact"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Reads/ExplainContact";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Streams the whole configuration with revisions, one object per message. Linearizable.
         pub async fn get_configuration(
@@ -4972,7 +4051,7 @@ pub mod reads_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::rpc::WireCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Reads/GetConfiguration",
             );
@@ -4990,22 +4069,9 @@ pub mod reads_client {
             tonic::Response<super::GetRulesResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Reads/GetRules",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Reads", "GetRules"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Reads/GetRules";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Predicts the impact of draining or losing a site on contacts, agents and the quorum, as input
         /// for a plan. Scans all agents and contacts.
@@ -5016,22 +4082,9 @@ pub mod reads_client {
             tonic::Response<super::GetSiteImpactResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Reads/GetSiteImpact",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Reads", "GetSiteImpact"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Reads/GetSiteImpact";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Lists audit entries, oldest first, each with its principal, action, reason and outcome.
         pub async fn list_audit(
@@ -5041,22 +4094,9 @@ pub mod reads_client {
             tonic::Response<super::ListAuditResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Reads/ListAudit",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Reads", "ListAudit"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Reads/ListAudit";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Aggregates the records of a period by queue, agent or site.
         pub async fn get_report(
@@ -5066,22 +4106,9 @@ pub mod reads_client {
             tonic::Response<super::GetReportResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Reads/GetReport",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Reads", "GetReport"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Reads/GetReport";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Lists closed contacts, oldest first, including data added after they closed.
         pub async fn list_records(
@@ -5091,22 +4118,9 @@ pub mod reads_client {
             tonic::Response<super::ListRecordsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Reads/ListRecords",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Reads", "ListRecords"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Reads/ListRecords";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Lists an agent's state changes, oldest first, with the reason and the principal that set each.
         pub async fn list_agent_states(
@@ -5116,22 +4130,9 @@ pub mod reads_client {
             tonic::Response<super::ListAgentStatesResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Reads/ListAgentStates",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Reads", "ListAgentStates"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Reads/ListAgentStates";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Lists the hashes of erased customers, for the erasure list kept outside the cluster (admin).
         /// Ingresses receive only the recordings to delete.
@@ -5142,22 +4143,9 @@ pub mod reads_client {
             tonic::Response<super::ListErasuresResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Reads/ListErasures",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Reads", "ListErasures"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Reads/ListErasures";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Lists webhooks by id, with their delivery cursors (operator, admin, gateway). Gateways also
         /// receive the signing secrets.
@@ -5168,22 +4156,9 @@ pub mod reads_client {
             tonic::Response<super::ListWebhooksResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Reads/ListWebhooks",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Reads", "ListWebhooks"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Reads/ListWebhooks";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns the outcome of an administrative action by request id. Outcomes are kept for ten
         /// minutes.
@@ -5194,22 +4169,9 @@ pub mod reads_client {
             tonic::Response<super::GetOutcomeResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Reads/GetOutcome",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Reads", "GetOutcome"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Reads/GetOutcome";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns a drill and its measurements.
         pub async fn get_drill(
@@ -5219,22 +4181,9 @@ pub mod reads_client {
             tonic::Response<super::GetDrillResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Reads/GetDrill",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Reads", "GetDrill"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Reads/GetDrill";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Lists up to 32 recent drills, oldest first.
         pub async fn list_drills(
@@ -5244,22 +4193,9 @@ pub mod reads_client {
             tonic::Response<super::ListDrillsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Reads/ListDrills",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Reads", "ListDrills"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Reads/ListDrills";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Previews commands by applying them to a copy of the state. Nothing is written to the log or the
         /// audit log. Callers may preview the commands they may run, and see the events they would see in
@@ -5272,22 +4208,9 @@ pub mod reads_client {
             tonic::Response<super::PreviewResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Reads/Preview",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Reads", "Preview"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Reads/Preview";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -5554,311 +4477,13 @@ pub mod reads_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.Reads/GetCluster" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetClusterSvc<T: Reads>(pub Arc<T>);
-                    impl<T: Reads> tonic::server::UnaryService<super::GetClusterRequest>
-                    for GetClusterSvc<T> {
-                        type Response = super::GetClusterResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetClusterRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Reads>::get_cluster(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetClusterSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Reads/ListQueues" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListQueuesSvc<T: Reads>(pub Arc<T>);
-                    impl<T: Reads> tonic::server::UnaryService<super::ListQueuesRequest>
-                    for ListQueuesSvc<T> {
-                        type Response = super::ListQueuesResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListQueuesRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Reads>::list_queues(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListQueuesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Reads/ListAgents" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListAgentsSvc<T: Reads>(pub Arc<T>);
-                    impl<T: Reads> tonic::server::UnaryService<super::ListAgentsRequest>
-                    for ListAgentsSvc<T> {
-                        type Response = super::ListAgentsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListAgentsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Reads>::list_agents(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListAgentsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Reads/GetAgent" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetAgentSvc<T: Reads>(pub Arc<T>);
-                    impl<T: Reads> tonic::server::UnaryService<super::GetAgentRequest>
-                    for GetAgentSvc<T> {
-                        type Response = super::GetAgentResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetAgentRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Reads>::get_agent(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetAgentSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Reads/ListContacts" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListContactsSvc<T: Reads>(pub Arc<T>);
-                    impl<
-                        T: Reads,
-                    > tonic::server::UnaryService<super::ListContactsRequest>
-                    for ListContactsSvc<T> {
-                        type Response = super::ListContactsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListContactsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Reads>::list_contacts(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListContactsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Reads/GetContact" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetContactSvc<T: Reads>(pub Arc<T>);
-                    impl<T: Reads> tonic::server::UnaryService<super::GetContactRequest>
-                    for GetContactSvc<T> {
-                        type Response = super::GetContactResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetContactRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Reads>::get_contact(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetContactSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Reads/ExplainContact" => {
-                    #[allow(non_camel_case_types)]
-                    struct ExplainContactSvc<T: Reads>(pub Arc<T>);
-                    impl<
-                        T: Reads,
-                    > tonic::server::UnaryService<super::ExplainContactRequest>
-                    for ExplainContactSvc<T> {
-                        type Response = super::ExplainContactResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ExplainContactRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Reads>::explain_contact(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ExplainContactSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.Reads/GetCluster" => crate::rpc::dispatch!(self, <T as Reads>::get_cluster, req),
+                "/quorumcall.api.v1.Reads/ListQueues" => crate::rpc::dispatch!(self, <T as Reads>::list_queues, req),
+                "/quorumcall.api.v1.Reads/ListAgents" => crate::rpc::dispatch!(self, <T as Reads>::list_agents, req),
+                "/quorumcall.api.v1.Reads/GetAgent" => crate::rpc::dispatch!(self, <T as Reads>::get_agent, req),
+                "/quorumcall.api.v1.Reads/ListContacts" => crate::rpc::dispatch!(self, <T as Reads>::list_contacts, req),
+                "/quorumcall.api.v1.Reads/GetContact" => crate::rpc::dispatch!(self, <T as Reads>::get_contact, req),
+                "/quorumcall.api.v1.Reads/ExplainContact" => crate::rpc::dispatch!(self, <T as Reads>::explain_contact, req),
                 "/quorumcall.api.v1.Reads/GetConfiguration" => {
                     #[allow(non_camel_case_types)]
                     struct GetConfigurationSvc<T: Reads>(pub Arc<T>);
@@ -5891,7 +4516,7 @@ pub mod reads_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetConfigurationSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::rpc::WireCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -5906,530 +4531,18 @@ pub mod reads_server {
                     };
                     Box::pin(fut)
                 }
-                "/quorumcall.api.v1.Reads/GetRules" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetRulesSvc<T: Reads>(pub Arc<T>);
-                    impl<T: Reads> tonic::server::UnaryService<super::GetRulesRequest>
-                    for GetRulesSvc<T> {
-                        type Response = super::GetRulesResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetRulesRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Reads>::get_rules(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetRulesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Reads/GetSiteImpact" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetSiteImpactSvc<T: Reads>(pub Arc<T>);
-                    impl<
-                        T: Reads,
-                    > tonic::server::UnaryService<super::GetSiteImpactRequest>
-                    for GetSiteImpactSvc<T> {
-                        type Response = super::GetSiteImpactResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetSiteImpactRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Reads>::get_site_impact(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetSiteImpactSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Reads/ListAudit" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListAuditSvc<T: Reads>(pub Arc<T>);
-                    impl<T: Reads> tonic::server::UnaryService<super::ListAuditRequest>
-                    for ListAuditSvc<T> {
-                        type Response = super::ListAuditResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListAuditRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Reads>::list_audit(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListAuditSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Reads/GetReport" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetReportSvc<T: Reads>(pub Arc<T>);
-                    impl<T: Reads> tonic::server::UnaryService<super::GetReportRequest>
-                    for GetReportSvc<T> {
-                        type Response = super::GetReportResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetReportRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Reads>::get_report(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetReportSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Reads/ListRecords" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListRecordsSvc<T: Reads>(pub Arc<T>);
-                    impl<T: Reads> tonic::server::UnaryService<super::ListRecordsRequest>
-                    for ListRecordsSvc<T> {
-                        type Response = super::ListRecordsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListRecordsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Reads>::list_records(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListRecordsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Reads/ListAgentStates" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListAgentStatesSvc<T: Reads>(pub Arc<T>);
-                    impl<
-                        T: Reads,
-                    > tonic::server::UnaryService<super::ListAgentStatesRequest>
-                    for ListAgentStatesSvc<T> {
-                        type Response = super::ListAgentStatesResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListAgentStatesRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Reads>::list_agent_states(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListAgentStatesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Reads/ListErasures" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListErasuresSvc<T: Reads>(pub Arc<T>);
-                    impl<
-                        T: Reads,
-                    > tonic::server::UnaryService<super::ListErasuresRequest>
-                    for ListErasuresSvc<T> {
-                        type Response = super::ListErasuresResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListErasuresRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Reads>::list_erasures(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListErasuresSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Reads/ListWebhooks" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListWebhooksSvc<T: Reads>(pub Arc<T>);
-                    impl<
-                        T: Reads,
-                    > tonic::server::UnaryService<super::ListWebhooksRequest>
-                    for ListWebhooksSvc<T> {
-                        type Response = super::ListWebhooksResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListWebhooksRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Reads>::list_webhooks(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListWebhooksSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Reads/GetOutcome" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetOutcomeSvc<T: Reads>(pub Arc<T>);
-                    impl<T: Reads> tonic::server::UnaryService<super::GetOutcomeRequest>
-                    for GetOutcomeSvc<T> {
-                        type Response = super::GetOutcomeResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetOutcomeRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Reads>::get_outcome(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetOutcomeSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Reads/GetDrill" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetDrillSvc<T: Reads>(pub Arc<T>);
-                    impl<T: Reads> tonic::server::UnaryService<super::GetDrillRequest>
-                    for GetDrillSvc<T> {
-                        type Response = super::GetDrillResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetDrillRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Reads>::get_drill(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetDrillSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Reads/ListDrills" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListDrillsSvc<T: Reads>(pub Arc<T>);
-                    impl<T: Reads> tonic::server::UnaryService<super::ListDrillsRequest>
-                    for ListDrillsSvc<T> {
-                        type Response = super::ListDrillsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListDrillsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Reads>::list_drills(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListDrillsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Reads/Preview" => {
-                    #[allow(non_camel_case_types)]
-                    struct PreviewSvc<T: Reads>(pub Arc<T>);
-                    impl<T: Reads> tonic::server::UnaryService<super::PreviewRequest>
-                    for PreviewSvc<T> {
-                        type Response = super::PreviewResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::PreviewRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Reads>::preview(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = PreviewSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.Reads/GetRules" => crate::rpc::dispatch!(self, <T as Reads>::get_rules, req),
+                "/quorumcall.api.v1.Reads/GetSiteImpact" => crate::rpc::dispatch!(self, <T as Reads>::get_site_impact, req),
+                "/quorumcall.api.v1.Reads/ListAudit" => crate::rpc::dispatch!(self, <T as Reads>::list_audit, req),
+                "/quorumcall.api.v1.Reads/GetReport" => crate::rpc::dispatch!(self, <T as Reads>::get_report, req),
+                "/quorumcall.api.v1.Reads/ListRecords" => crate::rpc::dispatch!(self, <T as Reads>::list_records, req),
+                "/quorumcall.api.v1.Reads/ListAgentStates" => crate::rpc::dispatch!(self, <T as Reads>::list_agent_states, req),
+                "/quorumcall.api.v1.Reads/ListErasures" => crate::rpc::dispatch!(self, <T as Reads>::list_erasures, req),
+                "/quorumcall.api.v1.Reads/ListWebhooks" => crate::rpc::dispatch!(self, <T as Reads>::list_webhooks, req),
+                "/quorumcall.api.v1.Reads/GetOutcome" => crate::rpc::dispatch!(self, <T as Reads>::get_outcome, req),
+                "/quorumcall.api.v1.Reads/GetDrill" => crate::rpc::dispatch!(self, <T as Reads>::get_drill, req),
+                "/quorumcall.api.v1.Reads/ListDrills" => crate::rpc::dispatch!(self, <T as Reads>::list_drills, req),
+                "/quorumcall.api.v1.Reads/Preview" => crate::rpc::dispatch!(self, <T as Reads>::preview, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -6837,7 +4950,7 @@ pub mod boards_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::rpc::WireCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Boards/Follow",
             );
@@ -6985,7 +5098,7 @@ pub mod boards_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = FollowSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::rpc::WireCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -7310,44 +5423,18 @@ pub mod campaigns_client {
             tonic::Response<super::super::super::stored::v1::CallListPart>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Campaigns/Upload",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Campaigns", "Upload"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Campaigns/Upload";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Creates, configures, pauses, resumes, ends or deletes a campaign whose queue is in the caller's scope.
         pub async fn submit(
             &mut self,
             request: impl tonic::IntoRequest<super::SubmitCampaignRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Campaigns/Submit",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Campaigns", "Submit"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Campaigns/Submit";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Lists the campaigns whose queues are in the caller's scope.
         pub async fn list(
@@ -7357,22 +5444,9 @@ pub mod campaigns_client {
             tonic::Response<super::ListCampaignsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Campaigns/List",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Campaigns", "List"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Campaigns/List";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns one part of a list with each row's result. The read is audited.
         pub async fn list_rows(
@@ -7382,22 +5456,9 @@ pub mod campaigns_client {
             tonic::Response<super::ListCampaignRowsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Campaigns/ListRows",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Campaigns", "ListRows"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Campaigns/ListRows";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Reports that a predictive line was answered or has failed.
         pub async fn report_line(
@@ -7406,22 +5467,9 @@ pub mod campaigns_client {
                 super::super::super::stored::v1::campaign_command::ReportLine,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Campaigns/ReportLine",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Campaigns", "ReportLine"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Campaigns/ReportLine";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Creates a callback. The number may be in national format, with separators.
         pub async fn request_callback(
@@ -7430,24 +5478,9 @@ pub mod campaigns_client {
                 super::super::super::stored::v1::campaign_command::RequestCallback,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Campaigns/RequestCallback",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.Campaigns", "RequestCallback"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Campaigns/RequestCallback";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Withdraws a callback that the caller has requested.
         pub async fn cancel_callback(
@@ -7456,24 +5489,9 @@ pub mod campaigns_client {
                 super::super::super::stored::v1::campaign_command::CancelCallback,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Campaigns/CancelCallback",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.Campaigns", "CancelCallback"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Campaigns/CancelCallback";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -7618,333 +5636,13 @@ pub mod campaigns_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.Campaigns/Upload" => {
-                    #[allow(non_camel_case_types)]
-                    struct UploadSvc<T: Campaigns>(pub Arc<T>);
-                    impl<
-                        T: Campaigns,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::CallListRows,
-                    > for UploadSvc<T> {
-                        type Response = super::super::super::stored::v1::CallListPart;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::CallListRows,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Campaigns>::upload(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = UploadSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Campaigns/Submit" => {
-                    #[allow(non_camel_case_types)]
-                    struct SubmitSvc<T: Campaigns>(pub Arc<T>);
-                    impl<
-                        T: Campaigns,
-                    > tonic::server::UnaryService<super::SubmitCampaignRequest>
-                    for SubmitSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SubmitCampaignRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Campaigns>::submit(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SubmitSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Campaigns/List" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListSvc<T: Campaigns>(pub Arc<T>);
-                    impl<
-                        T: Campaigns,
-                    > tonic::server::UnaryService<super::ListCampaignsRequest>
-                    for ListSvc<T> {
-                        type Response = super::ListCampaignsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListCampaignsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Campaigns>::list(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Campaigns/ListRows" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListRowsSvc<T: Campaigns>(pub Arc<T>);
-                    impl<
-                        T: Campaigns,
-                    > tonic::server::UnaryService<super::ListCampaignRowsRequest>
-                    for ListRowsSvc<T> {
-                        type Response = super::ListCampaignRowsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListCampaignRowsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Campaigns>::list_rows(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListRowsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Campaigns/ReportLine" => {
-                    #[allow(non_camel_case_types)]
-                    struct ReportLineSvc<T: Campaigns>(pub Arc<T>);
-                    impl<
-                        T: Campaigns,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::campaign_command::ReportLine,
-                    > for ReportLineSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::campaign_command::ReportLine,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Campaigns>::report_line(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ReportLineSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Campaigns/RequestCallback" => {
-                    #[allow(non_camel_case_types)]
-                    struct RequestCallbackSvc<T: Campaigns>(pub Arc<T>);
-                    impl<
-                        T: Campaigns,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::campaign_command::RequestCallback,
-                    > for RequestCallbackSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::campaign_command::RequestCallback,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Campaigns>::request_callback(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = RequestCallbackSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Campaigns/CancelCallback" => {
-                    #[allow(non_camel_case_types)]
-                    struct CancelCallbackSvc<T: Campaigns>(pub Arc<T>);
-                    impl<
-                        T: Campaigns,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::campaign_command::CancelCallback,
-                    > for CancelCallbackSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::campaign_command::CancelCallback,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Campaigns>::cancel_callback(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = CancelCallbackSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.Campaigns/Upload" => crate::rpc::dispatch!(self, <T as Campaigns>::upload, req),
+                "/quorumcall.api.v1.Campaigns/Submit" => crate::rpc::dispatch!(self, <T as Campaigns>::submit, req),
+                "/quorumcall.api.v1.Campaigns/List" => crate::rpc::dispatch!(self, <T as Campaigns>::list, req),
+                "/quorumcall.api.v1.Campaigns/ListRows" => crate::rpc::dispatch!(self, <T as Campaigns>::list_rows, req),
+                "/quorumcall.api.v1.Campaigns/ReportLine" => crate::rpc::dispatch!(self, <T as Campaigns>::report_line, req),
+                "/quorumcall.api.v1.Campaigns/RequestCallback" => crate::rpc::dispatch!(self, <T as Campaigns>::request_callback, req),
+                "/quorumcall.api.v1.Campaigns/CancelCallback" => crate::rpc::dispatch!(self, <T as Campaigns>::cancel_callback, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -8134,7 +5832,7 @@ pub mod commands_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::rpc::WireCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Commands/Submit",
             );
@@ -8283,7 +5981,7 @@ pub mod commands_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SubmitSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::rpc::WireCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8426,22 +6124,9 @@ pub mod contacts_client {
             &mut self,
             request: impl tonic::IntoRequest<super::super::super::stored::v1::Enqueue>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Contacts/Enqueue",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Contacts", "Enqueue"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Contacts/Enqueue";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Reports that the customer hung up, which abandons a waiting contact or ends a conversation. A
         /// requested callback keeps its queue position; use WithdrawCallback to cancel it. Idempotent.
@@ -8451,22 +6136,9 @@ pub mod contacts_client {
                 super::super::super::stored::v1::contact_command::HangUp,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Contacts/HangUp",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Contacts", "HangUp"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Contacts/HangUp";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Reports that the customer and agent are connected. Idempotent by token; a stale token is
         /// rejected.
@@ -8476,22 +6148,9 @@ pub mod contacts_client {
                 super::super::super::stored::v1::contact_command::Bridged,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Contacts/Bridged",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Contacts", "Bridged"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Contacts/Bridged";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Reports a failure to connect. The contact returns to its queue position. Idempotent by token.
         pub async fn bridge_failed(
@@ -8500,22 +6159,9 @@ pub mod contacts_client {
                 super::super::super::stored::v1::contact_command::BridgeFailed,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Contacts/BridgeFailed",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Contacts", "BridgeFailed"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Contacts/BridgeFailed";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Like BridgeFailed, with a cause. Requires feature level 3.
         pub async fn bridge_failed_because(
@@ -8524,24 +6170,9 @@ pub mod contacts_client {
                 super::super::super::stored::v1::contact_command::BridgeFailedBecause,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Contacts/BridgeFailedBecause",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.Contacts", "BridgeFailedBecause"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Contacts/BridgeFailedBecause";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Requests a callback for a waiting customer, keeping the queue position. Idempotent.
         pub async fn request_callback(
@@ -8550,24 +6181,9 @@ pub mod contacts_client {
                 super::super::super::stored::v1::contact_command::RequestCallback,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Contacts/RequestCallback",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.Contacts", "RequestCallback"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Contacts/RequestCallback";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Cancels a callback. Idempotent. Requires feature level 3.
         pub async fn withdraw_callback(
@@ -8576,24 +6192,9 @@ pub mod contacts_client {
                 super::super::super::stored::v1::contact_command::WithdrawCallback,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Contacts/WithdrawCallback",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.Contacts", "WithdrawCallback"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Contacts/WithdrawCallback";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Sets the recording's location, replacing any earlier value. May be called long after the
         /// contact has closed.
@@ -8603,22 +6204,9 @@ pub mod contacts_client {
                 super::super::super::stored::v1::contact_command::SetRecording,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Contacts/SetRecording",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Contacts", "SetRecording"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Contacts/SetRecording";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Records customer satisfaction (CSAT). May be called long after the contact has closed.
         pub async fn record_csat(
@@ -8627,22 +6215,9 @@ pub mod contacts_client {
                 super::super::super::stored::v1::contact_command::RecordCsat,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Contacts/RecordCsat",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Contacts", "RecordCsat"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Contacts/RecordCsat";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -8803,439 +6378,15 @@ pub mod contacts_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.Contacts/Enqueue" => {
-                    #[allow(non_camel_case_types)]
-                    struct EnqueueSvc<T: Contacts>(pub Arc<T>);
-                    impl<
-                        T: Contacts,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::Enqueue,
-                    > for EnqueueSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::Enqueue,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Contacts>::enqueue(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = EnqueueSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Contacts/HangUp" => {
-                    #[allow(non_camel_case_types)]
-                    struct HangUpSvc<T: Contacts>(pub Arc<T>);
-                    impl<
-                        T: Contacts,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::contact_command::HangUp,
-                    > for HangUpSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::contact_command::HangUp,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Contacts>::hang_up(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = HangUpSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Contacts/Bridged" => {
-                    #[allow(non_camel_case_types)]
-                    struct BridgedSvc<T: Contacts>(pub Arc<T>);
-                    impl<
-                        T: Contacts,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::contact_command::Bridged,
-                    > for BridgedSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::contact_command::Bridged,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Contacts>::bridged(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = BridgedSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Contacts/BridgeFailed" => {
-                    #[allow(non_camel_case_types)]
-                    struct BridgeFailedSvc<T: Contacts>(pub Arc<T>);
-                    impl<
-                        T: Contacts,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::contact_command::BridgeFailed,
-                    > for BridgeFailedSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::contact_command::BridgeFailed,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Contacts>::bridge_failed(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = BridgeFailedSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Contacts/BridgeFailedBecause" => {
-                    #[allow(non_camel_case_types)]
-                    struct BridgeFailedBecauseSvc<T: Contacts>(pub Arc<T>);
-                    impl<
-                        T: Contacts,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::contact_command::BridgeFailedBecause,
-                    > for BridgeFailedBecauseSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::contact_command::BridgeFailedBecause,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Contacts>::bridge_failed_because(&inner, request)
-                                    .await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = BridgeFailedBecauseSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Contacts/RequestCallback" => {
-                    #[allow(non_camel_case_types)]
-                    struct RequestCallbackSvc<T: Contacts>(pub Arc<T>);
-                    impl<
-                        T: Contacts,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::contact_command::RequestCallback,
-                    > for RequestCallbackSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::contact_command::RequestCallback,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Contacts>::request_callback(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = RequestCallbackSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Contacts/WithdrawCallback" => {
-                    #[allow(non_camel_case_types)]
-                    struct WithdrawCallbackSvc<T: Contacts>(pub Arc<T>);
-                    impl<
-                        T: Contacts,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::contact_command::WithdrawCallback,
-                    > for WithdrawCallbackSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::contact_command::WithdrawCallback,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Contacts>::withdraw_callback(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = WithdrawCallbackSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Contacts/SetRecording" => {
-                    #[allow(non_camel_case_types)]
-                    struct SetRecordingSvc<T: Contacts>(pub Arc<T>);
-                    impl<
-                        T: Contacts,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::contact_command::SetRecording,
-                    > for SetRecordingSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::contact_command::SetRecording,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Contacts>::set_recording(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SetRecordingSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Contacts/RecordCsat" => {
-                    #[allow(non_camel_case_types)]
-                    struct RecordCsatSvc<T: Contacts>(pub Arc<T>);
-                    impl<
-                        T: Contacts,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::contact_command::RecordCsat,
-                    > for RecordCsatSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::contact_command::RecordCsat,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Contacts>::record_csat(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = RecordCsatSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.Contacts/Enqueue" => crate::rpc::dispatch!(self, <T as Contacts>::enqueue, req),
+                "/quorumcall.api.v1.Contacts/HangUp" => crate::rpc::dispatch!(self, <T as Contacts>::hang_up, req),
+                "/quorumcall.api.v1.Contacts/Bridged" => crate::rpc::dispatch!(self, <T as Contacts>::bridged, req),
+                "/quorumcall.api.v1.Contacts/BridgeFailed" => crate::rpc::dispatch!(self, <T as Contacts>::bridge_failed, req),
+                "/quorumcall.api.v1.Contacts/BridgeFailedBecause" => crate::rpc::dispatch!(self, <T as Contacts>::bridge_failed_because, req),
+                "/quorumcall.api.v1.Contacts/RequestCallback" => crate::rpc::dispatch!(self, <T as Contacts>::request_callback, req),
+                "/quorumcall.api.v1.Contacts/WithdrawCallback" => crate::rpc::dispatch!(self, <T as Contacts>::withdraw_callback, req),
+                "/quorumcall.api.v1.Contacts/SetRecording" => crate::rpc::dispatch!(self, <T as Contacts>::set_recording, req),
+                "/quorumcall.api.v1.Contacts/RecordCsat" => crate::rpc::dispatch!(self, <T as Contacts>::record_csat, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -9366,22 +6517,9 @@ pub mod contact_updates_client {
                 super::super::super::stored::v1::contact_command::Update,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.ContactUpdates/Update",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.ContactUpdates", "Update"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.ContactUpdates/Update";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Adds notes or sets the disposition. May be called long after the contact has closed. Idempotent.
         pub async fn annotate(
@@ -9390,22 +6528,9 @@ pub mod contact_updates_client {
                 super::super::super::stored::v1::contact_command::Annotate,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.ContactUpdates/Annotate",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.ContactUpdates", "Annotate"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.ContactUpdates/Annotate";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Closes an unanswered contact without counting it in the statistics. Idempotent until five
         /// minutes after the contact closes.
@@ -9415,22 +6540,9 @@ pub mod contact_updates_client {
                 super::super::super::stored::v1::contact_command::Discard,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.ContactUpdates/Discard",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.ContactUpdates", "Discard"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.ContactUpdates/Discard";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Records a customer's survey answers. May be called long after the contact has closed. Ignores
         /// questions that the customer has already answered.
@@ -9440,24 +6552,9 @@ pub mod contact_updates_client {
                 super::super::super::stored::v1::contact_command::RecordSurvey,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.ContactUpdates/RecordSurvey",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.ContactUpdates", "RecordSurvey"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.ContactUpdates/RecordSurvey";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -9584,198 +6681,10 @@ pub mod contact_updates_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.ContactUpdates/Update" => {
-                    #[allow(non_camel_case_types)]
-                    struct UpdateSvc<T: ContactUpdates>(pub Arc<T>);
-                    impl<
-                        T: ContactUpdates,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::contact_command::Update,
-                    > for UpdateSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::contact_command::Update,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as ContactUpdates>::update(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = UpdateSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.ContactUpdates/Annotate" => {
-                    #[allow(non_camel_case_types)]
-                    struct AnnotateSvc<T: ContactUpdates>(pub Arc<T>);
-                    impl<
-                        T: ContactUpdates,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::contact_command::Annotate,
-                    > for AnnotateSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::contact_command::Annotate,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as ContactUpdates>::annotate(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = AnnotateSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.ContactUpdates/Discard" => {
-                    #[allow(non_camel_case_types)]
-                    struct DiscardSvc<T: ContactUpdates>(pub Arc<T>);
-                    impl<
-                        T: ContactUpdates,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::contact_command::Discard,
-                    > for DiscardSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::contact_command::Discard,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as ContactUpdates>::discard(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = DiscardSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.ContactUpdates/RecordSurvey" => {
-                    #[allow(non_camel_case_types)]
-                    struct RecordSurveySvc<T: ContactUpdates>(pub Arc<T>);
-                    impl<
-                        T: ContactUpdates,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::contact_command::RecordSurvey,
-                    > for RecordSurveySvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::contact_command::RecordSurvey,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as ContactUpdates>::record_survey(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = RecordSurveySvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.ContactUpdates/Update" => crate::rpc::dispatch!(self, <T as ContactUpdates>::update, req),
+                "/quorumcall.api.v1.ContactUpdates/Annotate" => crate::rpc::dispatch!(self, <T as ContactUpdates>::annotate, req),
+                "/quorumcall.api.v1.ContactUpdates/Discard" => crate::rpc::dispatch!(self, <T as ContactUpdates>::discard, req),
+                "/quorumcall.api.v1.ContactUpdates/RecordSurvey" => crate::rpc::dispatch!(self, <T as ContactUpdates>::record_survey, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -10319,7 +7228,7 @@ pub mod desktop_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::rpc::WireCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Desktop/Session",
             );
@@ -10481,7 +7390,7 @@ pub mod desktop_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SessionSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::rpc::WireCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -10701,22 +7610,9 @@ pub mod do_not_call_client {
             &mut self,
             request: impl tonic::IntoRequest<super::ChangeDoNotCallRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.DoNotCall/Change",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.DoNotCall", "Change"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.DoNotCall/Change";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Hashes a part of a bulk list and stores it at a majority of sites. Changes nothing until an import names the asset.
         pub async fn upload(
@@ -10726,22 +7622,9 @@ pub mod do_not_call_client {
             tonic::Response<super::super::super::stored::v1::Asset>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.DoNotCall/Upload",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.DoNotCall", "Upload"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.DoNotCall/Upload";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Looks up a number.
         pub async fn check(
@@ -10751,22 +7634,9 @@ pub mod do_not_call_client {
             tonic::Response<super::CheckDoNotCallResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.DoNotCall/Check",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.DoNotCall", "Check"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.DoNotCall/Check";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Lists the bulk lists.
         pub async fn list_imports(
@@ -10776,22 +7646,9 @@ pub mod do_not_call_client {
             tonic::Response<super::ListDoNotCallImportsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.DoNotCall/ListImports",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.DoNotCall", "ListImports"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.DoNotCall/ListImports";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -10915,186 +7772,10 @@ pub mod do_not_call_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.DoNotCall/Change" => {
-                    #[allow(non_camel_case_types)]
-                    struct ChangeSvc<T: DoNotCall>(pub Arc<T>);
-                    impl<
-                        T: DoNotCall,
-                    > tonic::server::UnaryService<super::ChangeDoNotCallRequest>
-                    for ChangeSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ChangeDoNotCallRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as DoNotCall>::change(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ChangeSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.DoNotCall/Upload" => {
-                    #[allow(non_camel_case_types)]
-                    struct UploadSvc<T: DoNotCall>(pub Arc<T>);
-                    impl<
-                        T: DoNotCall,
-                    > tonic::server::UnaryService<super::UploadDoNotCallRequest>
-                    for UploadSvc<T> {
-                        type Response = super::super::super::stored::v1::Asset;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::UploadDoNotCallRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as DoNotCall>::upload(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = UploadSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.DoNotCall/Check" => {
-                    #[allow(non_camel_case_types)]
-                    struct CheckSvc<T: DoNotCall>(pub Arc<T>);
-                    impl<
-                        T: DoNotCall,
-                    > tonic::server::UnaryService<super::CheckDoNotCallRequest>
-                    for CheckSvc<T> {
-                        type Response = super::CheckDoNotCallResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::CheckDoNotCallRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as DoNotCall>::check(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = CheckSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.DoNotCall/ListImports" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListImportsSvc<T: DoNotCall>(pub Arc<T>);
-                    impl<
-                        T: DoNotCall,
-                    > tonic::server::UnaryService<super::ListDoNotCallImportsRequest>
-                    for ListImportsSvc<T> {
-                        type Response = super::ListDoNotCallImportsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListDoNotCallImportsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as DoNotCall>::list_imports(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListImportsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.DoNotCall/Change" => crate::rpc::dispatch!(self, <T as DoNotCall>::change, req),
+                "/quorumcall.api.v1.DoNotCall/Upload" => crate::rpc::dispatch!(self, <T as DoNotCall>::upload, req),
+                "/quorumcall.api.v1.DoNotCall/Check" => crate::rpc::dispatch!(self, <T as DoNotCall>::check, req),
+                "/quorumcall.api.v1.DoNotCall/ListImports" => crate::rpc::dispatch!(self, <T as DoNotCall>::list_imports, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -11253,24 +7934,9 @@ pub mod gateway_certificates_client {
             tonic::Response<super::RenewCertificateResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.GatewayCertificates/Renew",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.GatewayCertificates", "Renew"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.GatewayCertificates/Renew";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Reports when the gateway's HTTPS certificate expires. The node keeps the report in memory for alarms and metrics,
         /// so a gateway reports to every node once a minute.
@@ -11281,27 +7947,9 @@ pub mod gateway_certificates_client {
             tonic::Response<super::ReportHttpsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.GatewayCertificates/ReportHttps",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new(
-                        "quorumcall.api.v1.GatewayCertificates",
-                        "ReportHttps",
-                    ),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.GatewayCertificates/ReportHttps";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -11415,97 +8063,8 @@ pub mod gateway_certificates_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.GatewayCertificates/Renew" => {
-                    #[allow(non_camel_case_types)]
-                    struct RenewSvc<T: GatewayCertificates>(pub Arc<T>);
-                    impl<
-                        T: GatewayCertificates,
-                    > tonic::server::UnaryService<super::RenewCertificateRequest>
-                    for RenewSvc<T> {
-                        type Response = super::RenewCertificateResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::RenewCertificateRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as GatewayCertificates>::renew(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = RenewSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.GatewayCertificates/ReportHttps" => {
-                    #[allow(non_camel_case_types)]
-                    struct ReportHttpsSvc<T: GatewayCertificates>(pub Arc<T>);
-                    impl<
-                        T: GatewayCertificates,
-                    > tonic::server::UnaryService<super::ReportHttpsRequest>
-                    for ReportHttpsSvc<T> {
-                        type Response = super::ReportHttpsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ReportHttpsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as GatewayCertificates>::report_https(&inner, request)
-                                    .await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ReportHttpsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.GatewayCertificates/Renew" => crate::rpc::dispatch!(self, <T as GatewayCertificates>::renew, req),
+                "/quorumcall.api.v1.GatewayCertificates/ReportHttps" => crate::rpc::dispatch!(self, <T as GatewayCertificates>::report_https, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -11809,22 +8368,9 @@ pub mod history_client {
             tonic::Response<super::GetScreenResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.History/GetScreen",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.History", "GetScreen"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.History/GetScreen";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns a time series of key metrics.
         pub async fn get_curve(
@@ -11834,22 +8380,9 @@ pub mod history_client {
             tonic::Response<super::GetCurveResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.History/GetCurve",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.History", "GetCurve"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.History/GetCurve";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Lists past events, newest first.
         pub async fn list_events(
@@ -11859,22 +8392,9 @@ pub mod history_client {
             tonic::Response<super::ListEventsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.History/ListEvents",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.History", "ListEvents"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.History/ListEvents";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -11995,137 +8515,9 @@ pub mod history_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.History/GetScreen" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetScreenSvc<T: History>(pub Arc<T>);
-                    impl<T: History> tonic::server::UnaryService<super::GetScreenRequest>
-                    for GetScreenSvc<T> {
-                        type Response = super::GetScreenResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetScreenRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as History>::get_screen(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetScreenSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.History/GetCurve" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetCurveSvc<T: History>(pub Arc<T>);
-                    impl<T: History> tonic::server::UnaryService<super::GetCurveRequest>
-                    for GetCurveSvc<T> {
-                        type Response = super::GetCurveResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetCurveRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as History>::get_curve(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetCurveSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.History/ListEvents" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListEventsSvc<T: History>(pub Arc<T>);
-                    impl<
-                        T: History,
-                    > tonic::server::UnaryService<super::ListEventsRequest>
-                    for ListEventsSvc<T> {
-                        type Response = super::ListEventsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListEventsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as History>::list_events(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListEventsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.History/GetScreen" => crate::rpc::dispatch!(self, <T as History>::get_screen, req),
+                "/quorumcall.api.v1.History/GetCurve" => crate::rpc::dispatch!(self, <T as History>::get_curve, req),
+                "/quorumcall.api.v1.History/ListEvents" => crate::rpc::dispatch!(self, <T as History>::list_events, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -12255,24 +8647,9 @@ pub mod queue_history_client {
             tonic::Response<super::GetCurveResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.QueueHistory/GetQueueCurve",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.QueueHistory", "GetQueueCurve"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.QueueHistory/GetQueueCurve";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -12375,51 +8752,7 @@ pub mod queue_history_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.QueueHistory/GetQueueCurve" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetQueueCurveSvc<T: QueueHistory>(pub Arc<T>);
-                    impl<
-                        T: QueueHistory,
-                    > tonic::server::UnaryService<super::GetQueueCurveRequest>
-                    for GetQueueCurveSvc<T> {
-                        type Response = super::GetCurveResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetQueueCurveRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as QueueHistory>::get_queue_curve(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetQueueCurveSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.QueueHistory/GetQueueCurve" => crate::rpc::dispatch!(self, <T as QueueHistory>::get_queue_curve, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -12710,22 +9043,9 @@ pub mod identities_client {
             tonic::Response<super::IssueCertificateResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Identities/Issue",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Identities", "Issue"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Identities/Issue";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Lists, by name, principals with explicitly assigned roles or with registered or revoked
         /// certificates (operator, admin).
@@ -12736,22 +9056,9 @@ pub mod identities_client {
             tonic::Response<super::ListIdentitiesResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Identities/List",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Identities", "List"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Identities/List";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -12866,96 +9173,8 @@ pub mod identities_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.Identities/Issue" => {
-                    #[allow(non_camel_case_types)]
-                    struct IssueSvc<T: Identities>(pub Arc<T>);
-                    impl<
-                        T: Identities,
-                    > tonic::server::UnaryService<super::IssueCertificateRequest>
-                    for IssueSvc<T> {
-                        type Response = super::IssueCertificateResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::IssueCertificateRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Identities>::issue(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = IssueSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Identities/List" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListSvc<T: Identities>(pub Arc<T>);
-                    impl<
-                        T: Identities,
-                    > tonic::server::UnaryService<super::ListIdentitiesRequest>
-                    for ListSvc<T> {
-                        type Response = super::ListIdentitiesResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListIdentitiesRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Identities>::list(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.Identities/Issue" => crate::rpc::dispatch!(self, <T as Identities>::issue, req),
+                "/quorumcall.api.v1.Identities/List" => crate::rpc::dispatch!(self, <T as Identities>::list, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -13140,22 +9359,9 @@ pub mod inboxes_client {
             &mut self,
             request: impl tonic::IntoRequest<super::SubmitInboxRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Inboxes/Submit",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Inboxes", "Submit"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Inboxes/Submit";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Lists all inboxes.
         pub async fn list(
@@ -13165,22 +9371,9 @@ pub mod inboxes_client {
             tonic::Response<super::ListInboxesResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Inboxes/List",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Inboxes", "List"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Inboxes/List";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -13288,96 +9481,8 @@ pub mod inboxes_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.Inboxes/Submit" => {
-                    #[allow(non_camel_case_types)]
-                    struct SubmitSvc<T: Inboxes>(pub Arc<T>);
-                    impl<
-                        T: Inboxes,
-                    > tonic::server::UnaryService<super::SubmitInboxRequest>
-                    for SubmitSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SubmitInboxRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Inboxes>::submit(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SubmitSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Inboxes/List" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListSvc<T: Inboxes>(pub Arc<T>);
-                    impl<
-                        T: Inboxes,
-                    > tonic::server::UnaryService<super::ListInboxesRequest>
-                    for ListSvc<T> {
-                        type Response = super::ListInboxesResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListInboxesRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Inboxes>::list(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.Inboxes/Submit" => crate::rpc::dispatch!(self, <T as Inboxes>::submit, req),
+                "/quorumcall.api.v1.Inboxes/List" => crate::rpc::dispatch!(self, <T as Inboxes>::list, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -13629,22 +9734,9 @@ pub mod incidents_client {
             &mut self,
             request: impl tonic::IntoRequest<super::SubmitIncidentRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Incidents/Submit",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Incidents", "Submit"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Incidents/Submit";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Lists incidents, newest first.
         pub async fn list(
@@ -13654,22 +9746,9 @@ pub mod incidents_client {
             tonic::Response<super::ListIncidentsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Incidents/List",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Incidents", "List"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Incidents/List";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns one incident in full.
         pub async fn get(
@@ -13679,22 +9758,9 @@ pub mod incidents_client {
             tonic::Response<super::GetIncidentResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Incidents/Get",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Incidents", "Get"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Incidents/Get";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -13813,141 +9879,9 @@ pub mod incidents_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.Incidents/Submit" => {
-                    #[allow(non_camel_case_types)]
-                    struct SubmitSvc<T: Incidents>(pub Arc<T>);
-                    impl<
-                        T: Incidents,
-                    > tonic::server::UnaryService<super::SubmitIncidentRequest>
-                    for SubmitSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SubmitIncidentRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Incidents>::submit(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SubmitSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Incidents/List" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListSvc<T: Incidents>(pub Arc<T>);
-                    impl<
-                        T: Incidents,
-                    > tonic::server::UnaryService<super::ListIncidentsRequest>
-                    for ListSvc<T> {
-                        type Response = super::ListIncidentsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListIncidentsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Incidents>::list(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Incidents/Get" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetSvc<T: Incidents>(pub Arc<T>);
-                    impl<
-                        T: Incidents,
-                    > tonic::server::UnaryService<super::GetIncidentRequest>
-                    for GetSvc<T> {
-                        type Response = super::GetIncidentResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetIncidentRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Incidents>::get(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.Incidents/Submit" => crate::rpc::dispatch!(self, <T as Incidents>::submit, req),
+                "/quorumcall.api.v1.Incidents/List" => crate::rpc::dispatch!(self, <T as Incidents>::list, req),
+                "/quorumcall.api.v1.Incidents/Get" => crate::rpc::dispatch!(self, <T as Incidents>::get, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -14197,7 +10131,7 @@ pub mod ingress_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::rpc::WireCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Ingress/Attach",
             );
@@ -14359,7 +10293,7 @@ pub mod ingress_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AttachSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::rpc::WireCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -14649,22 +10583,9 @@ pub mod islands_client {
             tonic::Response<super::GetIslandResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Islands/GetIsland",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Islands", "GetIsland"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Islands/GetIsland";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Starts an island on this node, or returns the one already running (ingress, gateway; operator,
         /// admin). If the node may not start one, fails with FAILED_PRECONDITION and the message in
@@ -14673,22 +10594,9 @@ pub mod islands_client {
             &mut self,
             request: impl tonic::IntoRequest<super::BeginIslandRequest>,
         ) -> std::result::Result<tonic::Response<super::IslandStatus>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Islands/Begin",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Islands", "Begin"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Islands/Begin";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Ends this node's island, and returns once it is fully merged (ingress, gateway; operator,
         /// admin). While the node has no quorum or its site is out of service, a gateway's request fails
@@ -14699,22 +10607,9 @@ pub mod islands_client {
             &mut self,
             request: impl tonic::IntoRequest<super::EndIslandRequest>,
         ) -> std::result::Result<tonic::Response<super::IslandStatus>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Islands/End",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Islands", "End"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Islands/End";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -14833,137 +10728,9 @@ pub mod islands_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.Islands/GetIsland" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetIslandSvc<T: Islands>(pub Arc<T>);
-                    impl<T: Islands> tonic::server::UnaryService<super::GetIslandRequest>
-                    for GetIslandSvc<T> {
-                        type Response = super::GetIslandResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetIslandRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Islands>::get_island(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetIslandSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Islands/Begin" => {
-                    #[allow(non_camel_case_types)]
-                    struct BeginSvc<T: Islands>(pub Arc<T>);
-                    impl<
-                        T: Islands,
-                    > tonic::server::UnaryService<super::BeginIslandRequest>
-                    for BeginSvc<T> {
-                        type Response = super::IslandStatus;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::BeginIslandRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Islands>::begin(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = BeginSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Islands/End" => {
-                    #[allow(non_camel_case_types)]
-                    struct EndSvc<T: Islands>(pub Arc<T>);
-                    impl<T: Islands> tonic::server::UnaryService<super::EndIslandRequest>
-                    for EndSvc<T> {
-                        type Response = super::IslandStatus;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::EndIslandRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Islands>::end(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = EndSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.Islands/GetIsland" => crate::rpc::dispatch!(self, <T as Islands>::get_island, req),
+                "/quorumcall.api.v1.Islands/Begin" => crate::rpc::dispatch!(self, <T as Islands>::begin, req),
+                "/quorumcall.api.v1.Islands/End" => crate::rpc::dispatch!(self, <T as Islands>::end, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -15143,22 +10910,9 @@ pub mod ivr_client {
             tonic::Response<super::ListFlowsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Ivr/ListFlows",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Ivr", "ListFlows"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Ivr/ListFlows";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Counts the choices and outcomes of the sessions that ended in a period.
         pub async fn get_ivr_report(
@@ -15168,22 +10922,9 @@ pub mod ivr_client {
             tonic::Response<super::GetIvrReportResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Ivr/GetIvrReport",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Ivr", "GetIvrReport"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Ivr/GetIvrReport";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -15295,92 +11036,8 @@ pub mod ivr_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.Ivr/ListFlows" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListFlowsSvc<T: Ivr>(pub Arc<T>);
-                    impl<T: Ivr> tonic::server::UnaryService<super::ListFlowsRequest>
-                    for ListFlowsSvc<T> {
-                        type Response = super::ListFlowsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListFlowsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Ivr>::list_flows(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListFlowsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Ivr/GetIvrReport" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetIvrReportSvc<T: Ivr>(pub Arc<T>);
-                    impl<T: Ivr> tonic::server::UnaryService<super::GetIvrReportRequest>
-                    for GetIvrReportSvc<T> {
-                        type Response = super::GetIvrReportResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetIvrReportRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Ivr>::get_ivr_report(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetIvrReportSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.Ivr/ListFlows" => crate::rpc::dispatch!(self, <T as Ivr>::list_flows, req),
+                "/quorumcall.api.v1.Ivr/GetIvrReport" => crate::rpc::dispatch!(self, <T as Ivr>::get_ivr_report, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -15650,22 +11307,9 @@ pub mod joining_client {
             &mut self,
             request: impl tonic::IntoRequest<super::JoinRequest>,
         ) -> std::result::Result<tonic::Response<super::JoinResponse>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Joining/Join",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Joining", "Join"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Joining/Join";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -15767,49 +11411,7 @@ pub mod joining_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.Joining/Join" => {
-                    #[allow(non_camel_case_types)]
-                    struct JoinSvc<T: Joining>(pub Arc<T>);
-                    impl<T: Joining> tonic::server::UnaryService<super::JoinRequest>
-                    for JoinSvc<T> {
-                        type Response = super::JoinResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::JoinRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Joining>::join(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = JoinSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.Joining/Join" => crate::rpc::dispatch!(self, <T as Joining>::join, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -16283,22 +11885,9 @@ pub mod messages_client {
                 super::super::super::stored::v1::ConversationCommand,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Messages/Submit",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Messages", "Submit"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Messages/Submit";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns a contact's messages. Agents can read their own contacts, and their current customers' earlier contacts as far
         /// as `past_for` allows. Other users can read the contacts in their scope, and those reads are audited.
@@ -16309,22 +11898,9 @@ pub mod messages_client {
             tonic::Response<super::ListMessagesResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Messages/List",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Messages", "List"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Messages/List";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns a thread's messages over all its contacts, and its status.
         pub async fn get_thread(
@@ -16334,22 +11910,9 @@ pub mod messages_client {
             tonic::Response<super::GetThreadResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Messages/GetThread",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Messages", "GetThread"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Messages/GetThread";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Streams the status of an inbox's threads. Ends when the node falls behind or loses its quorum.
         pub async fn follow_threads(
@@ -16367,7 +11930,7 @@ pub mod messages_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::rpc::WireCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Messages/FollowThreads",
             );
@@ -16384,22 +11947,9 @@ pub mod messages_client {
             tonic::Response<super::GetOutboxResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Messages/GetOutbox",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Messages", "GetOutbox"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Messages/GetOutbox";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Finds messages by text within the caller's scope, newest first. The search is audited.
         pub async fn search(
@@ -16409,22 +11959,9 @@ pub mod messages_client {
             tonic::Response<super::SearchMessagesResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Messages/Search",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Messages", "Search"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Messages/Search";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Stores a file at a majority of sites, so that the caller's next reply can attach it.
         pub async fn upload_attachment(
@@ -16434,24 +11971,9 @@ pub mod messages_client {
             tonic::Response<super::super::super::stored::v1::Asset>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Messages/UploadAttachment",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.Messages", "UploadAttachment"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Messages/UploadAttachment";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns a file that is attached to a reply in the outbox.
         pub async fn get_attachment(
@@ -16461,22 +11983,9 @@ pub mod messages_client {
             tonic::Response<super::AttachmentContent>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Messages/GetAttachment",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Messages", "GetAttachment"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Messages/GetAttachment";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -16639,144 +12148,9 @@ pub mod messages_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.Messages/Submit" => {
-                    #[allow(non_camel_case_types)]
-                    struct SubmitSvc<T: Messages>(pub Arc<T>);
-                    impl<
-                        T: Messages,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::ConversationCommand,
-                    > for SubmitSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::ConversationCommand,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Messages>::submit(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SubmitSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Messages/List" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListSvc<T: Messages>(pub Arc<T>);
-                    impl<
-                        T: Messages,
-                    > tonic::server::UnaryService<super::ListMessagesRequest>
-                    for ListSvc<T> {
-                        type Response = super::ListMessagesResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListMessagesRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Messages>::list(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Messages/GetThread" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetThreadSvc<T: Messages>(pub Arc<T>);
-                    impl<
-                        T: Messages,
-                    > tonic::server::UnaryService<super::GetThreadRequest>
-                    for GetThreadSvc<T> {
-                        type Response = super::GetThreadResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetThreadRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Messages>::get_thread(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetThreadSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.Messages/Submit" => crate::rpc::dispatch!(self, <T as Messages>::submit, req),
+                "/quorumcall.api.v1.Messages/List" => crate::rpc::dispatch!(self, <T as Messages>::list, req),
+                "/quorumcall.api.v1.Messages/GetThread" => crate::rpc::dispatch!(self, <T as Messages>::get_thread, req),
                 "/quorumcall.api.v1.Messages/FollowThreads" => {
                     #[allow(non_camel_case_types)]
                     struct FollowThreadsSvc<T: Messages>(pub Arc<T>);
@@ -16808,7 +12182,7 @@ pub mod messages_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = FollowThreadsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::rpc::WireCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -16823,186 +12197,10 @@ pub mod messages_server {
                     };
                     Box::pin(fut)
                 }
-                "/quorumcall.api.v1.Messages/GetOutbox" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetOutboxSvc<T: Messages>(pub Arc<T>);
-                    impl<
-                        T: Messages,
-                    > tonic::server::UnaryService<super::GetOutboxRequest>
-                    for GetOutboxSvc<T> {
-                        type Response = super::GetOutboxResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetOutboxRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Messages>::get_outbox(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetOutboxSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Messages/Search" => {
-                    #[allow(non_camel_case_types)]
-                    struct SearchSvc<T: Messages>(pub Arc<T>);
-                    impl<
-                        T: Messages,
-                    > tonic::server::UnaryService<super::SearchMessagesRequest>
-                    for SearchSvc<T> {
-                        type Response = super::SearchMessagesResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SearchMessagesRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Messages>::search(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SearchSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Messages/UploadAttachment" => {
-                    #[allow(non_camel_case_types)]
-                    struct UploadAttachmentSvc<T: Messages>(pub Arc<T>);
-                    impl<
-                        T: Messages,
-                    > tonic::server::UnaryService<super::UploadAttachmentRequest>
-                    for UploadAttachmentSvc<T> {
-                        type Response = super::super::super::stored::v1::Asset;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::UploadAttachmentRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Messages>::upload_attachment(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = UploadAttachmentSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Messages/GetAttachment" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetAttachmentSvc<T: Messages>(pub Arc<T>);
-                    impl<
-                        T: Messages,
-                    > tonic::server::UnaryService<super::GetAttachmentRequest>
-                    for GetAttachmentSvc<T> {
-                        type Response = super::AttachmentContent;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetAttachmentRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Messages>::get_attachment(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetAttachmentSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.Messages/GetOutbox" => crate::rpc::dispatch!(self, <T as Messages>::get_outbox, req),
+                "/quorumcall.api.v1.Messages/Search" => crate::rpc::dispatch!(self, <T as Messages>::search, req),
+                "/quorumcall.api.v1.Messages/UploadAttachment" => crate::rpc::dispatch!(self, <T as Messages>::upload_attachment, req),
+                "/quorumcall.api.v1.Messages/GetAttachment" => crate::rpc::dispatch!(self, <T as Messages>::get_attachment, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -17213,22 +12411,9 @@ pub mod prompts_client {
             &mut self,
             request: impl tonic::IntoRequest<super::SubmitPromptRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Prompts/Submit",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Prompts", "Submit"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Prompts/Submit";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Lists the prompts and their uses. Also served without a quorum and by an island.
         pub async fn list(
@@ -17238,22 +12423,9 @@ pub mod prompts_client {
             tonic::Response<super::ListPromptsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Prompts/List",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Prompts", "List"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Prompts/List";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Checks that the caller may upload audio now, so that a client can fail before it reads and converts a file.
         pub async fn check_upload(
@@ -17263,22 +12435,9 @@ pub mod prompts_client {
             tonic::Response<super::CheckUploadResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Prompts/CheckUpload",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Prompts", "CheckUpload"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Prompts/CheckUpload";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Stores audio in the format of `PromptAudio`, from 0.1 s to 10 min long, and responds once a majority of sites has it.
         /// Nodes delete an asset that no prompt has named for 7 days.
@@ -17299,7 +12458,7 @@ pub mod prompts_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::rpc::WireCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Prompts/Upload",
             );
@@ -17326,7 +12485,7 @@ pub mod prompts_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::rpc::WireCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Prompts/Download",
             );
@@ -17475,141 +12634,9 @@ pub mod prompts_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.Prompts/Submit" => {
-                    #[allow(non_camel_case_types)]
-                    struct SubmitSvc<T: Prompts>(pub Arc<T>);
-                    impl<
-                        T: Prompts,
-                    > tonic::server::UnaryService<super::SubmitPromptRequest>
-                    for SubmitSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SubmitPromptRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Prompts>::submit(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SubmitSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Prompts/List" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListSvc<T: Prompts>(pub Arc<T>);
-                    impl<
-                        T: Prompts,
-                    > tonic::server::UnaryService<super::ListPromptsRequest>
-                    for ListSvc<T> {
-                        type Response = super::ListPromptsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListPromptsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Prompts>::list(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Prompts/CheckUpload" => {
-                    #[allow(non_camel_case_types)]
-                    struct CheckUploadSvc<T: Prompts>(pub Arc<T>);
-                    impl<
-                        T: Prompts,
-                    > tonic::server::UnaryService<super::CheckUploadRequest>
-                    for CheckUploadSvc<T> {
-                        type Response = super::CheckUploadResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::CheckUploadRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Prompts>::check_upload(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = CheckUploadSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.Prompts/Submit" => crate::rpc::dispatch!(self, <T as Prompts>::submit, req),
+                "/quorumcall.api.v1.Prompts/List" => crate::rpc::dispatch!(self, <T as Prompts>::list, req),
+                "/quorumcall.api.v1.Prompts/CheckUpload" => crate::rpc::dispatch!(self, <T as Prompts>::check_upload, req),
                 "/quorumcall.api.v1.Prompts/Upload" => {
                     #[allow(non_camel_case_types)]
                     struct UploadSvc<T: Prompts>(pub Arc<T>);
@@ -17645,7 +12672,7 @@ pub mod prompts_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = UploadSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::rpc::WireCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -17694,7 +12721,7 @@ pub mod prompts_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = DownloadSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::rpc::WireCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -18098,22 +13125,9 @@ pub mod quality_client {
             &mut self,
             request: impl tonic::IntoRequest<super::SubmitQualityRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Quality/Submit",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Quality", "Submit"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Quality/Submit";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns the score cards, and the policies of the queues within the caller's scope.
         pub async fn get_config(
@@ -18123,22 +13137,9 @@ pub mod quality_client {
             tonic::Response<super::GetQualityConfigResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Quality/GetConfig",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Quality", "GetConfig"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Quality/GetConfig";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Lists reviews, newest first.
         pub async fn list_reviews(
@@ -18148,22 +13149,9 @@ pub mod quality_client {
             tonic::Response<super::ListReviewsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Quality/ListReviews",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Quality", "ListReviews"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Quality/ListReviews";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns a review with its card and comments. Fails with NOT_FOUND if the caller cannot see it.
         pub async fn get_review(
@@ -18173,22 +13161,9 @@ pub mod quality_client {
             tonic::Response<super::GetReviewResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Quality/GetReview",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Quality", "GetReview"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Quality/GetReview";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns the mean scores of sampled reviews.
         pub async fn get_report(
@@ -18198,22 +13173,9 @@ pub mod quality_client {
             tonic::Response<super::GetQualityReportResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Quality/GetReport",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Quality", "GetReport"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Quality/GetReport";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -18346,229 +13308,11 @@ pub mod quality_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.Quality/Submit" => {
-                    #[allow(non_camel_case_types)]
-                    struct SubmitSvc<T: Quality>(pub Arc<T>);
-                    impl<
-                        T: Quality,
-                    > tonic::server::UnaryService<super::SubmitQualityRequest>
-                    for SubmitSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SubmitQualityRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Quality>::submit(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SubmitSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Quality/GetConfig" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetConfigSvc<T: Quality>(pub Arc<T>);
-                    impl<
-                        T: Quality,
-                    > tonic::server::UnaryService<super::GetQualityConfigRequest>
-                    for GetConfigSvc<T> {
-                        type Response = super::GetQualityConfigResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetQualityConfigRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Quality>::get_config(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetConfigSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Quality/ListReviews" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListReviewsSvc<T: Quality>(pub Arc<T>);
-                    impl<
-                        T: Quality,
-                    > tonic::server::UnaryService<super::ListReviewsRequest>
-                    for ListReviewsSvc<T> {
-                        type Response = super::ListReviewsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListReviewsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Quality>::list_reviews(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListReviewsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Quality/GetReview" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetReviewSvc<T: Quality>(pub Arc<T>);
-                    impl<T: Quality> tonic::server::UnaryService<super::GetReviewRequest>
-                    for GetReviewSvc<T> {
-                        type Response = super::GetReviewResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetReviewRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Quality>::get_review(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetReviewSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Quality/GetReport" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetReportSvc<T: Quality>(pub Arc<T>);
-                    impl<
-                        T: Quality,
-                    > tonic::server::UnaryService<super::GetQualityReportRequest>
-                    for GetReportSvc<T> {
-                        type Response = super::GetQualityReportResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetQualityReportRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Quality>::get_report(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetReportSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.Quality/Submit" => crate::rpc::dispatch!(self, <T as Quality>::submit, req),
+                "/quorumcall.api.v1.Quality/GetConfig" => crate::rpc::dispatch!(self, <T as Quality>::get_config, req),
+                "/quorumcall.api.v1.Quality/ListReviews" => crate::rpc::dispatch!(self, <T as Quality>::list_reviews, req),
+                "/quorumcall.api.v1.Quality/GetReview" => crate::rpc::dispatch!(self, <T as Quality>::get_review, req),
+                "/quorumcall.api.v1.Quality/GetReport" => crate::rpc::dispatch!(self, <T as Quality>::get_report, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -18955,22 +13699,9 @@ pub mod recordings_client {
             tonic::Response<super::GetRecordingStoreResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Recordings/GetStore",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Recordings", "GetStore"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Recordings/GetStore";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Stores a part, and responds once one holder has it durably. Idempotent.
         pub async fn upload(
@@ -18988,7 +13719,7 @@ pub mod recordings_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::rpc::WireCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.Recordings/Upload",
             );
@@ -19005,44 +13736,18 @@ pub mod recordings_client {
             tonic::Response<super::ListRecordingsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Recordings/List",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Recordings", "List"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Recordings/List";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns a range of a part's WAV file, to a listener or to the part's agent after a review. The read is audited.
         pub async fn read_audio(
             &mut self,
             request: impl tonic::IntoRequest<super::ReadRecordingRequest>,
         ) -> std::result::Result<tonic::Response<super::RecordingRange>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Recordings/ReadAudio",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Recordings", "ReadAudio"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Recordings/ReadAudio";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns a part's transcript, to the same callers as `ReadAudio`. The read is audited.
         pub async fn get_transcript(
@@ -19052,24 +13757,9 @@ pub mod recordings_client {
             tonic::Response<super::super::super::stored::v1::RecordingTranscript>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Recordings/GetTranscript",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.Recordings", "GetTranscript"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Recordings/GetTranscript";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Searches the transcripts in a listener's scope, newest first. The search is audited.
         pub async fn search_transcripts(
@@ -19079,24 +13769,9 @@ pub mod recordings_client {
             tonic::Response<super::SearchTranscriptsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Recordings/SearchTranscripts",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.Recordings", "SearchTranscripts"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Recordings/SearchTranscripts";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Leases a part that awaits transcription to a gateway. Parts under review come first, then the newest.
         pub async fn claim_transcription(
@@ -19106,48 +13781,18 @@ pub mod recordings_client {
             tonic::Response<super::ClaimTranscriptionResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Recordings/ClaimTranscription",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.Recordings", "ClaimTranscription"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Recordings/ClaimTranscription";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Like `ReadAudio`, for gateways. Serves only parts that await transcription.
         pub async fn read_claimed_audio(
             &mut self,
             request: impl tonic::IntoRequest<super::ReadRecordingRequest>,
         ) -> std::result::Result<tonic::Response<super::RecordingRange>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Recordings/ReadClaimedAudio",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.Recordings", "ReadClaimedAudio"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Recordings/ReadClaimedAudio";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Stores a part's transcript, and matches it against the queue's phrase lists. Changes nothing if the part has a
         /// transcript or was deleted.
@@ -19158,24 +13803,9 @@ pub mod recordings_client {
             tonic::Response<super::PutTranscriptResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Recordings/PutTranscript",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.Recordings", "PutTranscript"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Recordings/PutTranscript";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -19338,51 +13968,7 @@ pub mod recordings_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.Recordings/GetStore" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetStoreSvc<T: Recordings>(pub Arc<T>);
-                    impl<
-                        T: Recordings,
-                    > tonic::server::UnaryService<super::GetRecordingStoreRequest>
-                    for GetStoreSvc<T> {
-                        type Response = super::GetRecordingStoreResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetRecordingStoreRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Recordings>::get_store(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetStoreSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.Recordings/GetStore" => crate::rpc::dispatch!(self, <T as Recordings>::get_store, req),
                 "/quorumcall.api.v1.Recordings/Upload" => {
                     #[allow(non_camel_case_types)]
                     struct UploadSvc<T: Recordings>(pub Arc<T>);
@@ -19415,7 +14001,7 @@ pub mod recordings_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = UploadSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::rpc::WireCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -19430,322 +14016,13 @@ pub mod recordings_server {
                     };
                     Box::pin(fut)
                 }
-                "/quorumcall.api.v1.Recordings/List" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListSvc<T: Recordings>(pub Arc<T>);
-                    impl<
-                        T: Recordings,
-                    > tonic::server::UnaryService<super::ListRecordingsRequest>
-                    for ListSvc<T> {
-                        type Response = super::ListRecordingsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListRecordingsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Recordings>::list(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Recordings/ReadAudio" => {
-                    #[allow(non_camel_case_types)]
-                    struct ReadAudioSvc<T: Recordings>(pub Arc<T>);
-                    impl<
-                        T: Recordings,
-                    > tonic::server::UnaryService<super::ReadRecordingRequest>
-                    for ReadAudioSvc<T> {
-                        type Response = super::RecordingRange;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ReadRecordingRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Recordings>::read_audio(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ReadAudioSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Recordings/GetTranscript" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetTranscriptSvc<T: Recordings>(pub Arc<T>);
-                    impl<
-                        T: Recordings,
-                    > tonic::server::UnaryService<super::GetRecordingTranscriptRequest>
-                    for GetTranscriptSvc<T> {
-                        type Response = super::super::super::stored::v1::RecordingTranscript;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetRecordingTranscriptRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Recordings>::get_transcript(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetTranscriptSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Recordings/SearchTranscripts" => {
-                    #[allow(non_camel_case_types)]
-                    struct SearchTranscriptsSvc<T: Recordings>(pub Arc<T>);
-                    impl<
-                        T: Recordings,
-                    > tonic::server::UnaryService<super::SearchTranscriptsRequest>
-                    for SearchTranscriptsSvc<T> {
-                        type Response = super::SearchTranscriptsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SearchTranscriptsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Recordings>::search_transcripts(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SearchTranscriptsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Recordings/ClaimTranscription" => {
-                    #[allow(non_camel_case_types)]
-                    struct ClaimTranscriptionSvc<T: Recordings>(pub Arc<T>);
-                    impl<
-                        T: Recordings,
-                    > tonic::server::UnaryService<super::ClaimTranscriptionRequest>
-                    for ClaimTranscriptionSvc<T> {
-                        type Response = super::ClaimTranscriptionResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ClaimTranscriptionRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Recordings>::claim_transcription(&inner, request)
-                                    .await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ClaimTranscriptionSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Recordings/ReadClaimedAudio" => {
-                    #[allow(non_camel_case_types)]
-                    struct ReadClaimedAudioSvc<T: Recordings>(pub Arc<T>);
-                    impl<
-                        T: Recordings,
-                    > tonic::server::UnaryService<super::ReadRecordingRequest>
-                    for ReadClaimedAudioSvc<T> {
-                        type Response = super::RecordingRange;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ReadRecordingRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Recordings>::read_claimed_audio(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ReadClaimedAudioSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Recordings/PutTranscript" => {
-                    #[allow(non_camel_case_types)]
-                    struct PutTranscriptSvc<T: Recordings>(pub Arc<T>);
-                    impl<
-                        T: Recordings,
-                    > tonic::server::UnaryService<super::PutTranscriptRequest>
-                    for PutTranscriptSvc<T> {
-                        type Response = super::PutTranscriptResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::PutTranscriptRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Recordings>::put_transcript(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = PutTranscriptSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.Recordings/List" => crate::rpc::dispatch!(self, <T as Recordings>::list, req),
+                "/quorumcall.api.v1.Recordings/ReadAudio" => crate::rpc::dispatch!(self, <T as Recordings>::read_audio, req),
+                "/quorumcall.api.v1.Recordings/GetTranscript" => crate::rpc::dispatch!(self, <T as Recordings>::get_transcript, req),
+                "/quorumcall.api.v1.Recordings/SearchTranscripts" => crate::rpc::dispatch!(self, <T as Recordings>::search_transcripts, req),
+                "/quorumcall.api.v1.Recordings/ClaimTranscription" => crate::rpc::dispatch!(self, <T as Recordings>::claim_transcription, req),
+                "/quorumcall.api.v1.Recordings/ReadClaimedAudio" => crate::rpc::dispatch!(self, <T as Recordings>::read_claimed_audio, req),
+                "/quorumcall.api.v1.Recordings/PutTranscript" => crate::rpc::dispatch!(self, <T as Recordings>::put_transcript, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -19893,22 +14170,9 @@ pub mod scripts_client {
             tonic::Response<super::ListScriptsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Scripts/ListScripts",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Scripts", "ListScripts"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Scripts/ListScripts";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -20012,51 +14276,7 @@ pub mod scripts_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.Scripts/ListScripts" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListScriptsSvc<T: Scripts>(pub Arc<T>);
-                    impl<
-                        T: Scripts,
-                    > tonic::server::UnaryService<super::ListScriptsRequest>
-                    for ListScriptsSvc<T> {
-                        type Response = super::ListScriptsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListScriptsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Scripts>::list_scripts(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListScriptsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.Scripts/ListScripts" => crate::rpc::dispatch!(self, <T as Scripts>::list_scripts, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -20549,66 +14769,27 @@ pub mod seat_client {
             &mut self,
             request: impl tonic::IntoRequest<super::GetCardRequest>,
         ) -> std::result::Result<tonic::Response<super::Card>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Seat/GetCard",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Seat", "GetCard"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Seat/GetCard";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns today's statistics for the agent and for agents who serve the same queues.
         pub async fn get_day(
             &mut self,
             request: impl tonic::IntoRequest<super::GetDayRequest>,
         ) -> std::result::Result<tonic::Response<super::Day>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Seat/GetDay",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Seat", "GetDay"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Seat/GetDay";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Lists transfer targets: queues, and colleagues with their states.
         pub async fn list_targets(
             &mut self,
             request: impl tonic::IntoRequest<super::ListTargetsRequest>,
         ) -> std::result::Result<tonic::Response<super::Targets>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Seat/ListTargets",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Seat", "ListTargets"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Seat/ListTargets";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns a contact that was reassigned, to its queue or the other agent in a conference, because
         /// the agent was away. Fails with NOT_FOUND if it was not, or the agent has held it again since.
@@ -20616,110 +14797,45 @@ pub mod seat_client {
             &mut self,
             request: impl tonic::IntoRequest<super::GetReturnedRequest>,
         ) -> std::result::Result<tonic::Response<super::Returned>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Seat/GetReturned",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Seat", "GetReturned"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Seat/GetReturned";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Resolves agent, queue and site ids to display names.
         pub async fn get_names(
             &mut self,
             request: impl tonic::IntoRequest<super::GetNamesRequest>,
         ) -> std::result::Result<tonic::Response<super::Names>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Seat/GetNames",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Seat", "GetNames"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Seat/GetNames";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Lists the queues that the agent serves, with their backlog.
         pub async fn list_own_queues(
             &mut self,
             request: impl tonic::IntoRequest<super::ListOwnQueuesRequest>,
         ) -> std::result::Result<tonic::Response<super::OwnQueues>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Seat/ListOwnQueues",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Seat", "ListOwnQueues"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Seat/ListOwnQueues";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Finds closed contacts by customer, or the agent's own. The read is recorded in the audit log.
         pub async fn find_contacts(
             &mut self,
             request: impl tonic::IntoRequest<super::FindContactsRequest>,
         ) -> std::result::Result<tonic::Response<super::FoundContacts>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Seat/FindContacts",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Seat", "FindContacts"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Seat/FindContacts";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Lists a queue's canned replies. Any agent may read them, because a transfer can reach any agent.
         pub async fn list_canned_replies(
             &mut self,
             request: impl tonic::IntoRequest<super::ListCannedRepliesRequest>,
         ) -> std::result::Result<tonic::Response<super::CannedReplies>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Seat/ListCannedReplies",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Seat", "ListCannedReplies"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Seat/ListCannedReplies";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -20856,354 +14972,14 @@ pub mod seat_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.Seat/GetCard" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetCardSvc<T: Seat>(pub Arc<T>);
-                    impl<T: Seat> tonic::server::UnaryService<super::GetCardRequest>
-                    for GetCardSvc<T> {
-                        type Response = super::Card;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetCardRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Seat>::get_card(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetCardSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Seat/GetDay" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetDaySvc<T: Seat>(pub Arc<T>);
-                    impl<T: Seat> tonic::server::UnaryService<super::GetDayRequest>
-                    for GetDaySvc<T> {
-                        type Response = super::Day;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetDayRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Seat>::get_day(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetDaySvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Seat/ListTargets" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListTargetsSvc<T: Seat>(pub Arc<T>);
-                    impl<T: Seat> tonic::server::UnaryService<super::ListTargetsRequest>
-                    for ListTargetsSvc<T> {
-                        type Response = super::Targets;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListTargetsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Seat>::list_targets(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListTargetsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Seat/GetReturned" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetReturnedSvc<T: Seat>(pub Arc<T>);
-                    impl<T: Seat> tonic::server::UnaryService<super::GetReturnedRequest>
-                    for GetReturnedSvc<T> {
-                        type Response = super::Returned;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetReturnedRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Seat>::get_returned(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetReturnedSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Seat/GetNames" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetNamesSvc<T: Seat>(pub Arc<T>);
-                    impl<T: Seat> tonic::server::UnaryService<super::GetNamesRequest>
-                    for GetNamesSvc<T> {
-                        type Response = super::Names;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetNamesRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Seat>::get_names(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetNamesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Seat/ListOwnQueues" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListOwnQueuesSvc<T: Seat>(pub Arc<T>);
-                    impl<
-                        T: Seat,
-                    > tonic::server::UnaryService<super::ListOwnQueuesRequest>
-                    for ListOwnQueuesSvc<T> {
-                        type Response = super::OwnQueues;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListOwnQueuesRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Seat>::list_own_queues(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListOwnQueuesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Seat/FindContacts" => {
-                    #[allow(non_camel_case_types)]
-                    struct FindContactsSvc<T: Seat>(pub Arc<T>);
-                    impl<T: Seat> tonic::server::UnaryService<super::FindContactsRequest>
-                    for FindContactsSvc<T> {
-                        type Response = super::FoundContacts;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::FindContactsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Seat>::find_contacts(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = FindContactsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Seat/ListCannedReplies" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListCannedRepliesSvc<T: Seat>(pub Arc<T>);
-                    impl<
-                        T: Seat,
-                    > tonic::server::UnaryService<super::ListCannedRepliesRequest>
-                    for ListCannedRepliesSvc<T> {
-                        type Response = super::CannedReplies;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListCannedRepliesRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Seat>::list_canned_replies(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListCannedRepliesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.Seat/GetCard" => crate::rpc::dispatch!(self, <T as Seat>::get_card, req),
+                "/quorumcall.api.v1.Seat/GetDay" => crate::rpc::dispatch!(self, <T as Seat>::get_day, req),
+                "/quorumcall.api.v1.Seat/ListTargets" => crate::rpc::dispatch!(self, <T as Seat>::list_targets, req),
+                "/quorumcall.api.v1.Seat/GetReturned" => crate::rpc::dispatch!(self, <T as Seat>::get_returned, req),
+                "/quorumcall.api.v1.Seat/GetNames" => crate::rpc::dispatch!(self, <T as Seat>::get_names, req),
+                "/quorumcall.api.v1.Seat/ListOwnQueues" => crate::rpc::dispatch!(self, <T as Seat>::list_own_queues, req),
+                "/quorumcall.api.v1.Seat/FindContacts" => crate::rpc::dispatch!(self, <T as Seat>::find_contacts, req),
+                "/quorumcall.api.v1.Seat/ListCannedReplies" => crate::rpc::dispatch!(self, <T as Seat>::list_canned_replies, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -21569,22 +15345,9 @@ pub mod sign_in_client {
             &mut self,
             request: impl tonic::IntoRequest<super::WithPasswordRequest>,
         ) -> std::result::Result<tonic::Response<super::SignedIn>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.SignIn/WithPassword",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.SignIn", "WithPassword"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.SignIn/WithPassword";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Redeems a single-use invitation: sets the user's password and signs them in. Called by
         /// gateways. Fails with UNAUTHENTICATED if the invitation is used, expired or withdrawn.
@@ -21592,22 +15355,9 @@ pub mod sign_in_client {
             &mut self,
             request: impl tonic::IntoRequest<super::WithInvitationRequest>,
         ) -> std::result::Result<tonic::Response<super::SignedIn>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.SignIn/WithInvitation",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.SignIn", "WithInvitation"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.SignIn/WithInvitation";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns the OpenID provider's display name. Called by gateways.
         pub async fn get_provider(
@@ -21617,22 +15367,9 @@ pub mod sign_in_client {
             tonic::Response<super::GetProviderResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.SignIn/GetProvider",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.SignIn", "GetProvider"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.SignIn/GetProvider";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Signs a user in through the OpenID provider. Called by gateways. The node connects to the
         /// provider with end-to-end TLS, tunnelled through the gateway because nodes may have no outbound
@@ -21656,7 +15393,7 @@ pub mod sign_in_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::rpc::WireCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.api.v1.SignIn/WithProvider",
             );
@@ -21670,44 +15407,18 @@ pub mod sign_in_client {
             &mut self,
             request: impl tonic::IntoRequest<super::GetPersonRequest>,
         ) -> std::result::Result<tonic::Response<super::Person>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.SignIn/GetPerson",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.SignIn", "GetPerson"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.SignIn/GetPerson";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Ends the calling session.
         pub async fn sign_out(
             &mut self,
             request: impl tonic::IntoRequest<super::SignOutRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.SignIn/SignOut",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.SignIn", "SignOut"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.SignIn/SignOut";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -21851,141 +15562,9 @@ pub mod sign_in_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.SignIn/WithPassword" => {
-                    #[allow(non_camel_case_types)]
-                    struct WithPasswordSvc<T: SignIn>(pub Arc<T>);
-                    impl<
-                        T: SignIn,
-                    > tonic::server::UnaryService<super::WithPasswordRequest>
-                    for WithPasswordSvc<T> {
-                        type Response = super::SignedIn;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::WithPasswordRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as SignIn>::with_password(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = WithPasswordSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.SignIn/WithInvitation" => {
-                    #[allow(non_camel_case_types)]
-                    struct WithInvitationSvc<T: SignIn>(pub Arc<T>);
-                    impl<
-                        T: SignIn,
-                    > tonic::server::UnaryService<super::WithInvitationRequest>
-                    for WithInvitationSvc<T> {
-                        type Response = super::SignedIn;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::WithInvitationRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as SignIn>::with_invitation(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = WithInvitationSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.SignIn/GetProvider" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetProviderSvc<T: SignIn>(pub Arc<T>);
-                    impl<
-                        T: SignIn,
-                    > tonic::server::UnaryService<super::GetProviderRequest>
-                    for GetProviderSvc<T> {
-                        type Response = super::GetProviderResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetProviderRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as SignIn>::get_provider(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetProviderSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.SignIn/WithPassword" => crate::rpc::dispatch!(self, <T as SignIn>::with_password, req),
+                "/quorumcall.api.v1.SignIn/WithInvitation" => crate::rpc::dispatch!(self, <T as SignIn>::with_invitation, req),
+                "/quorumcall.api.v1.SignIn/GetProvider" => crate::rpc::dispatch!(self, <T as SignIn>::get_provider, req),
                 "/quorumcall.api.v1.SignIn/WithProvider" => {
                     #[allow(non_camel_case_types)]
                     struct WithProviderSvc<T: SignIn>(pub Arc<T>);
@@ -22019,7 +15598,7 @@ pub mod sign_in_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = WithProviderSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::rpc::WireCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -22034,92 +15613,8 @@ pub mod sign_in_server {
                     };
                     Box::pin(fut)
                 }
-                "/quorumcall.api.v1.SignIn/GetPerson" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetPersonSvc<T: SignIn>(pub Arc<T>);
-                    impl<T: SignIn> tonic::server::UnaryService<super::GetPersonRequest>
-                    for GetPersonSvc<T> {
-                        type Response = super::Person;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetPersonRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as SignIn>::get_person(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetPersonSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.SignIn/SignOut" => {
-                    #[allow(non_camel_case_types)]
-                    struct SignOutSvc<T: SignIn>(pub Arc<T>);
-                    impl<T: SignIn> tonic::server::UnaryService<super::SignOutRequest>
-                    for SignOutSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SignOutRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as SignIn>::sign_out(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SignOutSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.SignIn/GetPerson" => crate::rpc::dispatch!(self, <T as SignIn>::get_person, req),
+                "/quorumcall.api.v1.SignIn/SignOut" => crate::rpc::dispatch!(self, <T as SignIn>::sign_out, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -22277,44 +15772,18 @@ pub mod voicemails_client {
             &mut self,
             request: impl tonic::IntoRequest<super::DeliverVoicemailRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Voicemails/Deliver",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Voicemails", "Deliver"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Voicemails/Deliver";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns the audio of a live contact, to its agent or to a listener. The read is audited.
         pub async fn get_audio(
             &mut self,
             request: impl tonic::IntoRequest<super::GetVoicemailAudioRequest>,
         ) -> std::result::Result<tonic::Response<super::VoicemailAudio>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Voicemails/GetAudio",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Voicemails", "GetAudio"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Voicemails/GetAudio";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -22420,96 +15889,8 @@ pub mod voicemails_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.Voicemails/Deliver" => {
-                    #[allow(non_camel_case_types)]
-                    struct DeliverSvc<T: Voicemails>(pub Arc<T>);
-                    impl<
-                        T: Voicemails,
-                    > tonic::server::UnaryService<super::DeliverVoicemailRequest>
-                    for DeliverSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::DeliverVoicemailRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Voicemails>::deliver(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = DeliverSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Voicemails/GetAudio" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetAudioSvc<T: Voicemails>(pub Arc<T>);
-                    impl<
-                        T: Voicemails,
-                    > tonic::server::UnaryService<super::GetVoicemailAudioRequest>
-                    for GetAudioSvc<T> {
-                        type Response = super::VoicemailAudio;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetVoicemailAudioRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Voicemails>::get_audio(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetAudioSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.Voicemails/Deliver" => crate::rpc::dispatch!(self, <T as Voicemails>::deliver, req),
+                "/quorumcall.api.v1.Voicemails/GetAudio" => crate::rpc::dispatch!(self, <T as Voicemails>::get_audio, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -22639,22 +16020,9 @@ pub mod work_client {
                 super::super::super::stored::v1::work_command::Accept,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Work/Accept",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Work", "Accept"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Work/Accept";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Declines an offer. The contact returns to its queue position.
         pub async fn decline(
@@ -22663,22 +16031,9 @@ pub mod work_client {
                 super::super::super::stored::v1::work_command::Decline,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Work/Decline",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Work", "Decline"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Work/Decline";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Puts the customer on hold.
         pub async fn hold(
@@ -22687,22 +16042,9 @@ pub mod work_client {
                 super::super::super::stored::v1::work_command::Hold,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Work/Hold",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Work", "Hold"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Work/Hold";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Takes the customer off hold.
         pub async fn retrieve(
@@ -22711,22 +16053,9 @@ pub mod work_client {
                 super::super::super::stored::v1::work_command::Retrieve,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Work/Retrieve",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Work", "Retrieve"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Work/Retrieve";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Ends the conversation; wrap-up starts, if the queue has it.
         pub async fn end(
@@ -22735,22 +16064,9 @@ pub mod work_client {
                 super::super::super::stored::v1::work_command::End,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Work/End",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Work", "End"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Work/End";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Ends conversation and wrap-up.
         pub async fn complete(
@@ -22759,22 +16075,9 @@ pub mod work_client {
                 super::super::super::stored::v1::work_command::Complete,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Work/Complete",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Work", "Complete"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Work/Complete";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Sets the disposition.
         pub async fn set_disposition(
@@ -22783,22 +16086,9 @@ pub mod work_client {
                 super::super::super::stored::v1::work_command::SetDisposition,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Work/SetDisposition",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Work", "SetDisposition"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Work/SetDisposition";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Transfers the contact to a queue or agent, keeping its arrival time, or to an external number.
         pub async fn transfer(
@@ -22807,22 +16097,9 @@ pub mod work_client {
                 super::super::super::stored::v1::work_command::Transfer,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Work/Transfer",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Work", "Transfer"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Work/Transfer";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Starts a consultation, as a second contact linked to the first.
         pub async fn consult(
@@ -22831,22 +16108,9 @@ pub mod work_client {
                 super::super::super::stored::v1::work_command::Consult,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Work/Consult",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Work", "Consult"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Work/Consult";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Joins the customer, agent and consulted agent in a conference.
         pub async fn conference(
@@ -22855,22 +16119,9 @@ pub mod work_client {
                 super::super::super::stored::v1::work_command::Conference,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Work/Conference",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Work", "Conference"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Work/Conference";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Mutes or unmutes the agent.
         pub async fn mute(
@@ -22879,22 +16130,9 @@ pub mod work_client {
                 super::super::super::stored::v1::work_command::Mute,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Work/Mute",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Work", "Mute"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Work/Mute";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Sets the contact's notes, for later agents and the record.
         pub async fn set_notes(
@@ -22903,22 +16141,9 @@ pub mod work_client {
                 super::super::super::stored::v1::work_command::SetNotes,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Work/SetNotes",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Work", "SetNotes"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Work/SetNotes";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Schedules a callback, which is offered to this agent first. Replies `enqueued`.
         pub async fn call_back_at(
@@ -22927,22 +16152,9 @@ pub mod work_client {
                 super::super::super::stored::v1::work_command::CallBackAt,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Work/CallBackAt",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Work", "CallBackAt"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Work/CallBackAt";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Ends a consultation that the agent started.
         pub async fn end_consult(
@@ -22951,22 +16163,9 @@ pub mod work_client {
                 super::super::super::stored::v1::work_command::EndConsult,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Work/EndConsult",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Work", "EndConsult"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Work/EndConsult";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Starts or pauses recording.
         pub async fn record(
@@ -22975,22 +16174,9 @@ pub mod work_client {
                 super::super::super::stored::v1::work_command::Record,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Work/Record",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Work", "Record"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Work/Record";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Sends DTMF tones to the other party of a call.
         pub async fn send_dtmf(
@@ -22999,22 +16185,9 @@ pub mod work_client {
                 super::super::super::stored::v1::work_command::SendDtmf,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Work/SendDtmf",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Work", "SendDtmf"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Work/SendDtmf";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -23216,774 +16389,22 @@ pub mod work_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.Work/Accept" => {
-                    #[allow(non_camel_case_types)]
-                    struct AcceptSvc<T: Work>(pub Arc<T>);
-                    impl<
-                        T: Work,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::work_command::Accept,
-                    > for AcceptSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::work_command::Accept,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Work>::accept(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = AcceptSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Work/Decline" => {
-                    #[allow(non_camel_case_types)]
-                    struct DeclineSvc<T: Work>(pub Arc<T>);
-                    impl<
-                        T: Work,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::work_command::Decline,
-                    > for DeclineSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::work_command::Decline,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Work>::decline(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = DeclineSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Work/Hold" => {
-                    #[allow(non_camel_case_types)]
-                    struct HoldSvc<T: Work>(pub Arc<T>);
-                    impl<
-                        T: Work,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::work_command::Hold,
-                    > for HoldSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::work_command::Hold,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Work>::hold(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = HoldSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Work/Retrieve" => {
-                    #[allow(non_camel_case_types)]
-                    struct RetrieveSvc<T: Work>(pub Arc<T>);
-                    impl<
-                        T: Work,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::work_command::Retrieve,
-                    > for RetrieveSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::work_command::Retrieve,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Work>::retrieve(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = RetrieveSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Work/End" => {
-                    #[allow(non_camel_case_types)]
-                    struct EndSvc<T: Work>(pub Arc<T>);
-                    impl<
-                        T: Work,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::work_command::End,
-                    > for EndSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::work_command::End,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Work>::end(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = EndSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Work/Complete" => {
-                    #[allow(non_camel_case_types)]
-                    struct CompleteSvc<T: Work>(pub Arc<T>);
-                    impl<
-                        T: Work,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::work_command::Complete,
-                    > for CompleteSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::work_command::Complete,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Work>::complete(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = CompleteSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Work/SetDisposition" => {
-                    #[allow(non_camel_case_types)]
-                    struct SetDispositionSvc<T: Work>(pub Arc<T>);
-                    impl<
-                        T: Work,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::work_command::SetDisposition,
-                    > for SetDispositionSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::work_command::SetDisposition,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Work>::set_disposition(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SetDispositionSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Work/Transfer" => {
-                    #[allow(non_camel_case_types)]
-                    struct TransferSvc<T: Work>(pub Arc<T>);
-                    impl<
-                        T: Work,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::work_command::Transfer,
-                    > for TransferSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::work_command::Transfer,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Work>::transfer(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = TransferSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Work/Consult" => {
-                    #[allow(non_camel_case_types)]
-                    struct ConsultSvc<T: Work>(pub Arc<T>);
-                    impl<
-                        T: Work,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::work_command::Consult,
-                    > for ConsultSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::work_command::Consult,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Work>::consult(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ConsultSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Work/Conference" => {
-                    #[allow(non_camel_case_types)]
-                    struct ConferenceSvc<T: Work>(pub Arc<T>);
-                    impl<
-                        T: Work,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::work_command::Conference,
-                    > for ConferenceSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::work_command::Conference,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Work>::conference(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ConferenceSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Work/Mute" => {
-                    #[allow(non_camel_case_types)]
-                    struct MuteSvc<T: Work>(pub Arc<T>);
-                    impl<
-                        T: Work,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::work_command::Mute,
-                    > for MuteSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::work_command::Mute,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Work>::mute(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = MuteSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Work/SetNotes" => {
-                    #[allow(non_camel_case_types)]
-                    struct SetNotesSvc<T: Work>(pub Arc<T>);
-                    impl<
-                        T: Work,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::work_command::SetNotes,
-                    > for SetNotesSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::work_command::SetNotes,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Work>::set_notes(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SetNotesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Work/CallBackAt" => {
-                    #[allow(non_camel_case_types)]
-                    struct CallBackAtSvc<T: Work>(pub Arc<T>);
-                    impl<
-                        T: Work,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::work_command::CallBackAt,
-                    > for CallBackAtSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::work_command::CallBackAt,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Work>::call_back_at(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = CallBackAtSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Work/EndConsult" => {
-                    #[allow(non_camel_case_types)]
-                    struct EndConsultSvc<T: Work>(pub Arc<T>);
-                    impl<
-                        T: Work,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::work_command::EndConsult,
-                    > for EndConsultSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::work_command::EndConsult,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Work>::end_consult(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = EndConsultSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Work/Record" => {
-                    #[allow(non_camel_case_types)]
-                    struct RecordSvc<T: Work>(pub Arc<T>);
-                    impl<
-                        T: Work,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::work_command::Record,
-                    > for RecordSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::work_command::Record,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Work>::record(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = RecordSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Work/SendDtmf" => {
-                    #[allow(non_camel_case_types)]
-                    struct SendDtmfSvc<T: Work>(pub Arc<T>);
-                    impl<
-                        T: Work,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::work_command::SendDtmf,
-                    > for SendDtmfSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::work_command::SendDtmf,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Work>::send_dtmf(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SendDtmfSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.Work/Accept" => crate::rpc::dispatch!(self, <T as Work>::accept, req),
+                "/quorumcall.api.v1.Work/Decline" => crate::rpc::dispatch!(self, <T as Work>::decline, req),
+                "/quorumcall.api.v1.Work/Hold" => crate::rpc::dispatch!(self, <T as Work>::hold, req),
+                "/quorumcall.api.v1.Work/Retrieve" => crate::rpc::dispatch!(self, <T as Work>::retrieve, req),
+                "/quorumcall.api.v1.Work/End" => crate::rpc::dispatch!(self, <T as Work>::end, req),
+                "/quorumcall.api.v1.Work/Complete" => crate::rpc::dispatch!(self, <T as Work>::complete, req),
+                "/quorumcall.api.v1.Work/SetDisposition" => crate::rpc::dispatch!(self, <T as Work>::set_disposition, req),
+                "/quorumcall.api.v1.Work/Transfer" => crate::rpc::dispatch!(self, <T as Work>::transfer, req),
+                "/quorumcall.api.v1.Work/Consult" => crate::rpc::dispatch!(self, <T as Work>::consult, req),
+                "/quorumcall.api.v1.Work/Conference" => crate::rpc::dispatch!(self, <T as Work>::conference, req),
+                "/quorumcall.api.v1.Work/Mute" => crate::rpc::dispatch!(self, <T as Work>::mute, req),
+                "/quorumcall.api.v1.Work/SetNotes" => crate::rpc::dispatch!(self, <T as Work>::set_notes, req),
+                "/quorumcall.api.v1.Work/CallBackAt" => crate::rpc::dispatch!(self, <T as Work>::call_back_at, req),
+                "/quorumcall.api.v1.Work/EndConsult" => crate::rpc::dispatch!(self, <T as Work>::end_consult, req),
+                "/quorumcall.api.v1.Work/Record" => crate::rpc::dispatch!(self, <T as Work>::record, req),
+                "/quorumcall.api.v1.Work/SendDtmf" => crate::rpc::dispatch!(self, <T as Work>::send_dtmf, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -24738,22 +17159,9 @@ pub mod workforce_client {
             &mut self,
             request: impl tonic::IntoRequest<super::SubmitWorkforceRequest>,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Workforce/Submit",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Workforce", "Submit"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Workforce/Submit";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Recommends actions for the queue that is predicted to miss its target most, or assesses one action.
         pub async fn get_rebalancing(
@@ -24763,24 +17171,9 @@ pub mod workforce_client {
             tonic::Response<super::GetRebalancingResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Workforce/GetRebalancing",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.api.v1.Workforce", "GetRebalancing"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Workforce/GetRebalancing";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns the forecast and the staffing per half-hour and queue.
         pub async fn get_plan(
@@ -24790,22 +17183,9 @@ pub mod workforce_client {
             tonic::Response<super::GetPlanResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Workforce/GetPlan",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Workforce", "GetPlan"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Workforce/GetPlan";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Simulates a day without and with changes.
         pub async fn get_what_if(
@@ -24815,22 +17195,9 @@ pub mod workforce_client {
             tonic::Response<super::GetWhatIfResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Workforce/GetWhatIf",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Workforce", "GetWhatIf"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Workforce/GetWhatIf";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Compares a day's ready time with the schedule, and returns the cost per contact.
         pub async fn get_adherence(
@@ -24840,22 +17207,9 @@ pub mod workforce_client {
             tonic::Response<super::GetAdherenceResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.api.v1.Workforce/GetAdherence",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.api.v1.Workforce", "GetAdherence"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.api.v1.Workforce/GetAdherence";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -24985,229 +17339,11 @@ pub mod workforce_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.api.v1.Workforce/Submit" => {
-                    #[allow(non_camel_case_types)]
-                    struct SubmitSvc<T: Workforce>(pub Arc<T>);
-                    impl<
-                        T: Workforce,
-                    > tonic::server::UnaryService<super::SubmitWorkforceRequest>
-                    for SubmitSvc<T> {
-                        type Response = super::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SubmitWorkforceRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Workforce>::submit(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SubmitSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Workforce/GetRebalancing" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetRebalancingSvc<T: Workforce>(pub Arc<T>);
-                    impl<
-                        T: Workforce,
-                    > tonic::server::UnaryService<super::GetRebalancingRequest>
-                    for GetRebalancingSvc<T> {
-                        type Response = super::GetRebalancingResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetRebalancingRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Workforce>::get_rebalancing(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetRebalancingSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Workforce/GetPlan" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetPlanSvc<T: Workforce>(pub Arc<T>);
-                    impl<T: Workforce> tonic::server::UnaryService<super::GetPlanRequest>
-                    for GetPlanSvc<T> {
-                        type Response = super::GetPlanResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetPlanRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Workforce>::get_plan(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetPlanSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Workforce/GetWhatIf" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetWhatIfSvc<T: Workforce>(pub Arc<T>);
-                    impl<
-                        T: Workforce,
-                    > tonic::server::UnaryService<super::GetWhatIfRequest>
-                    for GetWhatIfSvc<T> {
-                        type Response = super::GetWhatIfResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetWhatIfRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Workforce>::get_what_if(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetWhatIfSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.api.v1.Workforce/GetAdherence" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetAdherenceSvc<T: Workforce>(pub Arc<T>);
-                    impl<
-                        T: Workforce,
-                    > tonic::server::UnaryService<super::GetAdherenceRequest>
-                    for GetAdherenceSvc<T> {
-                        type Response = super::GetAdherenceResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetAdherenceRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Workforce>::get_adherence(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetAdherenceSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.api.v1.Workforce/Submit" => crate::rpc::dispatch!(self, <T as Workforce>::submit, req),
+                "/quorumcall.api.v1.Workforce/GetRebalancing" => crate::rpc::dispatch!(self, <T as Workforce>::get_rebalancing, req),
+                "/quorumcall.api.v1.Workforce/GetPlan" => crate::rpc::dispatch!(self, <T as Workforce>::get_plan, req),
+                "/quorumcall.api.v1.Workforce/GetWhatIf" => crate::rpc::dispatch!(self, <T as Workforce>::get_what_if, req),
+                "/quorumcall.api.v1.Workforce/GetAdherence" => crate::rpc::dispatch!(self, <T as Workforce>::get_adherence, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(

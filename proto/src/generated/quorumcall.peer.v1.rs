@@ -581,7 +581,7 @@ pub mod peer_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::rpc::WireCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.peer.v1.Peer/Append",
             );
@@ -595,44 +595,18 @@ pub mod peer_client {
             &mut self,
             request: impl tonic::IntoRequest<super::VoteRequest>,
         ) -> std::result::Result<tonic::Response<super::VoteResponse>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.peer.v1.Peer/Vote",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "Vote"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.peer.v1.Peer/Vote";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Raft's pre-vote: checks whether a vote would be granted, without changing state.
         pub async fn pre_vote(
             &mut self,
             request: impl tonic::IntoRequest<super::VoteRequest>,
         ) -> std::result::Result<tonic::Response<super::VoteResponse>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.peer.v1.Peer/PreVote",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "PreVote"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.peer.v1.Peer/PreVote";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Tells this node to start an election immediately. Sent by the leader.
         pub async fn transfer_leader(
@@ -642,22 +616,9 @@ pub mod peer_client {
             tonic::Response<super::TransferLeaderResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.peer.v1.Peer/TransferLeader",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "TransferLeader"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.peer.v1.Peer/TransferLeader";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Replaces this node's state. First a SnapshotStart, then the bytes.
         pub async fn install_snapshot(
@@ -675,7 +636,7 @@ pub mod peer_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::rpc::WireCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.peer.v1.Peer/InstallSnapshot",
             );
@@ -700,7 +661,7 @@ pub mod peer_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::rpc::WireCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.peer.v1.Peer/FetchRecords",
             );
@@ -726,7 +687,7 @@ pub mod peer_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::rpc::WireCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.peer.v1.Peer/FetchEvents",
             );
@@ -751,7 +712,7 @@ pub mod peer_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::rpc::WireCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.peer.v1.Peer/FetchScreens",
             );
@@ -778,7 +739,7 @@ pub mod peer_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::rpc::WireCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.peer.v1.Peer/FetchAsset",
             );
@@ -795,22 +756,9 @@ pub mod peer_client {
             tonic::Response<super::StoreAssetResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.peer.v1.Peer/StoreAsset",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "StoreAsset"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.peer.v1.Peer/StoreAsset";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns the index that a linearizable read must wait for. Leader only.
         pub async fn read_index(
@@ -820,22 +768,9 @@ pub mod peer_client {
             tonic::Response<super::ReadIndexResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.peer.v1.Peer/ReadIndex",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "ReadIndex"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.peer.v1.Peer/ReadIndex";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Forwards a leadership transfer from a client that the sender authenticated. Leader only.
         pub async fn hand_over(
@@ -845,22 +780,9 @@ pub mod peer_client {
             tonic::Response<super::super::super::api::v1::TransferLeaderResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.peer.v1.Peer/HandOver",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "HandOver"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.peer.v1.Peer/HandOver";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Forwards a request to raise the feature level from a client that the sender authenticated.
         /// Leader only; every member must support the level.
@@ -871,44 +793,18 @@ pub mod peer_client {
             tonic::Response<super::super::super::api::v1::Answer>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.peer.v1.Peer/RaiseVersion",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "RaiseVersion"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.peer.v1.Peer/RaiseVersion";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns the node's clock, log position, state hash, version, disk and certificate status.
         pub async fn probe(
             &mut self,
             request: impl tonic::IntoRequest<super::ProbeRequest>,
         ) -> std::result::Result<tonic::Response<super::ProbeResponse>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.peer.v1.Peer/Probe",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "Probe"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.peer.v1.Peer/Probe";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns the members known to this node, for a node whose log is behind.
         pub async fn members(
@@ -918,22 +814,9 @@ pub mod peer_client {
             tonic::Response<super::MembersResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.peer.v1.Peer/Members",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "Members"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.peer.v1.Peer/Members";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns the CA key to a voter, if this node holds it.
         pub async fn fetch_authority(
@@ -943,22 +826,9 @@ pub mod peer_client {
             tonic::Response<super::FetchAuthorityResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.peer.v1.Peer/FetchAuthority",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "FetchAuthority"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.peer.v1.Peer/FetchAuthority";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Renews the caller's certificate while it is still valid. Served only by voters that hold the CA
         /// key.
@@ -966,22 +836,9 @@ pub mod peer_client {
             &mut self,
             request: impl tonic::IntoRequest<super::RenewRequest>,
         ) -> std::result::Result<tonic::Response<super::RenewResponse>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.peer.v1.Peer/Renew",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "Renew"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.peer.v1.Peer/Renew";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Ends a drill's isolation. Sent by the leader, or by a node that finds that no leader can be
         /// elected. An isolated node responds and rejoins.
@@ -992,22 +849,9 @@ pub mod peer_client {
             tonic::Response<super::EndDrillResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.peer.v1.Peer/EndDrill",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "EndDrill"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.peer.v1.Peer/EndDrill";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Reports the service on the island of a drilled site, so that the leader can apply the drill's stop rules.
         /// Like EndDrill, it is answered while the drill partitions the node.
@@ -1018,22 +862,9 @@ pub mod peer_client {
             tonic::Response<super::DrillServiceResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.peer.v1.Peer/DrillService",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "DrillService"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.peer.v1.Peer/DrillService";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -1329,7 +1160,7 @@ pub mod peer_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AppendSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::rpc::WireCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1344,137 +1175,9 @@ pub mod peer_server {
                     };
                     Box::pin(fut)
                 }
-                "/quorumcall.peer.v1.Peer/Vote" => {
-                    #[allow(non_camel_case_types)]
-                    struct VoteSvc<T: Peer>(pub Arc<T>);
-                    impl<T: Peer> tonic::server::UnaryService<super::VoteRequest>
-                    for VoteSvc<T> {
-                        type Response = super::VoteResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::VoteRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Peer>::vote(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = VoteSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.peer.v1.Peer/PreVote" => {
-                    #[allow(non_camel_case_types)]
-                    struct PreVoteSvc<T: Peer>(pub Arc<T>);
-                    impl<T: Peer> tonic::server::UnaryService<super::VoteRequest>
-                    for PreVoteSvc<T> {
-                        type Response = super::VoteResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::VoteRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Peer>::pre_vote(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = PreVoteSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.peer.v1.Peer/TransferLeader" => {
-                    #[allow(non_camel_case_types)]
-                    struct TransferLeaderSvc<T: Peer>(pub Arc<T>);
-                    impl<
-                        T: Peer,
-                    > tonic::server::UnaryService<super::TransferLeaderRequest>
-                    for TransferLeaderSvc<T> {
-                        type Response = super::TransferLeaderResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::TransferLeaderRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Peer>::transfer_leader(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = TransferLeaderSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.peer.v1.Peer/Vote" => crate::rpc::dispatch!(self, <T as Peer>::vote, req),
+                "/quorumcall.peer.v1.Peer/PreVote" => crate::rpc::dispatch!(self, <T as Peer>::pre_vote, req),
+                "/quorumcall.peer.v1.Peer/TransferLeader" => crate::rpc::dispatch!(self, <T as Peer>::transfer_leader, req),
                 "/quorumcall.peer.v1.Peer/InstallSnapshot" => {
                     #[allow(non_camel_case_types)]
                     struct InstallSnapshotSvc<T: Peer>(pub Arc<T>);
@@ -1507,7 +1210,7 @@ pub mod peer_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = InstallSnapshotSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::rpc::WireCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1553,7 +1256,7 @@ pub mod peer_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = FetchRecordsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::rpc::WireCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1599,7 +1302,7 @@ pub mod peer_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = FetchEventsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::rpc::WireCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1645,7 +1348,7 @@ pub mod peer_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = FetchScreensSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::rpc::WireCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1694,7 +1397,7 @@ pub mod peer_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = FetchAssetSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::rpc::WireCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1709,442 +1412,16 @@ pub mod peer_server {
                     };
                     Box::pin(fut)
                 }
-                "/quorumcall.peer.v1.Peer/StoreAsset" => {
-                    #[allow(non_camel_case_types)]
-                    struct StoreAssetSvc<T: Peer>(pub Arc<T>);
-                    impl<
-                        T: Peer,
-                    > tonic::server::UnaryService<super::super::super::stored::v1::Asset>
-                    for StoreAssetSvc<T> {
-                        type Response = super::StoreAssetResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::Asset,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Peer>::store_asset(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = StoreAssetSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.peer.v1.Peer/ReadIndex" => {
-                    #[allow(non_camel_case_types)]
-                    struct ReadIndexSvc<T: Peer>(pub Arc<T>);
-                    impl<T: Peer> tonic::server::UnaryService<super::ReadIndexRequest>
-                    for ReadIndexSvc<T> {
-                        type Response = super::ReadIndexResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ReadIndexRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Peer>::read_index(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ReadIndexSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.peer.v1.Peer/HandOver" => {
-                    #[allow(non_camel_case_types)]
-                    struct HandOverSvc<T: Peer>(pub Arc<T>);
-                    impl<T: Peer> tonic::server::UnaryService<super::HandOverRequest>
-                    for HandOverSvc<T> {
-                        type Response = super::super::super::api::v1::TransferLeaderResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::HandOverRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Peer>::hand_over(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = HandOverSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.peer.v1.Peer/RaiseVersion" => {
-                    #[allow(non_camel_case_types)]
-                    struct RaiseVersionSvc<T: Peer>(pub Arc<T>);
-                    impl<T: Peer> tonic::server::UnaryService<super::RaiseVersionRequest>
-                    for RaiseVersionSvc<T> {
-                        type Response = super::super::super::api::v1::Answer;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::RaiseVersionRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Peer>::raise_version(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = RaiseVersionSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.peer.v1.Peer/Probe" => {
-                    #[allow(non_camel_case_types)]
-                    struct ProbeSvc<T: Peer>(pub Arc<T>);
-                    impl<T: Peer> tonic::server::UnaryService<super::ProbeRequest>
-                    for ProbeSvc<T> {
-                        type Response = super::ProbeResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ProbeRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Peer>::probe(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ProbeSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.peer.v1.Peer/Members" => {
-                    #[allow(non_camel_case_types)]
-                    struct MembersSvc<T: Peer>(pub Arc<T>);
-                    impl<T: Peer> tonic::server::UnaryService<super::MembersRequest>
-                    for MembersSvc<T> {
-                        type Response = super::MembersResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::MembersRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Peer>::members(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = MembersSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.peer.v1.Peer/FetchAuthority" => {
-                    #[allow(non_camel_case_types)]
-                    struct FetchAuthoritySvc<T: Peer>(pub Arc<T>);
-                    impl<
-                        T: Peer,
-                    > tonic::server::UnaryService<super::FetchAuthorityRequest>
-                    for FetchAuthoritySvc<T> {
-                        type Response = super::FetchAuthorityResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::FetchAuthorityRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Peer>::fetch_authority(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = FetchAuthoritySvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.peer.v1.Peer/Renew" => {
-                    #[allow(non_camel_case_types)]
-                    struct RenewSvc<T: Peer>(pub Arc<T>);
-                    impl<T: Peer> tonic::server::UnaryService<super::RenewRequest>
-                    for RenewSvc<T> {
-                        type Response = super::RenewResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::RenewRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Peer>::renew(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = RenewSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.peer.v1.Peer/EndDrill" => {
-                    #[allow(non_camel_case_types)]
-                    struct EndDrillSvc<T: Peer>(pub Arc<T>);
-                    impl<T: Peer> tonic::server::UnaryService<super::EndDrillRequest>
-                    for EndDrillSvc<T> {
-                        type Response = super::EndDrillResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::EndDrillRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Peer>::end_drill(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = EndDrillSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.peer.v1.Peer/DrillService" => {
-                    #[allow(non_camel_case_types)]
-                    struct DrillServiceSvc<T: Peer>(pub Arc<T>);
-                    impl<T: Peer> tonic::server::UnaryService<super::DrillServiceRequest>
-                    for DrillServiceSvc<T> {
-                        type Response = super::DrillServiceResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::DrillServiceRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as Peer>::drill_service(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = DrillServiceSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.peer.v1.Peer/StoreAsset" => crate::rpc::dispatch!(self, <T as Peer>::store_asset, req),
+                "/quorumcall.peer.v1.Peer/ReadIndex" => crate::rpc::dispatch!(self, <T as Peer>::read_index, req),
+                "/quorumcall.peer.v1.Peer/HandOver" => crate::rpc::dispatch!(self, <T as Peer>::hand_over, req),
+                "/quorumcall.peer.v1.Peer/RaiseVersion" => crate::rpc::dispatch!(self, <T as Peer>::raise_version, req),
+                "/quorumcall.peer.v1.Peer/Probe" => crate::rpc::dispatch!(self, <T as Peer>::probe, req),
+                "/quorumcall.peer.v1.Peer/Members" => crate::rpc::dispatch!(self, <T as Peer>::members, req),
+                "/quorumcall.peer.v1.Peer/FetchAuthority" => crate::rpc::dispatch!(self, <T as Peer>::fetch_authority, req),
+                "/quorumcall.peer.v1.Peer/Renew" => crate::rpc::dispatch!(self, <T as Peer>::renew, req),
+                "/quorumcall.peer.v1.Peer/EndDrill" => crate::rpc::dispatch!(self, <T as Peer>::end_drill, req),
+                "/quorumcall.peer.v1.Peer/DrillService" => crate::rpc::dispatch!(self, <T as Peer>::drill_service, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -2354,22 +1631,9 @@ pub mod recording_holder_client {
             tonic::Response<super::super::super::api::v1::UploadRecordingResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.peer.v1.RecordingHolder/Offer",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.peer.v1.RecordingHolder", "Offer"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.peer.v1.RecordingHolder/Offer";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Stores a forwarded upload.
         pub async fn store(
@@ -2389,7 +1653,7 @@ pub mod recording_holder_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::rpc::WireCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.peer.v1.RecordingHolder/Store",
             );
@@ -2408,46 +1672,18 @@ pub mod recording_holder_client {
             tonic::Response<super::super::super::api::v1::ListRecordingsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.peer.v1.RecordingHolder/List",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.peer.v1.RecordingHolder", "List"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.peer.v1.RecordingHolder/List";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns a part's metadata and transcript.
         pub async fn get_part(
             &mut self,
             request: impl tonic::IntoRequest<super::GetPartRequest>,
         ) -> std::result::Result<tonic::Response<super::HeldPart>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.peer.v1.RecordingHolder/GetPart",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.peer.v1.RecordingHolder", "GetPart"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.peer.v1.RecordingHolder/GetPart";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Returns a range of audio for playback.
         pub async fn read_audio(
@@ -2459,24 +1695,9 @@ pub mod recording_holder_client {
             tonic::Response<super::super::super::api::v1::RecordingRange>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.peer.v1.RecordingHolder/ReadAudio",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.peer.v1.RecordingHolder", "ReadAudio"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.peer.v1.RecordingHolder/ReadAudio";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Streams a range of audio for replication, yielding to Raft's traffic.
         pub async fn copy_audio(
@@ -2498,7 +1719,7 @@ pub mod recording_holder_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::rpc::WireCodec::default();
             let path = http::uri::PathAndQuery::from_static(
                 "/quorumcall.peer.v1.RecordingHolder/CopyAudio",
             );
@@ -2514,24 +1735,9 @@ pub mod recording_holder_client {
             &mut self,
             request: impl tonic::IntoRequest<super::ChangeCursor>,
         ) -> std::result::Result<tonic::Response<super::PartChanges>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.peer.v1.RecordingHolder/ListChanges",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new("quorumcall.peer.v1.RecordingHolder", "ListChanges"),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.peer.v1.RecordingHolder/ListChanges";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Searches transcripts.
         pub async fn search(
@@ -2541,22 +1747,9 @@ pub mod recording_holder_client {
             tonic::Response<super::super::super::api::v1::SearchTranscriptsResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.peer.v1.RecordingHolder/Search",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.peer.v1.RecordingHolder", "Search"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.peer.v1.RecordingHolder/Search";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Leases a part that awaits transcription.
         pub async fn claim(
@@ -2568,22 +1761,9 @@ pub mod recording_holder_client {
             tonic::Response<super::super::super::api::v1::ClaimTranscriptionResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.peer.v1.RecordingHolder/Claim",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("quorumcall.peer.v1.RecordingHolder", "Claim"));
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.peer.v1.RecordingHolder/Claim";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Stores a transcript. Fails with NOT_FOUND if the holder lacks the part.
         pub async fn put_transcript(
@@ -2595,27 +1775,9 @@ pub mod recording_holder_client {
             tonic::Response<super::super::super::api::v1::PutTranscriptResponse>,
             tonic::Status,
         > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/quorumcall.peer.v1.RecordingHolder/PutTranscript",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(
-                    GrpcMethod::new(
-                        "quorumcall.peer.v1.RecordingHolder",
-                        "PutTranscript",
-                    ),
-                );
-            self.inner.unary(req, path, codec).await
+            let path = "/quorumcall.peer.v1.RecordingHolder/PutTranscript";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
     }
 }
@@ -2795,54 +1957,7 @@ pub mod recording_holder_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
-                "/quorumcall.peer.v1.RecordingHolder/Offer" => {
-                    #[allow(non_camel_case_types)]
-                    struct OfferSvc<T: RecordingHolder>(pub Arc<T>);
-                    impl<
-                        T: RecordingHolder,
-                    > tonic::server::UnaryService<
-                        super::super::super::stored::v1::RecordingPart,
-                    > for OfferSvc<T> {
-                        type Response = super::super::super::api::v1::UploadRecordingResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::stored::v1::RecordingPart,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as RecordingHolder>::offer(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = OfferSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.peer.v1.RecordingHolder/Offer" => crate::rpc::dispatch!(self, <T as RecordingHolder>::offer, req),
                 "/quorumcall.peer.v1.RecordingHolder/Store" => {
                     #[allow(non_camel_case_types)]
                     struct StoreSvc<T: RecordingHolder>(pub Arc<T>);
@@ -2878,7 +1993,7 @@ pub mod recording_holder_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = StoreSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::rpc::WireCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -2893,147 +2008,9 @@ pub mod recording_holder_server {
                     };
                     Box::pin(fut)
                 }
-                "/quorumcall.peer.v1.RecordingHolder/List" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListSvc<T: RecordingHolder>(pub Arc<T>);
-                    impl<
-                        T: RecordingHolder,
-                    > tonic::server::UnaryService<
-                        super::super::super::api::v1::ListRecordingsRequest,
-                    > for ListSvc<T> {
-                        type Response = super::super::super::api::v1::ListRecordingsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::api::v1::ListRecordingsRequest,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as RecordingHolder>::list(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.peer.v1.RecordingHolder/GetPart" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetPartSvc<T: RecordingHolder>(pub Arc<T>);
-                    impl<
-                        T: RecordingHolder,
-                    > tonic::server::UnaryService<super::GetPartRequest>
-                    for GetPartSvc<T> {
-                        type Response = super::HeldPart;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetPartRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as RecordingHolder>::get_part(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetPartSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.peer.v1.RecordingHolder/ReadAudio" => {
-                    #[allow(non_camel_case_types)]
-                    struct ReadAudioSvc<T: RecordingHolder>(pub Arc<T>);
-                    impl<
-                        T: RecordingHolder,
-                    > tonic::server::UnaryService<
-                        super::super::super::api::v1::ReadRecordingRequest,
-                    > for ReadAudioSvc<T> {
-                        type Response = super::super::super::api::v1::RecordingRange;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::api::v1::ReadRecordingRequest,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as RecordingHolder>::read_audio(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ReadAudioSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.peer.v1.RecordingHolder/List" => crate::rpc::dispatch!(self, <T as RecordingHolder>::list, req),
+                "/quorumcall.peer.v1.RecordingHolder/GetPart" => crate::rpc::dispatch!(self, <T as RecordingHolder>::get_part, req),
+                "/quorumcall.peer.v1.RecordingHolder/ReadAudio" => crate::rpc::dispatch!(self, <T as RecordingHolder>::read_audio, req),
                 "/quorumcall.peer.v1.RecordingHolder/CopyAudio" => {
                     #[allow(non_camel_case_types)]
                     struct CopyAudioSvc<T: RecordingHolder>(pub Arc<T>);
@@ -3068,7 +2045,7 @@ pub mod recording_holder_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CopyAudioSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::rpc::WireCodec::default();
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -3083,192 +2060,10 @@ pub mod recording_holder_server {
                     };
                     Box::pin(fut)
                 }
-                "/quorumcall.peer.v1.RecordingHolder/ListChanges" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListChangesSvc<T: RecordingHolder>(pub Arc<T>);
-                    impl<
-                        T: RecordingHolder,
-                    > tonic::server::UnaryService<super::ChangeCursor>
-                    for ListChangesSvc<T> {
-                        type Response = super::PartChanges;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ChangeCursor>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as RecordingHolder>::list_changes(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListChangesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.peer.v1.RecordingHolder/Search" => {
-                    #[allow(non_camel_case_types)]
-                    struct SearchSvc<T: RecordingHolder>(pub Arc<T>);
-                    impl<
-                        T: RecordingHolder,
-                    > tonic::server::UnaryService<super::ScopedSearch> for SearchSvc<T> {
-                        type Response = super::super::super::api::v1::SearchTranscriptsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ScopedSearch>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as RecordingHolder>::search(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SearchSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.peer.v1.RecordingHolder/Claim" => {
-                    #[allow(non_camel_case_types)]
-                    struct ClaimSvc<T: RecordingHolder>(pub Arc<T>);
-                    impl<
-                        T: RecordingHolder,
-                    > tonic::server::UnaryService<
-                        super::super::super::api::v1::ClaimTranscriptionRequest,
-                    > for ClaimSvc<T> {
-                        type Response = super::super::super::api::v1::ClaimTranscriptionResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::api::v1::ClaimTranscriptionRequest,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as RecordingHolder>::claim(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ClaimSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/quorumcall.peer.v1.RecordingHolder/PutTranscript" => {
-                    #[allow(non_camel_case_types)]
-                    struct PutTranscriptSvc<T: RecordingHolder>(pub Arc<T>);
-                    impl<
-                        T: RecordingHolder,
-                    > tonic::server::UnaryService<
-                        super::super::super::api::v1::PutTranscriptRequest,
-                    > for PutTranscriptSvc<T> {
-                        type Response = super::super::super::api::v1::PutTranscriptResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<
-                                super::super::super::api::v1::PutTranscriptRequest,
-                            >,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as RecordingHolder>::put_transcript(&inner, request)
-                                    .await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = PutTranscriptSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
+                "/quorumcall.peer.v1.RecordingHolder/ListChanges" => crate::rpc::dispatch!(self, <T as RecordingHolder>::list_changes, req),
+                "/quorumcall.peer.v1.RecordingHolder/Search" => crate::rpc::dispatch!(self, <T as RecordingHolder>::search, req),
+                "/quorumcall.peer.v1.RecordingHolder/Claim" => crate::rpc::dispatch!(self, <T as RecordingHolder>::claim, req),
+                "/quorumcall.peer.v1.RecordingHolder/PutTranscript" => crate::rpc::dispatch!(self, <T as RecordingHolder>::put_transcript, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(

@@ -39,20 +39,16 @@ macro_rules! queries {
         impl $crate::calls::query::Question for api::$request {
             type Answer = api::$response;
 
-            async fn put(
-                self,
-                client: &$crate::Client,
-                owner: Option<&Bearer>,
-            ) -> Result<Self::Answer, $crate::ClientError> {
+            $crate::calls::query::boxed_put!(|query: api::$request, client, owner| {
                 let call = |channel: Channel| {
                     let limit = $crate::connection::ANSWER_BYTES_MAX;
                     let mut node = $service::new(channel).max_decoding_message_size(limit);
-                    let request = on_behalf_of(owner, self.clone());
+                    let request = on_behalf_of(owner, query.clone());
                     async move { node.$method(request).await }
                 };
                 let client = $crate::Client { splits_deadline: $splits, ..client.clone() };
                 client.read_fresh(call).await.map_err(super::level_5::explain_upgrade)
-            }
+            });
         }
 
         impl $crate::connection::response_freshness::Fresh for api::$response {
@@ -75,15 +71,11 @@ macro_rules! unary_calls {
         impl $crate::calls::query::Question for $request {
             type Answer = $response;
 
-            async fn put(
-                self,
-                client: &$crate::Client,
-                owner: Option<&Bearer>,
-            ) -> Result<Self::Answer, $crate::ClientError> {
+            $crate::calls::query::boxed_put!(|query: $request, client, owner| {
                 let call = |channel: tonic::transport::Channel| {
                     let limit = $crate::connection::ANSWER_BYTES_MAX;
                     let mut node = $service::new(channel).max_decoding_message_size(limit);
-                    let request = on_behalf_of(owner, self.clone());
+                    let request = on_behalf_of(owner, query.clone());
                     async move { node.$method(request).await }
                 };
                 let client = match $bytes as u64 {
@@ -91,7 +83,7 @@ macro_rules! unary_calls {
                     bytes => client.for_transfer(bytes),
                 };
                 client.$read(call).await.map_err(super::level_5::explain_upgrade)
-            }
+            });
         }
     )+};
 }

@@ -7,8 +7,6 @@ use tonic::transport::Channel;
 use tonic::{Response, Status};
 
 use crate::calls::query::Question;
-use crate::connection::Client;
-use crate::connection::error::ClientError;
 use crate::connection::response_freshness::Fresh;
 use crate::secrets::bearer::{Bearer, on_behalf_of};
 
@@ -31,19 +29,15 @@ macro_rules! questions {
         impl Question for api::$request {
             type Answer = api::$response;
 
-            async fn put(
-                self,
-                client: &Client,
-                owner: Option<&Bearer>,
-            ) -> Result<Self::Answer, ClientError> {
+            $crate::calls::query::boxed_put!(|query: api::$request, client, owner| {
                 let read = |channel| {
-                    let request = on_behalf_of(owner, Clone::clone(&self));
+                    let request = on_behalf_of(owner, Clone::clone(&query));
                     let mut service =
                         QualityClient::new(channel).max_decoding_message_size(RESPONSE_BYTES_MAX);
                     async move { service.$method(request).await }
                 };
                 client.read_fresh(read).await
-            }
+            });
         }
 
         impl Fresh for api::$response {

@@ -5,7 +5,7 @@ use proto::api::v1::scripts_client::ScriptsClient;
 
 use super::level_5::unary_calls;
 use crate::connection::response_freshness::Fresh;
-use crate::secrets::bearer::{Bearer, on_behalf_of};
+use crate::secrets::bearer::on_behalf_of;
 
 unary_calls! {
     ScriptsClient;

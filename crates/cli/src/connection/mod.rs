@@ -5,6 +5,7 @@ pub(crate) mod contexts;
 pub(crate) mod island;
 
 use std::future::Future;
+use std::pin::{Pin, pin};
 use std::time::Duration;
 
 use acd::ids::PrincipalId;
@@ -95,7 +96,7 @@ impl ClusterConnection {
         if self.explicit_endpoints {
             return self.endpoints.clone();
         }
-        if let Some(cluster) = self.runtime.block_on(discover_nodes(self.client.clone())) {
+        if let Some(cluster) = self.block_on(discover_nodes(self.client.clone())) {
             self.identity.remember(&addresses(&cluster));
         }
         self.identity.nodes()
@@ -103,7 +104,7 @@ impl ClusterConnection {
 
     /// Runs a query and waits for the response.
     pub fn read<Q: Question>(&self, query: Q) -> Result<Q::Answer, Failure> {
-        Ok(self.runtime.block_on(self.client.ask(query))?)
+        Ok(self.block_on(self.client.ask(query))?)
     }
 
     /// Fails if the object that `query` names does not exist. Ignores other failures, because the
@@ -118,7 +119,7 @@ impl ClusterConnection {
     /// Reads the whole configuration.
     pub(crate) fn read_configuration(&self) -> Result<RunningConfig, Failure> {
         let cluster = Cluster::new(self.client.clone());
-        self.runtime.block_on(RunningConfig::read(&cluster)).map_err(|error| match error {
+        self.block_on(RunningConfig::read(&cluster)).map_err(|error| match error {
             ReadError::Request(error) => Failure::from(error),
             ReadError::Malformed(what) => missing_field_failure(what),
         })
@@ -130,14 +131,24 @@ impl ClusterConnection {
         F: Future<Output = Result<T, E>>,
         Failure: From<E>,
     {
-        Ok(self.runtime.block_on(async { request(self.client.clone()).await })?)
+        Ok(self.block_on(async { request(self.client.clone()).await })?)
+    }
+
+    /// Waits for a future. Its type is erased, so that tokio's scheduler is compiled once instead of
+    /// for every request.
+    fn block_on<T>(&self, future: impl Future<Output = T>) -> T {
+        let mut output = None;
+        self.runtime.block_on::<Pin<&mut dyn Future<Output = ()>>>(pin!(async {
+            output = Some(future.await);
+        }));
+        output.expect("the future has completed")
     }
 }
 
 impl Drop for ClusterConnection {
     fn drop(&mut self) {
         let Some(learning) = self.discovery.take() else { return };
-        let named = self.runtime.block_on(async { timeout(DISCOVERY_TIMEOUT, learning).await });
+        let named = self.block_on(async { timeout(DISCOVERY_TIMEOUT, learning).await });
         if let Ok(Ok(Some(cluster))) = named {
             self.identity.remember(&addresses(&cluster));
         }
