@@ -173,8 +173,8 @@ const REACHABLE: &[(&str, &str)] = &[
 /// outcomes and rejections. If a code change leaves gaps in that coverage, the test tries further
 /// seeds and prints those that fill them.
 const COVERAGE_SEEDS: [u64; 26] = [
-    176, 115, 152, 177, 209, 43, 139, 52, 120, 154, 137, 200, 59, 175, 119, 94, 90, 57, 64, 3, 5,
-    17, 23, 38, 48, 143,
+    176, 115, 152, 177, 209, 43, 139, 52, 154, 137, 200, 59, 94, 57, 64, 3, 5, 17, 48, 143, 41, 79,
+    142, 153, 168, 207,
 ];
 
 #[test]
