@@ -86,7 +86,7 @@ fn check(version: u32) {
 /// same state hash as that release. The log covers features missing from the generated logs: scoped
 /// principals, an OpenID provider and screen pops.
 ///
-/// It is the log of node 1 in `quorumcall/tests/released/5d74c742.tar.xz`, where `said/check-1`
+/// It is the log of node 1 in `quorumcall/tests/released/5d74c742.tar.gz`, where `said/check-1`
 /// holds the state that the released binary reached.
 #[test]
 fn level_3_cluster_reaches_released_state() {

@@ -5,18 +5,21 @@
 //! and grades, live contact counts and audit entries. The files named after later releases have the
 //! same structure.
 
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use acd::Centre;
 use acd::record::Record;
 use acd::snapshot::Restorer;
-use node::environment::RealDisk;
 use serde_json::{Map, Value, json};
+use storage::disk::RealDisk;
 use storage::records::{LoggedRecord, MemoryIndex};
 use storage::{RecordStore, SnapshotStore, StorageError};
 
-use super::clock::at_fixture_date;
-use super::{DIR, PROGRAM, node_command};
+use super::DIR;
+use super::cluster::{ReleasedCluster, current_binary, node_command};
+use super::environment::{AFTER_LEVEL_4, AFTER_LEVEL_5, run_at};
 use crate::sites::text;
 
 /// Names of the backups made by earlier releases, each with the number of calls in its cluster.
@@ -77,10 +80,11 @@ fn summarise_state(centre: &Centre, records: &[LoggedRecord]) -> Value {
     })
 }
 
-fn assert_fully_restored(name: &str, calls: usize) {
+/// Restores the backup `name` with the options `ca_options`, and returns the data directory.
+fn restore(name: &str, ca_options: &[&str]) -> PathBuf {
     let data = test_support::folder(env!("CARGO_TARGET_TMPDIR"), &format!("released-{name}"));
-    let mut restore = node_command(PROGRAM.as_ref(), "restore", &data);
-    restore.arg(format!("{DIR}/{name}.qc")).arg("--new-authority");
+    let mut restore = node_command(current_binary(), "restore", &data);
+    restore.arg(format!("{DIR}/{name}.qc")).args(ca_options);
     // The address is unused, since the node is never started.
     restore.args(["--site", "kyiv", "--listen", "127.0.0.1:7800", "--profile", "city"]);
     let restored = restore.output().expect("the binary starts");
@@ -89,9 +93,14 @@ fn assert_fully_restored(name: &str, calls: usize) {
     assert!(warning.contains("--erased FILE"), "no list of erased customers is given: {warning}");
 
     let checked =
-        node_command(PROGRAM.as_ref(), "check", &data).output().expect("the binary starts");
+        node_command(current_binary(), "check", &data).output().expect("the binary starts");
     assert_eq!(checked.status.code(), Some(0), "{}", text(&checked.stdout));
-    let disk = RealDisk::new(&data);
+    data
+}
+
+/// Compares a restored data directory with the facts in `NAME.json`.
+fn assert_fully_restored(data: &Path, name: &str, calls: usize) {
+    let disk = RealDisk::new(data);
     let records = records(&disk);
     let mut found = summarise_state(&load_verified_snapshot(&disk), &records);
     let recorded = std::fs::read_to_string(format!("{DIR}/{name}.json")).expect("facts");
@@ -107,9 +116,36 @@ fn assert_fully_restored(name: &str, calls: usize) {
 
 #[test]
 fn released_backups_restore_completely() {
-    at_fixture_date(|| {
+    run_at(AFTER_LEVEL_4, || {
         for (name, calls) in BACKUPS {
-            assert_fully_restored(name, calls);
+            assert_fully_restored(&restore(name, &["--new-authority"]), name, calls);
+        }
+    });
+}
+
+/// Returns the contents of a node's prompts, voicemails and imported lists.
+fn read_assets(data_dir: &Path) -> BTreeSet<Vec<u8>> {
+    let files = std::fs::read_dir(data_dir.join("assets")).expect("assets");
+    files.map(|file| std::fs::read(file.unwrap().path()).unwrap()).collect()
+}
+
+#[test]
+fn plain_and_encrypted_level_5_backups_restore_with_their_assets() {
+    const PASSPHRASE: &str = "correct horse battery staple";
+    // The release listed 43 live contacts, and reported 568 closed ones.
+    const CONTACTS: usize = 611;
+    run_at(AFTER_LEVEL_5, || {
+        let original = ReleasedCluster::unpack("1fe1c4e5");
+        let file = original.dir.join("passphrase").display().to_string();
+        for (variant, passphrase, options) in [
+            ("", String::new(), &["--new-authority"][..]),
+            ("-encrypted", format!("{PASSPHRASE}\n"), &["--passphrase-file", &file]),
+            ("-encrypted-bom", format!("\u{feff}{PASSPHRASE}\r\n"), &["--passphrase-file", &file]),
+        ] {
+            std::fs::write(&file, passphrase).expect("writable");
+            let data = restore(&format!("backup-1fe1c4e5{variant}"), options);
+            assert_fully_restored(&data, "backup-1fe1c4e5", CONTACTS);
+            assert!(read_assets(&data) == read_assets(&original.data_dir(1)), "{variant}");
         }
     });
 }

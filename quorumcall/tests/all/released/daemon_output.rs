@@ -50,7 +50,7 @@ fn daemon_output_stays_parseable_by_scripts() {
     fs::write(dir.join("plan.toml"), PLAN).expect("writable");
     // Invoke the daemon by its own name, as packages install it.
     let daemon = dir.join("quorumcall-node");
-    std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_quorumcall"), &daemon).expect("a link");
+    std::os::unix::fs::symlink(test_support::quorumcall_binary(), &daemon).expect("a link");
     for (line, begin) in EXPECTED_OUTPUT {
         let mut command = Command::new(&daemon);
         let output = command.args(line.split(' ')).current_dir(&dir).output();

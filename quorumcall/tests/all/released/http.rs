@@ -5,7 +5,7 @@
 //! responses:
 //!
 //! ```text
-//! RECORD_RELEASED=PROGRAM cargo test -p quorumcall --test all released::http
+//! RECORD_RELEASED=PROGRAM cargo test --workspace --test all routes_match_release_before
 //! ```
 //!
 //! `PROGRAM` is the released `quorumcall`, with its `quorumcall-node` in the same directory.
@@ -20,14 +20,15 @@ use std::time::{Duration, Instant};
 use jiff::Timestamp;
 use serde_json::{Value, json};
 
-use super::clock::at_fixture_date;
+use super::cluster::{ReleasedCluster, current_binary};
+use super::environment::{AFTER_LEVEL_4, run_at};
 use super::http_clients::HttpClient;
-use super::normalise::{Normaliser, RELEASE_TIME_MS};
-use super::{DIR, PROGRAM, ReleasedCluster, collect_differences, read_fixture, unpack};
+use super::json_diff::{Difference, differences};
+use super::normalise::Normaliser;
+use super::{DIR, provider, read_fixture};
 use crate::http::Gateway;
 use crate::receiver::{Delivery, start_receiver};
 use crate::sites::text;
-use crate::web_app::sso::Provider;
 use crate::world::{TEST_TIMEOUT, loopback_ip, reserve_address};
 
 const RESPONSES_FILE: &str = "http-5d74c742";
@@ -53,7 +54,6 @@ struct HttpScenario {
     deliveries: Receiver<Delivery>,
     normaliser: Normaliser,
     gateway: Gateway,
-    _provider: Provider,
     cluster: ReleasedCluster,
 }
 
@@ -61,20 +61,16 @@ impl HttpScenario {
     /// Starts the cluster and gateway from `binary`, replacing the configured external servers with
     /// local ones.
     fn start(binary: &Path) -> Self {
-        let cluster = ReleasedCluster::start(binary, unpack("5d74c742.tar.xz"));
+        let cluster = ReleasedCluster::start(binary, "5d74c742");
         let ReleasedCluster { dir, operator, .. } = &cluster;
         let (gateway_address, (receiver, deliveries)) = (reserve_address(), start_receiver());
-        let provider = Provider::listen(dir, &gateway_address);
-        let centre = read_fixture("http.toml").replace("PROVIDER", &provider.address);
+        let provider = provider::start(dir);
+        let centre = read_fixture("http.toml").replace("PROVIDER", &provider);
         let file = |name: &str| dir.join(name).display().to_string();
         fs::write(file("more.toml"), centre).expect("writable");
         let must =
             |line: &str| operator.run_ok(&line.split(' ').collect::<Vec<_>>()).trim().to_owned();
         cluster.wait_for_lost_agents();
-        // Log time resumes from where the release stopped until the nodes have compared clocks.
-        operator.watch_until(&["agent", "list", "--linearizable"], |json| {
-            json["freshness"]["now_ms"].as_i64() > Some(RELEASE_TIME_MS)
-        });
         fs::copy(file("cluster/operator.identity"), file("gateway.identity")).expect("writable");
         must("webhook remove crm --yes --reason test");
         // Otherwise these agents would go offline at an unpredictable point in the scenario.
@@ -118,12 +114,12 @@ impl HttpScenario {
         let gateway = Gateway::start_binary(binary, dir, "kyiv", &gateway_address, &pages);
         let addresses = [
             (gateway_address, "GATEWAY"),
-            (provider.address.clone(), "PROVIDER"),
+            (provider, "PROVIDER"),
             (receiver, "RECEIVER"),
             (other, "OTHER"),
         ];
         let normaliser = Normaliser { addresses, has_changed_state: false };
-        Self { clients, deliveries, normaliser, gateway, _provider: provider, cluster }
+        Self { clients, deliveries, normaliser, gateway, cluster }
     }
 
     /// Executes one line of the request script, and returns the response in the format of the
@@ -139,7 +135,7 @@ impl HttpScenario {
                 let sent = sent.find(|sent| text(&sent.body).contains(wanted)).expect(line);
                 json!({ "headers": sent.headers, "body": sent.event() })
             }
-            None => client.run_line(what, &self.gateway.address, &self.cluster.dir),
+            None => client.run_line(what, &self.gateway.address),
         };
         if what.ends_with("openapi.json") {
             // A gateway test compares this document with the release's.
@@ -175,15 +171,14 @@ impl HttpScenario {
         let line = old["asked"].as_str().expect("a line");
         let start = Instant::now();
         loop {
-            let mut found = Vec::new();
             // Repeat contacts are incomplete only until the node's first erasure scan has ended.
-            let is_open = |place: &str, _: &Value| {
-                place.ends_with(PROBLEM_DETAIL_PATH)
-                    || place.ends_with("&repeat_days=1/body/incomplete")
+            let is_exempt = |it: &Difference<'_>| {
+                it.field == PROBLEM_DETAIL_PATH
+                    || it.field == "/body/incomplete" && line.ends_with("&repeat_days=1")
             };
-            collect_differences(old, &self.run_line(line), line, &is_open, &mut found);
+            let found = differences(old, &self.run_line(line), &is_exempt);
             if found.is_empty() || !line.contains(" GET /") || start.elapsed() > timeout {
-                return found;
+                return found.iter().map(|difference| format!("{line}: {difference}")).collect();
             }
             test_support::back_off(start);
         }
@@ -204,31 +199,34 @@ fn record(program: &Path) {
     }
 }
 
+fn assert_routes_match_release(mut scenario: HttpScenario) {
+    let answers = EXTENDED_STRINGS
+        .iter()
+        .fold(read_fixture(RESPONSES_FILE), |all, (before, now)| all.replace(before, now));
+    let answers: Vec<_> = answers.lines().map(crate::world::json).collect();
+    let requested: Vec<_> = answers.iter().filter_map(|answer| answer["asked"].as_str()).collect();
+    assert_eq!(requested, requests(), "the requests match the recorded ones");
+    let mut found = Vec::new();
+    for old in &answers {
+        let timeout = if found.is_empty() { TEST_TIMEOUT } else { Duration::ZERO };
+        found.extend(scenario.compare(old, timeout));
+    }
+    assert!(found.is_empty(), "{}", found.join("\n"));
+}
+
 #[test]
-fn routes_match_release_before_and_after_finalising_upgrade() {
-    at_fixture_date(|| {
-        if let Some(program) = std::env::var_os("RECORD_RELEASED") {
-            return record(Path::new(&program));
-        }
-        let answers = EXTENDED_STRINGS
-            .iter()
-            .fold(read_fixture(RESPONSES_FILE), |all, (before, now)| all.replace(before, now));
-        let answers: Vec<_> = answers.lines().map(crate::world::json).collect();
-        let requested: Vec<_> =
-            answers.iter().filter_map(|answer| answer["asked"].as_str()).collect();
-        assert_eq!(requested, requests(), "the requests match the recorded ones");
-        for is_finalized in [false, true] {
-            let mut scenario = HttpScenario::start(Path::new(PROGRAM));
-            if is_finalized {
-                let finalize = ["cluster", "finalize-upgrade", "--yes", "--reason", "test"];
-                scenario.cluster.operator.retry_until(&finalize, |output| output.status.success());
-            }
-            let mut found = Vec::new();
-            for old in &answers {
-                let timeout = if found.is_empty() { TEST_TIMEOUT } else { Duration::ZERO };
-                found.extend(scenario.compare(old, timeout));
-            }
-            assert!(found.is_empty(), "finalized: {is_finalized}\n{}", found.join("\n"));
-        }
+fn routes_match_release_before_finalising_upgrade() {
+    run_at(AFTER_LEVEL_4, || match std::env::var_os("RECORD_RELEASED") {
+        Some(program) => record(Path::new(&program)),
+        None => assert_routes_match_release(HttpScenario::start(current_binary())),
+    });
+}
+
+#[test]
+fn routes_match_release_after_finalising_upgrade() {
+    run_at(AFTER_LEVEL_4, || {
+        let scenario = HttpScenario::start(current_binary());
+        scenario.cluster.finalise_upgrade();
+        assert_routes_match_release(scenario);
     });
 }

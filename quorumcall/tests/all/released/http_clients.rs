@@ -2,15 +2,12 @@
 
 use std::collections::BTreeMap;
 use std::io::{BufRead, Read};
-use std::path::Path;
-use std::process::Command;
 use std::time::Instant;
 
 use serde_json::{Value, json};
 
 use crate::http::{HttpResponse, send};
-use crate::sites::text;
-use crate::world::{EXTERNAL_CAS_FILE, TEST_TIMEOUT};
+use crate::world::TEST_TIMEOUT;
 
 /// A simulated HTTP API client or browser.
 #[derive(Default)]
@@ -25,13 +22,12 @@ pub struct HttpClient {
 }
 
 impl HttpClient {
-    /// Executes one line of the request script and returns the response. `dir` contains the
-    /// identity provider's certificate.
-    pub fn run_line(&mut self, line: &str, gateway: &str, dir: &Path) -> Value {
+    /// Executes one line of the request script and returns the response.
+    pub fn run_line(&mut self, line: &str, gateway: &str) -> Value {
         if let Some((request, wanted)) = line.split_once(" until ") {
             let start = Instant::now();
             loop {
-                let answer = self.run_line(request, gateway, dir);
+                let answer = self.run_line(request, gateway);
                 if answer.to_string().contains(wanted) || start.elapsed() > TEST_TIMEOUT {
                     return answer;
                 }
@@ -42,7 +38,7 @@ impl HttpClient {
         let answer = match line.split_once(' ') {
             Some(("sees", wanted)) => self.next_event(wanted),
             Some((method, rest)) => self.request(gateway, method, rest),
-            None => self.visit_provider(gateway, dir),
+            None => self.visit_provider(gateway),
         };
         self.record_fields(&answer);
         answer
@@ -127,18 +123,9 @@ impl HttpClient {
         panic!("no event with {expected}")
     }
 
-    /// Follows the last redirect through the identity provider until it redirects back to the
-    /// gateway.
-    fn visit_provider(&self, gateway: &str, dir: &Path) -> Value {
-        let mut address = self.variables["location"].clone();
-        while address.starts_with("https://127.") {
-            let mut curl = Command::new("curl");
-            curl.args(["-sS", "--noproxy", "*", "--cacert", EXTERNAL_CAS_FILE]);
-            curl.args(["-b", "cookies", "-c", "cookies", "-o", "page", "-w", "%{redirect_url}"]);
-            let output = curl.arg(&address).current_dir(dir).output().expect("curl");
-            assert!(output.status.success(), "{address}: {}", text(&output.stderr));
-            address = text(&output.stdout).to_owned();
-        }
+    /// Signs in at the identity provider, to which the last response redirected.
+    fn visit_provider(&self, gateway: &str) -> Value {
+        let address = super::provider::authorise(&self.variables["location"]);
         json!({ "back": address.strip_prefix(&format!("http://{gateway}")).expect("the return address") })
     }
 }

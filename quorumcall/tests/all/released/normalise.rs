@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 /// Cut-off (2026-12-25, in Unix milliseconds) between the timestamps that the earlier release
 /// stored and those generated during the test run.
-pub const RELEASE_TIME_MS: i64 = 1_798_156_800_000;
+const RELEASE_TIME_MS: i64 = 1_798_156_800_000;
 
 /// Suffixes of JSON paths whose values are random or depend on the version, the log or a text's
 /// length. Normalisation keeps only their type.
