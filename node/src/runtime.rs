@@ -3,6 +3,8 @@
 use std::io;
 use std::time::Duration;
 
+use futures::FutureExt;
+use futures::channel::oneshot;
 use openraft_rt::{AsyncRuntime, OptionalSend};
 use openraft_rt_tokio::TokioRuntime as Tokio;
 
@@ -30,7 +32,8 @@ impl AsyncRuntime for TokioRuntime {
         T: Future + OptionalSend + 'static,
         T::Output: OptionalSend + 'static,
     {
-        Tokio::spawn(future)
+        // Boxed, so that tokio's task code is compiled per output type instead of per future.
+        Tokio::spawn(future.boxed())
     }
 
     fn sleep(duration: Duration) -> Self::Sleep {
@@ -80,9 +83,16 @@ impl AsyncRuntime for TokioRuntime {
         F: FnOnce() -> T + Send + 'static,
         T: Send + 'static,
     {
+        // The result takes a channel, so that tokio's task code is compiled only once.
+        let (sender, result) = oneshot::channel();
+        // Sending fails only if the caller no longer needs the result.
+        let work: Box<dyn FnOnce() + Send> = Box::new(move || drop(sender.send(f())));
         // The trait requires the work to start now, not when the future is first polled.
-        let work = tokio::task::spawn_blocking(f);
-        async move { work.await.map_err(io::Error::other) }
+        let task = tokio::task::spawn_blocking(work);
+        async move {
+            task.await.map_err(io::Error::other)?;
+            result.await.map_err(io::Error::other)
+        }
     }
 }
 

@@ -363,7 +363,7 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
     }
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Joining for JoiningService<RT> {
     async fn join(
         &self,

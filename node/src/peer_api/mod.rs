@@ -146,7 +146,7 @@ fn without_later_commit<RT: AsyncRuntime>(
     request
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Peer for PeerService<RT> {
     type AppendStream = BoxStream<'static, Result<v1::AppendResponse, Status>>;
     type FetchRecordsStream = BoxStream<'static, Result<v1::RecordsChunk, Status>>;

@@ -31,7 +31,7 @@ pub struct DesktopService<RT: AsyncRuntime> {
     pub(super) shared: Arc<Shared<RT>>,
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Desktop for DesktopService<RT> {
     type SessionStream = BoxStream<'static, Result<DesktopEvent, Status>>;
 

@@ -38,7 +38,7 @@ pub struct IngressService<RT: AsyncRuntime> {
     pub(super) shared: Arc<Shared<RT>>,
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Ingress for IngressService<RT> {
     type AttachStream = BoxStream<'static, Result<IngressEvent, Status>>;
 

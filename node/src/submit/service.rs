@@ -52,7 +52,7 @@ enum StreamClient {
     Other(Caller),
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Commands for CommandsService<RT> {
     type SubmitStream = BoxStream<'static, Result<SubmitResponse, Status>>;
 

@@ -23,6 +23,8 @@ use crate::replica::CounterSamples;
 const AGENTS: usize = 10_000;
 const CONTACTS: usize = 5_000;
 const QUEUES: usize = 20;
+/// How long a response may block commands: half a heartbeat of the `city` profile.
+const STATE_HELD_MAX: Duration = Duration::from_millis(20);
 
 fn enqueue(contact: String, queue: QueueId) -> Command {
     let enqueue = Enqueue::new(ContactId::new(&contact).unwrap(), queue, Channel::Voice);
@@ -84,7 +86,7 @@ fn benchmark_centre() -> Centre {
 
 /// Times each phase of building a dashboard response. Run with `--ignored --nocapture`.
 #[test]
-#[ignore = "a measurement"]
+#[ignore = "benchmark: `chaos-tests/soak` runs it"]
 fn the_cost_of_an_answer() {
     let (centre, scope) = (benchmark_centre(), Scope::default());
     let samples = CounterSamples::default();
@@ -128,6 +130,7 @@ fn the_cost_of_an_answer() {
                 build_time - with_rows,
                 started.elapsed() - build_time,
             );
+            assert!(forked + explain_time <= STATE_HELD_MAX, "{what}");
         }
     }
 }

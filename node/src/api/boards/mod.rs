@@ -83,7 +83,7 @@ impl<RT: AsyncRuntime> BoardsService<RT> {
     }
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Boards for BoardsService<RT> {
     type FollowStream = BoxStream<'static, Result<api::FollowResponse, Status>>;
 

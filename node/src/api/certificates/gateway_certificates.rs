@@ -36,7 +36,7 @@ pub(crate) struct GatewayCertificatesService<RT: AsyncRuntime> {
     pub secret_store: Arc<dyn SecretStore>,
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> GatewayCertificates for GatewayCertificatesService<RT> {
     async fn renew(
         &self,

@@ -279,7 +279,7 @@ impl<RT: AsyncRuntime> IdentitiesService<RT> {
     }
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Identities for IdentitiesService<RT> {
     async fn issue(
         &self,

@@ -319,7 +319,7 @@ fn wrong_method_reason(principal: &PrincipalId, command: &Option<Group>) -> Opti
     }
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
     async fn configure(
         &self,

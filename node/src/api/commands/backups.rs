@@ -282,7 +282,7 @@ fn backup_response_stream(
     }))
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Backups for BackupsService<RT> {
     type SaveStream = BoxStream<'static, Result<SaveBackupResponse, Status>>;
 

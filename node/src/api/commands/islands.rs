@@ -126,7 +126,7 @@ impl<RT: AsyncRuntime> IslandsService<RT> {
     }
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> IslandsApi for IslandsService<RT> {
     async fn get_island(
         &self,

@@ -129,7 +129,7 @@ macro_rules! commands {
     ($service:ident is $trait:ident through $through:ident {
         $($method:ident: $message:ty => $choice:path,)+
     }) => {
-        #[tonic::async_trait]
+        #[service_macro::grpc_service]
         impl<RT: openraft_rt::AsyncRuntime> $trait for $service<RT> {
             $(async fn $method(
                 &self,

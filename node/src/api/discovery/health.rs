@@ -70,7 +70,7 @@ async fn wait_for_change<RT: AsyncRuntime>(
     }
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Health for HealthService<RT> {
     type WatchStream = BoxStream<'static, Result<HealthCheckResponse, Status>>;
 

@@ -15,7 +15,7 @@ use super::descriptor::api_descriptor;
 
 pub(crate) struct ReflectionService;
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl ServerReflection for ReflectionService {
     type ServerReflectionInfoStream = BoxStream<'static, Result<ServerReflectionResponse, Status>>;
 

@@ -113,7 +113,7 @@ impl<RT: AsyncRuntime> HistoryService<RT> {
     }
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> History for HistoryService<RT> {
     async fn get_screen(
         &self,
@@ -190,7 +190,7 @@ impl<RT: AsyncRuntime> History for HistoryService<RT> {
     }
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> QueueHistory for HistoryService<RT> {
     async fn get_queue_curve(
         &self,

@@ -49,7 +49,7 @@ pub(crate) struct WatchesService<RT: AsyncRuntime>(
     pub(crate) Arc<RecordStore>,
 );
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Watches for WatchesService<RT> {
     type WatchStream = BoxStream<'static, Result<api::WatchResponse, Status>>;
 

@@ -56,7 +56,7 @@ struct ContactUpdatesService<RT: AsyncRuntime> {
     administration: Arc<AdministrationService<RT>>,
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> ContactUpdates for ContactUpdatesService<RT> {
     async fn update(&self, request: Request<wire::Update>) -> Result<Response<Answer>, Status> {
         Ok(self.administration.intake.submit(submission(request, wire::Command::Update)?).await)

@@ -40,7 +40,7 @@ struct InboxesService<RT: AsyncRuntime> {
     administration: Arc<AdministrationService<RT>>,
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Inboxes for InboxesService<RT> {
     async fn submit(
         &self,

@@ -35,7 +35,7 @@ struct ScriptsService<RT: AsyncRuntime> {
     reads: ReadsService<RT>,
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Scripts for ScriptsService<RT> {
     async fn list_scripts(
         &self,

@@ -36,7 +36,7 @@ use self::records::access;
 use super::auth::permissions::{READER_ROLES, scope_of};
 use super::common::intake::{authenticated_caller, caller};
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Reads for ReadsService<RT> {
     type GetConfigurationStream = BoxStream<'static, Result<api::ConfiguredObject, Status>>;
 

@@ -47,7 +47,7 @@ fn calling_agent<T>(request: &Request<T>) -> Result<AgentId, Status> {
     AgentId::new(caller(request)?.as_str()).map_err(malformed)
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Seat for WorkspaceService<RT> {
     async fn get_card(
         &self,

@@ -72,7 +72,7 @@ struct AnnouncementsService<RT: AsyncRuntime> {
     administration: Arc<AdministrationService<RT>>,
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Announcements for AnnouncementsService<RT> {
     async fn submit(
         &self,

@@ -156,7 +156,7 @@ impl<RT: AsyncRuntime> CampaignService<RT> {
     }
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Campaigns for CampaignService<RT> {
     async fn upload(
         &self,

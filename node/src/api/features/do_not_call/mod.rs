@@ -109,7 +109,7 @@ impl<RT: AsyncRuntime> DoNotCallService<RT> {
     }
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> DoNotCall for DoNotCallService<RT> {
     async fn change(
         &self,

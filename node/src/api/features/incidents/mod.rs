@@ -129,7 +129,7 @@ impl<RT: AsyncRuntime> IncidentsService<RT> {
     }
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Incidents for IncidentsService<RT> {
     async fn submit(
         &self,

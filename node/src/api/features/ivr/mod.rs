@@ -57,7 +57,7 @@ struct IvrService<RT: AsyncRuntime> {
     report_permit: Arc<Semaphore>,
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Ivr for IvrService<RT> {
     async fn list_flows(
         &self,

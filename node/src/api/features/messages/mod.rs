@@ -204,7 +204,7 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
     }
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Messages for MessagesService<RT> {
     type FollowThreadsStream = BoxStream<'static, Result<api::ThreadUpdates, Status>>;
 

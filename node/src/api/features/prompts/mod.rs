@@ -170,7 +170,7 @@ fn catalogue(centre: &Centre) -> api::PromptCatalogue {
     }
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Prompts for PromptsService<RT> {
     type DownloadStream = BoxStream<'static, Result<stored::AssetChunk, Status>>;
 

@@ -132,7 +132,7 @@ impl<RT: AsyncRuntime> QualityService<RT> {
     }
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Quality for QualityService<RT> {
     async fn submit(
         &self,

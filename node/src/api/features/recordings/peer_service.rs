@@ -46,7 +46,7 @@ impl<RT: AsyncRuntime> HolderService<RT> {
     }
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> RecordingHolder for HolderService<RT> {
     type CopyAudioStream = BoxStream<'static, Result<AssetChunk, Status>>;
 

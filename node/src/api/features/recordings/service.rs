@@ -117,7 +117,7 @@ fn merge_lists(lists: Vec<api::ListRecordingsResponse>) -> Vec<api::ListedRecord
     parts.into_values().collect()
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Recordings for RecordingService<RT> {
     async fn get_store(
         &self,

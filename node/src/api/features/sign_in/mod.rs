@@ -193,7 +193,7 @@ impl<RT: AsyncRuntime> SignInService<RT> {
     }
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> SignIn for SignInService<RT> {
     type WithProviderStream = BoxStream<'static, Result<api::WithProviderResponse, Status>>;
 

@@ -87,7 +87,7 @@ fn audio_for(centre: &Centre, principal: &PrincipalId, id: &ContactId) -> Option
     centre.voicemail(id).filter(|_| is_allowed)
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Voicemails for VoicemailService<RT> {
     async fn deliver(
         &self,

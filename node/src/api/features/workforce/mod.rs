@@ -120,7 +120,7 @@ impl<RT: AsyncRuntime> WorkforceService<RT> {
     }
 }
 
-#[tonic::async_trait]
+#[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Workforce for WorkforceService<RT> {
     async fn submit(
         &self,
