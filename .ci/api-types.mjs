@@ -38,7 +38,7 @@ function typeOf(schema, indent) {
 }
 
 console.log('// Generated from the OpenAPI document by .ci/api-types.mjs. To update it, run')
-console.log('// UPDATE_DOCS=1 cargo test -p quorumcall-http-api --test openapi')
+console.log('// UPDATE_DOCS=1 cargo test --workspace --test system openapi::')
 for (const name of Object.keys(schemas).sort()) {
   console.log(`\n${comment(schemas[name], '')}export type ${name} = ${typeOf(schemas[name], '')}`)
 }

@@ -1,5 +1,5 @@
 // Generated from the OpenAPI document by .ci/api-types.mjs. To update it, run
-// UPDATE_DOCS=1 cargo test -p quorumcall-http-api --test openapi
+// UPDATE_DOCS=1 cargo test --workspace --test system openapi::
 
 /** The credentials of a user or an integration. */
 export type Account = {

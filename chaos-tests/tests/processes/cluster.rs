@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
 
+use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
 /// Timeout for every wait in the process tests. No wait should need more than a tenth of it.
@@ -163,8 +164,7 @@ impl Cluster {
     /// Stops a node with SIGTERM and returns its final state.
     pub fn stop(&mut self, node: u64) -> StoppedState {
         let child = self.at(node).as_mut().expect("the process is running");
-        let pid = child.id().to_string();
-        assert!(Command::new("kill").args(["-s", "TERM", &pid]).status().unwrap().success());
+        kill_process(Pid::from_child(child), Signal::TERM).expect("the process exists");
         let status = self.wait(node);
         assert_eq!(status.code(), Some(0), "{}", tail(&self.log(node)));
         let log = self.log(node);
@@ -225,7 +225,7 @@ impl Cluster {
         let tracer = self.at(node).as_ref().expect("the process is running").id();
         let children = fs::read_to_string(format!("/proc/{tracer}/task/{tracer}/children"));
         for child in children.expect("the child processes are listed").split_whitespace() {
-            assert!(Command::new("kill").args(["-s", "TERM", child]).status().unwrap().success());
+            kill_process(parse_pid(child), Signal::TERM).expect("the process exists");
         }
         self.wait(node);
     }
@@ -248,13 +248,17 @@ impl Drop for Cluster {
             let pid = child.id();
             let traced = fs::read_to_string(format!("/proc/{pid}/task/{pid}/children"));
             for traced in traced.unwrap_or_default().split_whitespace() {
-                let _ = Command::new("kill").args(["-s", "KILL", traced]).status();
+                let _ = kill_process(parse_pid(traced), Signal::KILL);
             }
             // The process may already have exited.
             let _ = child.kill();
             let _ = child.wait();
         }
     }
+}
+
+fn parse_pid(text: &str) -> Pid {
+    text.parse().ok().and_then(Pid::from_raw).expect("a process ID")
 }
 
 /// Returns the last lines of a log.

@@ -1,10 +1,10 @@
-//! Tests that run real `quorumcall-node` processes on loopback and kill, corrupt, proxy and trace
-//! them.
+//! Tests that run real `quorumcall-node` processes on loopback and kill, corrupt and proxy them.
 //!
 //! `QUORUMCALL_KILLS=20 cargo test -p chaos-tests --test processes leaders` kills 20 leaders.
 
-mod cached_results;
+#[allow(dead_code, reason = "shared with the target `system`")]
 mod client;
+#[allow(dead_code, reason = "shared with the target `system`")]
 mod cluster;
 mod corruption;
 mod full_disk;
@@ -14,7 +14,6 @@ mod offline;
 mod proxy;
 #[cfg(target_os = "linux")] // Other systems have only one loopback address by default.
 mod sites; // Has the longest tests, and tests start in name order.
-mod syscall_order;
 
 use std::sync::Arc;
 use std::time::Instant;

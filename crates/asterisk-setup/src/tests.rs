@@ -1,5 +1,5 @@
 //! Tests of plans against directories with a scripted console. The tests with a real Asterisk are in
-//! `quorumcall/tests/phones/setup`.
+//! `quorumcall/tests/system/phones/setup`.
 
 use std::collections::BTreeMap;
 use std::fs::{self, Permissions};

@@ -1,5 +1,6 @@
 //! Test utilities shared by several crates.
 
+mod binary;
 mod http_head;
 mod output_watch;
 mod permit;
@@ -17,6 +18,7 @@ use std::time::{Duration, Instant};
 
 use acd::ids::PrincipalId;
 use acd::text::Label;
+pub use binary::quorumcall_binary;
 pub use http_head::read_http_head;
 pub use output_watch::watch_output;
 pub use permit::ClusterPermit;

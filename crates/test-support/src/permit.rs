@@ -1,6 +1,9 @@
 //! Limits how many multi-process clusters the tests of one binary run concurrently.
 
+use std::io::{self, Write};
 use std::sync::{Condvar, Mutex, PoisonError};
+use std::time::{Duration, Instant};
+use std::{env, thread};
 
 /// Maximum number of mostly idle test clusters that run concurrently, sized for a small machine. A
 /// cluster under load counts as two.
@@ -32,11 +35,23 @@ impl ClusterPermit {
     }
 
     fn acquire_capacity(room: usize) -> Self {
+        let started = Instant::now();
         // Poisoning is harmless: a failed test has still stopped its cluster.
         let free = AVAILABLE.lock().unwrap_or_else(PoisonError::into_inner);
         let free = CAPACITY_RELEASED.wait_while(free, |free| *free < room);
         *free.unwrap_or_else(PoisonError::into_inner) -= room;
+        report_wait(started.elapsed());
         Self(room)
+    }
+}
+
+/// Reports the current test's wait to `.ci/timed`, bypassing the capture of test output.
+fn report_wait(wait: Duration) {
+    if env::var_os("QUORUMCALL_REPORT_WAITS").is_some()
+        && let Some(test) = thread::current().name()
+    {
+        let line = format!("permit: {test} waited {:.3} s\n", wait.as_secs_f64());
+        io::stderr().write_all(line.as_bytes()).expect("standard error is writable");
     }
 }
 

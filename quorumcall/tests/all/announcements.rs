@@ -8,12 +8,12 @@ use acd::ids::PrincipalId;
 use client::{Client, Desktop, DesktopUpdate, Endpoint, Identity};
 use proto::api::v1::AgentAnnouncements;
 use serde_json::{Value, json};
-use test_support::ClusterPermit;
+use test_support::{ClusterPermit, quorumcall_binary};
 use tokio::runtime::Runtime;
 
 use crate::http::{Gateway, HttpResponse};
-use crate::island::{PASSWORD, WebUser, next_event};
 use crate::sites::{TEST_TIMEOUT, bootstrap_three_sites, text, with_long_timeout};
+use crate::web_user::{PASSWORD, WebUser, next_event};
 use crate::world::{json as parsed, reserve_address};
 
 /// Anna is in the `night` team only in the first version. Borys is in none of her audiences.
@@ -154,7 +154,7 @@ fn announcements_reach_their_audience_and_survive_node_loss() {
     let key = operator.run_ok(&["identity", "key", "add", "vera", "--name", "test"]);
     let address = reserve_address();
     let pages = format!("[pages]\naddress = \"http://{address}\"\n");
-    let binary = Path::new(env!("CARGO_BIN_EXE_quorumcall"));
+    let binary = Path::new(quorumcall_binary());
     let gateway = Gateway::start_binary(binary, &dir, "kyiv", &address, &pages);
     let as_vera = |request: &str, headers: &str, body: &Value| {
         gateway.request(key.trim(), request, headers, &body.to_string())

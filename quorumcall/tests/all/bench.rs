@@ -2,28 +2,14 @@
 //! speed.
 
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Output, Stdio};
+use std::process::{Child, Command, Stdio};
 
 use serde_json::Value;
-use test_support::ClusterPermit;
+use test_support::{ClusterPermit, quorumcall_binary};
 
+use crate::load_generator::{SMALL, bench, result, small};
 use crate::released::check_keys;
-use crate::world::{reserve_address, wait_for_listener};
-
-fn bench(args: &[&str]) -> Output {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
-    command.arg("bench").args(args).output().expect("the binary starts")
-}
-
-fn text(bytes: &[u8]) -> &str {
-    str::from_utf8(bytes).expect("UTF-8")
-}
-
-fn result(args: &[&str]) -> Value {
-    let output = bench(args);
-    assert_eq!(output.status.code(), Some(0), "{args:?}: {}", text(&output.stderr));
-    serde_json::from_slice(&output.stdout).expect("JSON")
-}
+use crate::world::text;
 
 /// Checks the JSON result of a benchmark that routed `contacts` contacts, at three commands per
 /// contact.
@@ -44,14 +30,6 @@ fn check_invariants(result: &Value) {
         assert!(result["latency_ms"][name].as_f64().is_some_and(|ms| ms > 0.0), "{result}");
     }
     assert!(result["commands_per_s"].as_f64().is_some_and(|rate| rate > 0.0));
-}
-
-const SMALL: [&str; 6] = ["--contacts", "60", "--in-flight", "4", "--agents", "9"];
-/// Arguments that select the `wan` timing profile, which keeps the leader stable on a busy machine.
-const STABLE_PROFILE: [&str; 2] = ["--profile", "wan"];
-
-fn small<'a>(more: &[&'a str]) -> Vec<&'a str> {
-    [&SMALL[..], &STABLE_PROFILE, &["--warm-up", "0s"], more].concat()
 }
 
 #[test]
@@ -118,7 +96,7 @@ struct RestartedNode {
 
 impl RestartedNode {
     fn start(dir: &Path) -> Self {
-        let mut run = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
+        let mut run = Command::new(quorumcall_binary());
         run.args(["node", "run", "--data"]).arg(dir.join("cluster/node-1"));
         run.arg("--stop-at-end-of-input").stdin(Stdio::piped()).stderr(Stdio::null());
         let node = run.spawn().expect("the binary starts");
@@ -154,35 +132,10 @@ fn existing_cluster_accepts_bench_but_not_replay() {
                 8:01:00\t55\tANAT";
     let log = format!("{header}\n{call}\n");
     let log = test_support::file(env!("CARGO_TARGET_TMPDIR"), "bench-left.tsv", log);
-    let mut replay = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
+    let mut replay = Command::new(quorumcall_binary());
     replay.arg("replay").arg(&log).args(["--cities", "kyiv", "--identity", &identity]);
     let output = replay.output().expect("the binary starts");
     let stderr = text(&output.stderr);
     assert_eq!(output.status.code(), Some(1), "{stderr}");
     assert!(stderr.contains("error E-NOT-FOR-REPLAY: "), "{stderr}");
-}
-
-#[test]
-fn etcd_is_measured_with_same_client() {
-    let _turn = ClusterPermit::acquire_idle();
-    test_support::require_program("etcd", "etcd-server");
-    let [client, peer] = [reserve_address(), reserve_address()];
-    let dir = test_support::folder(env!("CARGO_TARGET_TMPDIR"), "etcd").join("data");
-    let mut command = Command::new("etcd");
-    command.arg("--data-dir").arg(&dir);
-    command.arg("--listen-client-urls").arg(format!("http://{client}"));
-    command.arg("--advertise-client-urls").arg(format!("http://{client}"));
-    command.arg("--listen-peer-urls").arg(format!("http://{peer}"));
-    command.arg("--initial-advertise-peer-urls").arg(format!("http://{peer}"));
-    command.arg("--initial-cluster").arg(format!("default=http://{peer}"));
-    let process = command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("etcd starts");
-    let _etcd = RestartedNode { node: process, dir };
-    let against = format!("etcd={client}");
-    let more = ["--nodes", "1", "--mode", "commands", "--against", &against];
-    wait_for_listener(&client);
-    let result = result(&small(&more));
-    let other = &result["against"];
-    assert_eq!(other["system"], "etcd");
-    assert!(other["per_s"].as_f64().is_some_and(|rate| rate > 0.0), "{result}");
-    assert!(other["commands_ratio"].as_f64().is_some_and(|ratio| ratio > 0.0), "{result}");
 }

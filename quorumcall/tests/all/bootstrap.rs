@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use test_support::ClusterPermit;
 
-use crate::console::pane::Pane;
+use crate::pane::Pane;
 use crate::world::{TEST_TIMEOUT, World, json, reserve_address, text, voters, with_long_timeout};
 
 /// Returns the captured standard output of the node whose data directory is `dir_name`.

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use acd::ids::PrincipalId;
 use lab::local::LocalCluster;
 use serde_json::{Value, json};
-use test_support::ClusterPermit;
+use test_support::{ClusterPermit, quorumcall_binary};
 
 use crate::sites::{Operator, bootstrap_sites, text, with_long_timeout};
 use crate::world::json as parsed;
@@ -252,7 +252,7 @@ fn erasure_and_do_not_call_survive_a_restore_that_pauses_the_campaign() {
     let cluster = &mut centre.cluster;
     cluster.kill(1);
     fs::remove_dir_all(cluster.data_dir(1)).expect("removable");
-    let mut restore = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
+    let mut restore = Command::new(quorumcall_binary());
     restore.args(["node", "restore", "backup.qc", "--site", "kyiv", "--profile", "metro"]);
     restore.args(["--listen", cluster.endpoint(1).expect("a node"), "--erased", "erased.txt"]);
     restore.args(["--authority", "cluster/ca.pem", "--data"]).arg(cluster.data_dir(1));

@@ -27,7 +27,7 @@ fn replay(file: &PathBuf, args: &[&str]) -> Output {
 }
 
 fn quorumcall() -> Command {
-    Command::new(env!("CARGO_BIN_EXE_quorumcall"))
+    Command::new(test_support::quorumcall_binary())
 }
 
 fn text(bytes: &[u8]) -> &str {
@@ -287,7 +287,7 @@ fn usage_errors_honour_lang_option() {
 fn daemon_output_is_localised_under_both_binary_names() {
     let dir = tempfile::tempdir().expect("a folder");
     let standalone = dir.path().join("quorumcall-node");
-    std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_quorumcall"), &standalone).expect("a link");
+    std::os::unix::fs::symlink(test_support::quorumcall_binary(), &standalone).expect("a link");
     for (data, is_alone) in [("alone", true), ("together", false)] {
         let run = |line: &str| {
             let mut command = if is_alone { Command::new(&standalone) } else { quorumcall() };

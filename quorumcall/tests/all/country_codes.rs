@@ -5,8 +5,8 @@ use std::fs;
 
 use test_support::ClusterPermit;
 
-use crate::credentials::wait_until;
 use crate::http::Gateway;
+use crate::world::wait_until;
 use crate::world::{World, reserve_address, text, with_long_timeout};
 
 const CENTRE: &str = r#"

@@ -3,8 +3,6 @@
 use std::fs;
 use std::path::Path;
 use std::process::Command;
-use std::thread;
-use std::time::{Duration, Instant};
 
 use acd::ids::NodeId;
 use client::Identity;
@@ -12,10 +10,11 @@ use node::environment::{SystemClock, WallClock};
 use node::identity::{CertificateAuthority, Validity};
 use rustix::process::{Signal, kill_process};
 use serde_json::Value;
-use test_support::{ClusterPermit, principal};
+use test_support::{ClusterPermit, principal, quorumcall_binary};
 
 use crate::http::Gateway;
-use crate::world::{TEST_TIMEOUT, World, json, reserve_address, text};
+use crate::world::wait_until;
+use crate::world::{World, json, reserve_address, text};
 
 const DAY_MS: u64 = 86_400_000;
 const CENTRE: &str = r#"
@@ -26,14 +25,6 @@ roles = ["gateway"]
 id = "crm"
 roles = ["viewer"]
 "#;
-
-pub fn wait_until(what: &str, mut condition: impl FnMut() -> bool) {
-    let started = Instant::now();
-    while !condition() {
-        assert!(started.elapsed() < TEST_TIMEOUT, "timed out: {what}");
-        thread::sleep(Duration::from_millis(100));
-    }
-}
 
 fn path(world: &World, name: &str) -> String {
     world.data_path(name).display().to_string()
@@ -170,7 +161,7 @@ fn expired_identity_is_reported_as_expired() {
     );
     fs::write(dir.path().join("gateway.toml"), config).unwrap();
     for args in [&["--identity", "web.identity", "queue", "list"][..], &["gateway", "run"]] {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
+        let mut command = Command::new(quorumcall_binary());
         let output = command.args(args).current_dir(dir.path()).output().unwrap();
         let error = text(&output.stderr);
         assert!(error.contains("E-CERTIFICATE-DATE") && error.contains("1970-02-01"), "{error}");

@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 use std::time::Instant;
 
 use serde_json::{Value, json};
-use test_support::ClusterPermit;
+use test_support::{ClusterPermit, quorumcall_binary};
 
 use crate::http::Gateway;
 use crate::world::{TEST_TIMEOUT, World, json, reserve_address, text, wait_for_listener};
@@ -29,7 +29,7 @@ fn run_script(world: &World, script: &str) {
     let output = Command::new("bash")
         .args(["-c", &format!("{PRELUDE}{script}")])
         .current_dir(world.data_path(""))
-        .env("PROGRAM", env!("CARGO_BIN_EXE_quorumcall"))
+        .env("PROGRAM", quorumcall_binary())
         .env("QUORUMCALL_IDENTITY", &world.identity)
         .env("RELEASED_BACKUP", RELEASED_BACKUP)
         .stdin(Stdio::null())

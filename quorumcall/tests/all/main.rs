@@ -1,4 +1,5 @@
-//! End-to-end tests of the binary, using real local processes.
+//! End-to-end tests of the binary, using real local processes. Tests that need root or other
+//! software belong to the target `system`.
 //!
 //! `cargo test -p quorumcall drill::` runs one module. Tests that need a cluster take a
 //! `test_support::ClusterPermit`, since a small machine cannot run many at once.
@@ -7,12 +8,12 @@
 //! the end of the run.
 
 mod announcements;
-mod ansible;
-mod api_contract;
 mod bench;
 mod bootstrap;
 mod campaigns;
 mod cli;
+#[path = "../common/mod.rs"]
+mod common;
 mod console;
 mod continuity;
 mod country_codes;
@@ -22,31 +23,22 @@ mod deploy;
 mod drain;
 mod drill;
 mod files;
-mod guides;
-mod http;
+mod http_routes;
 mod incidents;
-mod integrations;
 mod island;
-mod kubernetes;
 mod messaging;
 mod probes;
 mod prompts;
-mod proxies;
-mod quality;
-mod receiver;
 mod recovery;
 mod released;
 mod replay_cluster;
 mod restore;
 mod roles;
-mod s3;
-mod scripts;
-mod sites;
-mod slow_link;
-#[cfg(target_os = "linux")]
-mod ssh_login;
 mod start;
 mod terminal;
-mod web_app;
 mod workforce;
-mod world;
+
+use common::{
+    backups, demo_run, http, load_generator, orchestrated, pane, probing, receiver, sites,
+    web_user, world,
+};

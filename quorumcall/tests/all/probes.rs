@@ -2,72 +2,18 @@
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
-use std::process::{Child, Command, Stdio};
-use std::thread;
-use std::time::{Duration, Instant};
+use std::process::{Command, Stdio};
 
-use test_support::ClusterPermit;
+use test_support::{ClusterPermit, quorumcall_binary};
 
 use crate::http::send;
+use crate::probing::{EMAIL, Process, bootstrap, get, wait_for_text};
 use crate::receiver::start_receiver;
-use crate::world::{TEST_TIMEOUT, World, json, reserve_address, text, wait_for_listener};
-
-const CENTRE: &str = r#"
-site = [{ id = "kyiv", name = "Kyiv" }]
-queue = [{ id = "support", name = "Support", channels = ["email"] }]
-principal = [
-    { id = "web", roles = ["gateway"] },
-    { id = "crm", roles = ["ingress", "viewer"], site = "kyiv" },
-    { id = "olena", roles = ["supervisor"] },
-]
-"#;
-pub const EMAIL: &str = r#"{ "queue": "support", "channel": "email" }"#;
-
-/// A child process that is killed when dropped.
-pub struct Process(pub Child);
-
-impl Drop for Process {
-    fn drop(&mut self) {
-        // The process may already have exited.
-        let _ = self.0.kill();
-        let _ = self.0.wait();
-    }
-}
-
-/// Starts a single node and issues `gateway.identity`. Also returns an `Authorization` header.
-pub fn bootstrap(name: &str) -> (World, String) {
-    let world = World::bootstrap_single(name);
-    let path = |name| world.data_path(name).display().to_string();
-    fs::write(path("centre.toml"), CENTRE).expect("writable");
-    world.must_run(&["apply", "-f", &path("centre.toml"), "--yes", "--reason", "test"]);
-    world.must_run(&["identity", "issue", "web", "--out", &path("gateway.identity")]);
-    let key = world.must_run(&["identity", "key", "add", "crm", "--name", "test"]);
-    (world, format!("Authorization: Bearer {}", key.trim()))
-}
-
-/// Polls `read` until its result contains `expected`, and returns that result.
-pub fn wait_for_text(expected: &str, read: impl Fn() -> String) -> String {
-    let start = Instant::now();
-    loop {
-        let found = read();
-        if found.contains(expected) {
-            return found;
-        }
-        assert!(start.elapsed() < TEST_TIMEOUT, "expected {expected:?} in: {found}");
-        thread::sleep(Duration::from_millis(100));
-    }
-}
-
-/// Returns a response's status and body, separated by a space.
-pub fn get(address: &str, path: &str) -> String {
-    let response = send(address, &format!("GET {path}"), "", "");
-    let status = response.status;
-    format!("{status} {}", text(&response.bytes()))
-}
+use crate::world::{World, json, reserve_address, text, wait_for_listener};
 
 /// Prepares `quorumcall node run` or `quorumcall gateway run`, configured by the environment.
 fn command(world: &World, program: &str, settings: &[(&str, &str)]) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
+    let mut command = Command::new(quorumcall_binary());
     command.args([program, "run"]).current_dir(world.data_path("")).stdin(Stdio::null());
     command.env("QUORUMCALL_LOG_FORMAT", "json").env_remove("QUORUMCALL_LOG");
     match program {
@@ -200,7 +146,7 @@ fn invalid_variable_is_named_in_a_json_error() {
 #[test]
 fn usage_error_follows_the_log_format() {
     for program in ["node", "gateway"] {
-        let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_quorumcall"));
+        let mut command = std::process::Command::new(quorumcall_binary());
         command.args([program, "run", "--confg"]).env("QUORUMCALL_LOG_FORMAT", "json");
         let output = command.output().expect("the process runs");
         assert_eq!(output.status.code(), Some(2));

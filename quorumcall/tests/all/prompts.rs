@@ -8,7 +8,7 @@ use std::time::Instant;
 use acd::features::prompts::wav;
 use acd::ids::PrincipalId;
 use serde_json::{Value, json};
-use test_support::ClusterPermit;
+use test_support::{ClusterPermit, quorumcall_binary};
 
 use crate::http::{Gateway, send_bytes};
 use crate::sites::{
@@ -16,7 +16,6 @@ use crate::sites::{
 };
 use crate::world::{json as parsed, reserve_address};
 
-const BINARY: &str = env!("CARGO_BIN_EXE_quorumcall");
 const MP3: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../crates/audio/tests/data/tone.mp3");
 const QUEUE: &str = r#"
 [[queue]]
@@ -110,7 +109,7 @@ fn audio_survives_node_loss_and_a_restore() {
     cluster.kill(3);
     let data = cluster.data_dir(1);
     fs::remove_dir_all(&data).expect("removable");
-    let mut restore = Command::new(BINARY);
+    let mut restore = Command::new(quorumcall_binary());
     restore.args(["node", "restore", &backup, "--site", "kyiv", "--profile", "metro"]);
     restore.args(["--listen", cluster.endpoint(1).expect("a node"), "--authority", &ca]);
     let output = restore.args(["--erased", "/dev/null", "--data"]).arg(data).output();
@@ -138,7 +137,7 @@ fn backup_commands_warn_of_audio_that_every_node_has_lost() {
         assert!(output.status.success() && text(&output.stderr).contains(warning), "{output:?}");
         assert_eq!(parsed(text(&output.stdout))["incomplete_prompts"][0], "welcome");
     }
-    let mut restore = Command::new(BINARY);
+    let mut restore = Command::new(quorumcall_binary());
     restore.args(["node", "restore", &backup, "--site", "kyiv", "--profile", "metro"]);
     restore.args(["--listen", "127.0.0.1:7400", "--erased", "/dev/null", "--data", &data]);
     let output = restore.output().expect("the binary starts");
@@ -158,7 +157,7 @@ fn prompts_are_managed_over_http() {
     let [vera, oleh] = ["vera", "oleh"]
         .map(|who| operator.run_ok(&["identity", "key", "add", who, "--name", "test"]));
     let address = reserve_address();
-    let _gateway = Gateway::start_binary(Path::new(BINARY), dir, "kyiv", &address, "");
+    let _gateway = Gateway::start_binary(Path::new(quorumcall_binary()), dir, "kyiv", &address, "");
     let send = |key: &str, request: &str, headers: &str, body: &[u8]| {
         let headers = format!("Authorization: Bearer {}\r\n{headers}", key.trim());
         send_bytes(&address, request, &headers, body)

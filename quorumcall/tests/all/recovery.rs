@@ -7,9 +7,9 @@ use std::process::{Command, Stdio};
 use std::time::Instant;
 
 use proto::erased::ErasedList;
-use test_support::ClusterPermit;
+use test_support::{ClusterPermit, quorumcall_binary};
 
-use crate::http::Gateway;
+use crate::backups::{apply, bootstrap, create_contacts};
 use crate::world::{
     TEST_TIMEOUT, World, expect_success, json, reserve_address, text, voters, with_long_timeout,
 };
@@ -27,43 +27,6 @@ id = "lviv"
 name = "Lviv"
 island = "10s"
 "#;
-const CENTRE: &str = r#"
-[[site]]
-id = "kyiv"
-name = "Kyiv"
-
-[[queue]]
-id = "billing"
-name = "Billing"
-channels = ["email"]
-
-[[principal]]
-id = "web"
-roles = ["viewer"]
-
-[[principal]]
-id = "crm"
-roles = ["ingress"]
-site = "kyiv"
-"#;
-
-/// Bootstraps a single-site cluster with a configured contact centre, and keeps the operator's
-/// identity outside the node directories.
-pub fn bootstrap(name: &str) -> World {
-    let mut world = World::bootstrap_single(name);
-    let identity = world.data_path("operator.identity");
-    std::fs::copy(&world.identity, &identity).expect("a copy is saved elsewhere");
-    world.identity = identity;
-    apply(&world, CENTRE);
-    world
-}
-
-fn apply(world: &World, centre: &str) {
-    let file = world.data_path("centre.toml");
-    std::fs::write(&file, centre).expect("written");
-    let file = file.to_str().expect("UTF-8").to_owned();
-    world.must_run(&["apply", "-f", &file, "--yes", "--reason", "begin"]);
-}
 
 /// Polls until `condition` returns `true`. Panics with `description` on timeout.
 fn wait_until(description: &str, condition: impl Fn() -> bool) {
@@ -78,23 +41,6 @@ fn wait_until(description: &str, condition: impl Fn() -> bool) {
 fn start_island(world: &World) {
     let begin = ["node", "island", "begin", "--yes", "--reason", "nobody else is there"];
     wait_until("it serves its own callers", || world.run_as_operator(&begin).status.success());
-}
-
-/// Enqueues and withdraws a contact for each customer.
-pub fn create_contacts(world: &World, customers: [&str; 2]) {
-    let identity = world.data_path("gateway.identity").display().to_string();
-    world.must_run(&["identity", "issue", "web", "--out", &identity]);
-    let gateway = Gateway::serve(world, "kyiv", &reserve_address(), "");
-    let key = world.must_run(&["identity", "key", "add", "crm", "--name", "test"]);
-    for (number, customer) in customers.iter().enumerate() {
-        let mail = format!(
-            r#"{{"queue":"billing","channel":"email","attributes":{{"from":"{customer}"}}}}"#
-        );
-        for (method, body, status) in [("PUT", &*mail, 200), ("DELETE", "", 204)] {
-            let request = format!("{method} /v1/contacts/c-{number}");
-            assert_eq!(gateway.request(key.trim(), &request, "", body).status, status, "{request}");
-        }
-    }
 }
 
 /// Returns the command and reason of each audit entry.
@@ -254,7 +200,7 @@ fn backup_restores_cluster_without_customers_erased_since() {
     let endpoint = json(&world.must_run(&["node", "list", "-o", "json"]));
     let endpoint = endpoint["nodes"][0]["address"].as_str().expect("a valid address").to_owned();
     let ca = world.data_path("kyiv/authority.pem");
-    let mut issue = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
+    let mut issue = Command::new(quorumcall_binary());
     issue.args(["node", "issue"]).arg("--authority").arg(ca).args(["--principal", "petro"]);
     expect_success(
         issue
@@ -291,7 +237,7 @@ fn backup_restores_cluster_without_customers_erased_since() {
     let stderr = text(&unsealed.stderr).to_owned();
     assert!(stderr.contains("QUORUMCALL_PASSPHRASE_FILE"), "{stderr}");
     assert_eq!(json(&expect_success(unsealed))["authority"], false);
-    let mut by_environment = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
+    let mut by_environment = Command::new(quorumcall_binary());
     by_environment.env("QUORUMCALL_IDENTITY", world.data_path("operator.identity"));
     by_environment.env("QUORUMCALL_PASSPHRASE_FILE", &secret).stdin(Stdio::null());
     by_environment.args(with_long_timeout(&[
@@ -430,7 +376,7 @@ fn backup_to_closed_standard_output_fails() {
     let save = |redirection: &str| {
         let mut shell = Command::new("sh");
         shell.args(["-c", &format!("exec \"$@\" {redirection}"), "sh"]);
-        shell.arg(env!("CARGO_BIN_EXE_quorumcall")).arg("--identity").arg(&world.identity);
+        shell.arg(quorumcall_binary()).arg("--identity").arg(&world.identity);
         shell
             .args(["snapshot", "save", "-", "--without-authority"])
             .output()

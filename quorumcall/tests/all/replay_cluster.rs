@@ -5,8 +5,9 @@ use std::io::{BufRead, BufReader, Read};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
+use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
-use test_support::{CALL_LOG, ClusterPermit, load_call_log};
+use test_support::{CALL_LOG, ClusterPermit, load_call_log, quorumcall_binary};
 
 use crate::released::check_keys;
 
@@ -19,7 +20,7 @@ fn write_temp_file(name: &str, content: &[u8]) -> PathBuf {
 }
 
 fn quorumcall() -> Command {
-    Command::new(env!("CARGO_BIN_EXE_quorumcall"))
+    Command::new(quorumcall_binary())
 }
 
 fn replay(file: &Path, args: &[&str]) -> Output {
@@ -123,9 +124,7 @@ fn interrupt_stops_nodes_and_prints_log_location() {
     }
     let dir = printed.lines().find_map(|line| line.strip_prefix("starting nodes at kyiv: "));
     let dir = PathBuf::from(dir.expect("a folder"));
-    let pid = child.id().to_string();
-    let sent = Command::new("kill").args(["-s", "INT", &pid]).status().expect("kill is installed");
-    assert!(sent.success());
+    kill_process(Pid::from_child(&child), Signal::INT).expect("the process is running");
     let mut rest = String::new();
     stderr.read_to_string(&mut rest).expect("words");
     assert_eq!(

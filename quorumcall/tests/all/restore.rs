@@ -1,7 +1,7 @@
 //! `node restore` and `snapshot restore` prompt for the list of erased customers when run
 //! interactively, and never block otherwise.
 
-use crate::console::pane::Pane;
+use crate::pane::Pane;
 
 /// Path of a backup, made by an earlier release, that does not contain the CA key.
 const BACKUP: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/backup.qc");
@@ -11,7 +11,7 @@ const WARNING: &str = "warning: no list of erased customers";
 /// Opens a shell in a fresh directory, where `$RESTORE` and `$SNAPSHOT` both restore the backup.
 fn open_restore_shell(name: &str) -> Pane {
     let dir = test_support::folder(env!("CARGO_TARGET_TMPDIR"), &format!("restore-{name}"));
-    let program = env!("CARGO_BIN_EXE_quorumcall");
+    let program = test_support::quorumcall_binary();
     // The address is unused, since the node is never started.
     let place = "--site kyiv --listen 127.0.0.1:7800 --profile city --data node";
     let restore = |noun| format!("{program} {noun} restore {BACKUP} {place}");

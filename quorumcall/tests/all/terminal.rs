@@ -9,9 +9,7 @@ use acd::ids::PrincipalId;
 use node::identity::{CertificateAuthority, ClusterId, Validity};
 use rustix::process::Signal;
 
-use crate::console::pane::Pane;
-
-const PROGRAM: &str = env!("CARGO_BIN_EXE_quorumcall");
+use crate::pane::Pane;
 
 /// Creates a temporary directory that only the calling test uses.
 fn create_test_dir(name: &str) -> PathBuf {
@@ -34,19 +32,21 @@ fn identity(dir: &Path, node: &TcpListener) -> PathBuf {
 /// Starts the console in a shell, prefixed with the command `wrapper` unless that is empty. The
 /// returned listener stands in for an unresponsive node.
 fn start_console(name: &str, wrapper: &str) -> (Pane, TcpListener) {
+    let program = test_support::quorumcall_binary();
     let directory = create_test_dir(name);
     let node = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a port");
     let identity = identity(&directory, &node);
     let mut pane = Pane::run_shell(&directory, &[]);
-    pane.press(&format!("{wrapper} {PROGRAM} --identity {} console\r", identity.display()));
+    pane.press(&format!("{wrapper} {program} --identity {} console\r", identity.display()));
     (pane, node)
 }
 
 #[test]
 fn ctrl_c_at_hidden_prompt_restores_echo() {
+    let program = test_support::quorumcall_binary();
     let directory = create_test_dir("terminal-hidden");
     let mut pane = Pane::run_shell(&directory, &[]);
-    pane.press(&format!("{PROGRAM} snapshot save backup.qc; echo code $?; stty -a\r"));
+    pane.press(&format!("{program} snapshot save backup.qc; echo code $?; stty -a\r"));
     pane.wait_for_text(&["CA key passphrase:"]);
     pane.press("half a passph\u{3}");
     let text = pane.wait_for_text(&["E-INTERRUPTED", "code 130", " icanon", " echo "]);
@@ -56,10 +56,11 @@ fn ctrl_c_at_hidden_prompt_restores_echo() {
 
 #[test]
 fn signal_at_hidden_prompt_restores_terminal() {
+    let program = test_support::quorumcall_binary();
     let directory = create_test_dir("terminal-signalled");
     // Use a script, since an interactive shell would restore the terminal itself.
     let script =
-        format!("trap : TERM HUP; {PROGRAM} snapshot save backup.qc; echo code $?; stty -a");
+        format!("trap : TERM HUP; {program} snapshot save backup.qc; echo code $?; stty -a");
     std::fs::write(directory.join("script"), script).expect("writable");
     for (signal, code) in [(Signal::TERM, "code 143"), (Signal::HUP, "code 129")] {
         // Use a fresh screen, since the previous one still shows the prompt.
@@ -74,12 +75,13 @@ fn signal_at_hidden_prompt_restores_terminal() {
 
 #[test]
 fn redirected_errors_are_english_in_ukrainian_locale() {
+    let program = test_support::quorumcall_binary();
     let directory = create_test_dir("terminal-language");
     let script = format!(
         "unset QUORUMCALL_IDENTITY QUORUMCALL_CONTEXT\n\
          export LC_ALL=uk_UA.UTF-8 HOME=\"$PWD\" XDG_CONFIG_HOME=\"$PWD\"\n\
-         {PROGRAM} queue list 2>said\n{PROGRAM} queue list\necho code $?\n\
-         {PROGRAM} node run --data nowhere\n"
+         {program} queue list 2>said\n{program} queue list\necho code $?\n\
+         {program} node run --data nowhere\n"
     );
     std::fs::write(directory.join("script"), script).expect("writable");
     let mut pane = Pane::run_shell(&directory, &[]);
@@ -141,9 +143,10 @@ fn key_press_during_resize_is_handled_immediately() {
 
 #[test]
 fn dumb_terminal_gets_plain_error() {
+    let program = test_support::quorumcall_binary();
     let directory = create_test_dir("terminal-dumb");
     let mut pane = Pane::run_shell(&directory, &[("TERM", "dumb")]);
-    pane.press(&format!("{PROGRAM} console 2>said; echo code $?\r"));
+    pane.press(&format!("{program} console 2>said; echo code $?\r"));
     pane.wait_for_text(&["code 2"]);
     assert!(!pane.is_alternate_screen());
     let printed =

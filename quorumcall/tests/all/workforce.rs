@@ -13,7 +13,7 @@ use acd::reply::Reply;
 use client::{Client, Identity};
 use lab::local::LocalCluster;
 use serde_json::{Value, json};
-use test_support::{ClusterPermit, principal};
+use test_support::{ClusterPermit, principal, quorumcall_binary};
 use tokio::runtime::Runtime;
 
 use crate::drain::workload::execute_all;
@@ -135,7 +135,7 @@ fn idle_agents_are_recommended_and_a_schedule_is_planned() {
     fs::copy(floor.cluster.identity_path(&principal("desk")), dir.join("gateway.identity"))
         .expect("writable");
     let key = operator.run_ok(&["identity", "key", "add", "planner", "--name", "test"]);
-    let binary = Path::new(env!("CARGO_BIN_EXE_quorumcall"));
+    let binary = Path::new(quorumcall_binary());
     let gateway = Gateway::start_binary(binary, dir, "kyiv", &reserve_address(), "");
     let over_http = gateway.request(key.trim(), "GET /v1/rebalancing", "", "").json();
     assert_eq!(over_http["options"][0]["queue"], "sales", "{over_http}");
@@ -189,9 +189,10 @@ fn automatic_move_is_reverted_by_the_next_leader() {
 
 /// Compares the time to enqueue and offer a contact with and without concurrent predictions.
 #[test]
-#[ignore = "benchmark"]
+#[ignore = "benchmark: `chaos-tests/before-release` runs it"]
 fn measure_routing_latency_during_predictions() {
     const SAMPLES: usize = 100;
+    const RATIO_MAX: f64 = 2.0;
     let _turn = ClusterPermit::acquire_loaded();
     let floor = Floor::open("prediction-latency", 2_500);
     floor.call_sales(200);
@@ -233,5 +234,7 @@ fn measure_routing_latency_during_predictions() {
         (beside, predictions.join().unwrap())
     });
     println!("median and p99: {alone:.1?} alone, {beside:.1?} beside {predictions} predictions");
-    println!("ratio of the medians: {:.2}", beside.0.div_duration_f64(alone.0));
+    let ratio = beside.0.div_duration_f64(alone.0);
+    println!("ratio of the medians: {ratio:.2}");
+    assert!(predictions > 0 && ratio <= RATIO_MAX);
 }

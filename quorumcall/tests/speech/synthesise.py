@@ -1,4 +1,4 @@
-"""Synthesises the caller of `tests/phones/transcripts` as raw 8 kHz 16-bit little-endian samples.
+"""Synthesises the caller of `tests/system/phones/transcripts` as raw 8 kHz 16-bit little-endian samples.
 
 Usage: synthesise.py OUTPUT
 """

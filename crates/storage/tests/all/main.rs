@@ -1,8 +1,7 @@
-//! Integration tests: the Raft log's conformance and system calls, and the error reference.
+//! Integration tests: the Raft log's conformance, the recording store and the error reference.
 
 #![allow(clippy::disallowed_methods, reason = "tests use the host's clock and tasks")]
 
-mod durability;
 mod errors;
 mod log_suite;
 mod recordings;

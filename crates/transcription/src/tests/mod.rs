@@ -1,4 +1,4 @@
-//! Tests without a model. `quorumcall/tests/phones/transcripts.rs` uses a real whisper.cpp server.
+//! Tests without a model. `quorumcall/tests/system/phones/transcripts.rs` uses a real whisper.cpp server.
 
 mod masking;
 mod service;

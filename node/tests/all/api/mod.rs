@@ -7,7 +7,6 @@ mod dashboards;
 mod grpc;
 mod history;
 mod impact;
-mod other_clients;
 mod passwords;
 mod previews;
 mod providers;

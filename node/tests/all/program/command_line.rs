@@ -13,6 +13,7 @@ use node::environment::{SystemClock, WallClock};
 use node::identity::{CertificateAuthority, Identity, KeyKind, Validity};
 use rand::SeedableRng;
 use rand::rngs::StdRng;
+use rustix::process::{Pid, Signal, kill_process};
 use test_support::back_off;
 
 use crate::common::{TEST_TIMEOUT, allocate_loopback_address};
@@ -60,7 +61,7 @@ fn bootstrapped_node_runs_until_signalled() {
     assert!(text(&bootstrapped.stdout).contains("node-1 is for 127.0.0.1:7400 at kyiv"));
     assert!(text(&bootstrapped.stderr).contains("no quorum until kyiv recovers"));
 
-    for (signal, why) in [("TERM", "SIGTERM"), ("INT", "Ctrl-C")] {
+    for (signal, why) in [(Signal::TERM, "SIGTERM"), (Signal::INT, "Ctrl-C")] {
         let mut node = start(dir.path(), &["--log-format", "json"]);
         let mut log = BufReader::new(node.stderr.take().unwrap());
         let mut line = String::new();
@@ -74,8 +75,7 @@ fn bootstrapped_node_runs_until_signalled() {
             assert!(huge_pages.is_none_or(|line| line.ends_with('0')), "{huge_pages:?}");
         }
 
-        let pid = node.id().to_string();
-        assert!(Command::new("kill").args(["-s", signal, &pid]).status().unwrap().success());
+        kill_process(Pid::from_child(&node), signal).unwrap();
         assert_eq!(node.wait().unwrap().code(), Some(0));
         line.clear();
         log.read_to_string(&mut line).unwrap();
@@ -246,8 +246,7 @@ fn node_logs_metrics_address_and_serves_metrics() {
         assert!(answer.contains(&format!("\n{metric}")), "{metric} in {answer}");
     }
 
-    let pid = node.id().to_string();
-    assert!(Command::new("kill").args(["-s", "TERM", &pid]).status().unwrap().success());
+    kill_process(Pid::from_child(&node), Signal::TERM).unwrap();
     assert_eq!(node.wait().unwrap().code(), Some(0));
     assert!(TcpStream::connect(address).is_err(), "the listener is closed");
 }
@@ -282,8 +281,7 @@ fn node_runs_while_log_output_is_blocked() {
         );
     }
     assert!(printed.contains("node is listening"), "{}", printed.trim());
-    let pid = node.id().to_string();
-    assert!(Command::new("kill").args(["-s", "TERM", &pid]).status().unwrap().success());
+    kill_process(Pid::from_child(&node), Signal::TERM).unwrap();
     assert_eq!(node.wait().unwrap().code(), Some(0));
     log.read_to_string(&mut printed).unwrap();
     assert!(printed.contains("the node has stopped"), "{}", printed.trim());

@@ -1,11 +1,11 @@
 //! End-to-end console tests: operator workflows in a real terminal against a three-site cluster.
 
-pub mod pane;
 mod tasks;
 
 use std::path::Path;
 use std::time::Duration;
 
+use crate::pane::Pane;
 use acd::channel::Channel;
 use acd::codec::encode_submission;
 use acd::command::{AgentCommand, Command, ContactCommand, Enqueue, Submission};
@@ -14,9 +14,8 @@ use acd::ids::{AgentId, ContactId, NodeId, QueueId, SiteId};
 use acd::text::Attributes;
 use client::Client;
 use lab::local::LocalCluster;
-use pane::Pane;
-use test_support::ClusterPermit;
 use test_support::principal;
+use test_support::{ClusterPermit, quorumcall_binary};
 
 use crate::released::has_columns;
 use crate::sites::{Operator, SITES, bootstrap_sites, bootstrap_three_sites, text};
@@ -298,16 +297,14 @@ fn check_viewer_is_read_only(cluster: &LocalCluster, operator: &Operator) {
         let mut args = vec!["--identity", identity];
         args.extend(line.split(' '));
         args.extend(["--yes", "--reason", "because"]);
-        let refused =
-            std::process::Command::new(env!("CARGO_BIN_EXE_quorumcall")).args(args).output();
+        let refused = std::process::Command::new(quorumcall_binary()).args(args).output();
         let refused = refused.expect("the process starts");
         assert_eq!(refused.status.code(), Some(5), "{line}: {}", text(&refused.stderr));
     }
     assert_eq!(revisions(operator), before);
 }
 
-/// Measures how soon the console shows its first content. Ignored by default; run it by name with
-/// `cargo test -p quorumcall --test all -- --ignored --nocapture`.
+/// Measures how soon the console shows its first content.
 #[test]
 #[ignore = "benchmark: `chaos-tests/before-release` runs it"]
 fn measure_time_to_first_screen() {
@@ -325,4 +322,6 @@ fn measure_time_to_first_screen() {
         .collect();
     took.sort();
     println!("first useful screen: median {:?}, worst {:?} of {}", took[10], took[19], took.len());
+    println!("cost: first screen, median ms = {:.1}", took[10].as_secs_f64() * 1e3);
+    assert!(took[10].as_millis() <= 500);
 }

@@ -7,8 +7,8 @@ use acd::ids::{ContactId, QueueId, SiteId};
 use acd::text::Attributes;
 use test_support::ClusterPermit;
 
-use super::pane::Pane;
 use super::{execute_as, set_up_centre};
+use crate::pane::Pane;
 use crate::sites::{SITES, bootstrap_sites};
 
 /// Configuration that enables the voice channel. Unlike e-mails, calls count as unserved while no

@@ -20,7 +20,7 @@ use lab::testbed::wait_for_nodes;
 use ledger::{Ledger, RemainingWork};
 use proto::api::v1 as api;
 use serde_json::Value;
-use test_support::ClusterPermit;
+use test_support::{ClusterPermit, quorumcall_binary};
 use tokio::sync::watch;
 use tokio::time::sleep;
 use workload::{
@@ -43,7 +43,7 @@ fn bootstrap() -> LocalCluster {
         replay: false,
         settings: String::new(),
     };
-    let daemon = Daemon::at(env!("CARGO_BIN_EXE_quorumcall").into());
+    let daemon = Daemon::at(quorumcall_binary().into());
     let mut cluster = LocalCluster::bootstrap(daemon, &dir, &plan).expect("a folder");
     cluster.start_all().expect("nodes");
     cluster
@@ -51,7 +51,7 @@ fn bootstrap() -> LocalCluster {
 
 /// Builds a CLI command that uses `identity`.
 fn cli_command(identity: &Path, args: &[&str]) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
+    let mut command = Command::new(quorumcall_binary());
     command.arg("--identity").arg(identity).args(args);
     command
 }

@@ -9,7 +9,7 @@ use std::time::Instant;
 use acd::record::Record;
 use storage::disk::RealDisk;
 use storage::records::{MemoryIndex, RECORD_DIR, RecordStore};
-use test_support::ClusterPermit;
+use test_support::{ClusterPermit, quorumcall_binary};
 
 use super::reads::{chat_of, client_at, configure, leave_chat, receive, search, texts, transcript};
 use crate::sites::{TEST_TIMEOUT, bootstrap_three_sites};
@@ -118,7 +118,7 @@ async fn erased_messages_leave_every_site_and_others_survive_a_restore() {
     cluster.nodes().for_each(|node| cluster.kill(node));
     let data = cluster.data_dir(1);
     fs::remove_dir_all(&data).expect("removable");
-    let mut restore = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
+    let mut restore = Command::new(quorumcall_binary());
     restore.args(["node", "restore", &backup, "--site", "kyiv", "--profile", "metro"]);
     restore.args(["--listen", cluster.endpoint(1).expect("a node"), "--authority", &ca]);
     let output = restore.args(["--erased", &erased, "--data"]).arg(&data).output();

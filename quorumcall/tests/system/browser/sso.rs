@@ -1,0 +1,194 @@
+//! SSO tests against `oidc-provider`, a certified OpenID provider for Node.js.
+
+use std::fs::{self, File};
+use std::io::{BufRead, BufReader, Write};
+use std::path::Path;
+use std::process::{Child, ChildStdout, Command, Stdio};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use rcgen::{CertifiedKey, generate_simple_self_signed};
+use serde_json::json;
+
+use super::fixture::{AGENT_QUEUES, WebFixture};
+use super::page::{AxNode, Page};
+use crate::deployment::proxies::{ProxiedGateway, Proxy};
+use crate::world::{EXTERNAL_CAS_FILE, reserve_address};
+
+/// Script that checks whether the page has recorded a session renewal.
+const RENEWED: &str = "localStorage.getItem('quorumcall.renewed') !== null";
+
+/// Lock that serialises the SSO tests, since a contact centre has only one OpenID provider.
+static PROVIDER_LOCK: Mutex<()> = Mutex::new(());
+
+pub struct Provider {
+    pub address: String,
+    process: Child,
+    stdout: BufReader<ChildStdout>,
+    _lock: Option<MutexGuard<'static, ()>>,
+}
+
+impl Drop for Provider {
+    fn drop(&mut self) {
+        // The process may already have exited.
+        let _ = self.process.kill();
+        let _ = self.process.wait();
+    }
+}
+
+impl Provider {
+    /// Starts an OpenID provider for a gateway's web app, and writes its certificate to
+    /// `EXTERNAL_CAS_FILE` in `dir`.
+    fn listen(dir: &Path, origin: &str) -> Self {
+        let library =
+            test_support::require_cached("clients/node_modules/oidc-provider/lib/index.js");
+        let address = reserve_address();
+        let (host, _) = address.rsplit_once(':').expect("a port");
+        let certified = generate_simple_self_signed(vec![host.to_owned()]).expect("a certificate");
+        let CertifiedKey { cert, signing_key } = certified;
+        let file = |name: &str| dir.join(name);
+        fs::write(file(EXTERNAL_CAS_FILE), cert.pem()).expect("writable");
+        fs::write(file("provider.key"), signing_key.serialize_pem()).expect("writable");
+        let mut process = Command::new("node")
+            .arg(format!("{}/tests/system/browser/provider.mjs", env!("CARGO_MANIFEST_DIR")))
+            .args([&library, &file(EXTERNAL_CAS_FILE), &file("provider.key")])
+            .args([address.as_str(), origin])
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(File::create(file("provider.err")).expect("writable"))
+            .spawn()
+            .expect("the process starts");
+        let stdout = BufReader::new(process.stdout.take().expect("a pipe"));
+        let mut provider = Self { address, process, stdout, _lock: None };
+        provider.wait_for_completion();
+        provider
+    }
+
+    /// Starts an OpenID provider and configures the contact centre to use it.
+    fn start(centre: &WebFixture) -> Self {
+        Self::start_for(centre, &centre.gateway.web_app_url)
+    }
+
+    fn start_for(centre: &WebFixture, origin: &str) -> Self {
+        // Ignore poisoning: a failed test still stops its provider.
+        let only = PROVIDER_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut provider = Self::listen(&centre.world.data_path(""), origin);
+        provider._lock = Some(only);
+        let (address, file) = (&provider.address, |name: &str| centre.world.data_path(name));
+        // A centre file may refer only to objects that it defines.
+        let all = fs::read_to_string(file("centre.toml")).expect("the centre's file");
+        let settings = format!(
+            "{all}\n[settings.sign_in]\nname = \"Example ID\"\nissuer = \"https://{address}\"\n\
+             client = \"desk\"\ndomain = \"example.com\"\n\
+             roles = {{ leads = [\"supervisor\"], renewals = [\"supervisor\"] }}\n\
+             only = {{ renewals = {{ queues = [\"renewals\"] }} }}\n"
+        );
+        fs::write(file("sign-in.toml"), settings).expect("writable");
+        let settings = file("sign-in.toml").display().to_string();
+        centre.world.must_run(&["apply", "-f", &settings, "--yes", "--reason", "test"]);
+        provider
+    }
+
+    /// Sends a command to the script that runs the OpenID provider, and waits for it to complete.
+    fn send_command(&mut self, command: &str) {
+        let mut stdin = self.process.stdin.as_ref().expect("a pipe");
+        writeln!(stdin, "{command}").expect("the peer is listening");
+        self.wait_for_completion();
+    }
+
+    fn wait_for_completion(&mut self) {
+        let mut line = String::new();
+        while line.trim() != "done" {
+            line.clear();
+            let read = self.stdout.read_line(&mut line).expect("a line");
+            assert!(read > 0, "the provider exited: see provider.err");
+        }
+    }
+}
+
+/// Makes the page renew its SSO session with the OpenID provider immediately.
+fn force_renewal(page: &Page<'_>) {
+    page.evaluate("localStorage.removeItem('quorumcall.renewed')");
+    page.reload();
+}
+
+#[test]
+fn sso_grants_group_roles_until_provider_revokes_access() {
+    let centre = WebFixture::shared();
+    let mut provider = Provider::start(&centre);
+    let pages = format!("http://{}", centre.gateway.address);
+    let page = centre.open_page(&format!("{pages}/floor#now?queue=billing"));
+    page.click("button", "Sign in with Example ID");
+    page.find("heading", "Agents");
+    page.wait_for_script("location.href.endsWith('/floor/agents?queue=billing')");
+    let audit = centre.world.must_run(&["audit", "list"]);
+    assert!(audit.contains("Example ID from"), "{audit}");
+
+    page.open_account_menu();
+    page.click("menuitem", "Sign out");
+    page.click("button", "Leave Example ID");
+    page.click("button", "Sign in with Example ID");
+    // She lands on the supervisor page.
+    page.find("heading", "Queues");
+    page.wait_for_script(RENEWED);
+
+    provider.send_command("renew without ID tokens");
+    force_renewal(&page);
+    page.wait_for_script(RENEWED);
+    page.find("heading", "Queues");
+
+    provider.send_command("disable");
+    force_renewal(&page);
+    page.find("button", "Sign in with Example ID");
+
+    provider.send_command("enable");
+    page.click("button", "Sign in with Example ID");
+    page.find("heading", "Queues");
+    provider.send_command("fall");
+    force_renewal(&page);
+    page.wait_for_script(RENEWED);
+    page.find("heading", "Queues");
+}
+
+/// Returns whether the accessibility `tree` shows only the given agent and queue.
+fn shows_only((agent, queue): (&str, &str), tree: &[AxNode]) -> bool {
+    let shows = |name: &str| tree.iter().any(|one| one.name.contains(name));
+    let mut others = AGENT_QUEUES.into_iter().filter(|desk| desk.1 != queue);
+    shows(agent) && shows(queue) && !others.any(|(agent, queue)| shows(agent) || shows(queue))
+}
+
+#[test]
+fn queue_scoped_group_sees_only_its_queue() {
+    let centre = WebFixture::shared();
+    let mut provider = Provider::start(&centre);
+    let uliana = centre.start_agent("uliana", &centre.gateway);
+    let yarema = centre.start_agent("yarema", &centre.gateway);
+    centre.enqueue_email("contract-of-renewals", "renewals", &json!({}));
+    centre.enqueue_email("contract-of-upgrades", "upgrades", &json!({}));
+    // Wait for both offers, so that there is a contact to filter out.
+    for agent in [&uliana, &yarema] {
+        agent.find("button", "Answer");
+    }
+    provider.send_command("seat sofia");
+    let floor = format!("http://{}/floor", centre.gateway.address);
+    let sofia = centre.open_page(&format!("{floor}/agents"));
+    sofia.click("button", "Sign in with Example ID");
+    let desk = ("Uliana", "Renewals");
+    sofia.wait_for_condition("her agent and queue alone", |seen| shows_only(desk, seen));
+    sofia.navigate(&format!("{floor}#live?queue=renewals"));
+    sofia.wait_for_all(&["contract-of-renewals"]);
+    let offered = "fetch('/v1/contacts?state=offered').then(response => response.json())
+        .then(page => page.contacts.map(({contact}) => contact))";
+    assert_eq!(sofia.evaluate(offered), json!(["contract-of-renewals"]));
+}
+
+#[test]
+fn sso_works_when_tls_ends_at_nginx() {
+    let centre = WebFixture::shared();
+    let nginx = ProxiedGateway::start(&centre.world, Proxy::Nginx);
+    let origin = &nginx.gateway.web_app_url;
+    let _provider = Provider::start_for(&centre, origin);
+    let page = centre.open_page(&format!("{origin}/floor/agents"));
+    page.click("button", "Sign in with Example ID");
+    page.find("heading", "Agents");
+    assert_eq!(page.evaluate("location.origin"), *origin);
+}

@@ -1,0 +1,118 @@
+//! Reconciliation after an outage of the connector or Asterisk.
+
+use std::io::{self, Write};
+use std::net::{Ipv4Addr, SocketAddr, TcpStream};
+use std::time::Instant;
+
+use phone_lab::{Asterisk, Dial, with_asterisk};
+
+use crate::phones::fixture::PhoneFixture;
+use crate::phones::{connect_call, kyiv_config};
+use crate::sites::TEST_TIMEOUT;
+
+#[test]
+fn hang_ups_during_outage_are_reconciled() {
+    with_asterisk(async || {
+        let centre = PhoneFixture::bootstrap_centre("restarts");
+        let mut kyiv = Asterisk::start(kyiv_config());
+        let mut connector = centre.start_connector_with("kyiv", &kyiv, "announce_every = \"1s\"");
+        let (anna, ann, oleh) = (kyiv.phone("anna"), kyiv.caller("ann"), kyiv.caller("oleh"));
+
+        // This Asterisk lacks the announcement prompts, so the music continues.
+        let gives_up = ann.call("600");
+        kyiv.wait_for_log("queue-youarenext does not exist");
+        let olehs = oleh.call("600");
+        centre.wait_for_queue_length(2);
+        gives_up.until_hears("music").await;
+        gives_up.hang_up();
+        centre.wait_for_queue_length(1);
+        anna.call("*45").until_ended().await;
+        let annas = anna.next_incoming_call().await;
+        annas.answer();
+        olehs.until_hears("anna").await;
+        annas.until_hears("oleh").await;
+
+        // The agent hangs up while the connector is down.
+        let contact = centre.wait_for_only_contact();
+        connector.kill();
+        annas.hang_up();
+        olehs.until_silent().await;
+        connector.start();
+        olehs.until_ended().await;
+        assert_eq!(centre.wait_until_closed(&contact), ("handled".into(), "anna".into()));
+
+        // The next customer hangs up while the connector is down.
+        let (anns, annas) = connect_call(&ann, &anna, "anna").await;
+        connector.kill();
+        anns.hang_up();
+        annas.until_silent().await;
+        connector.start();
+        annas.until_ended().await;
+
+        // An administrator restarts Asterisk, which may exit before it has reported the hang-ups.
+        // The redial then closes the interrupted contact.
+        let call_from_oleh = async || {
+            let call = oleh.dial(Dial::to("600").from("+380441234567"));
+            let rings = anna.next_incoming_call().await;
+            rings.answer();
+            call.until_hears("anna").await;
+            (call, rings)
+        };
+        let (olehs, annas) = call_from_oleh().await;
+        kyiv.stop();
+        olehs.until_ended().await;
+        annas.until_ended().await;
+        kyiv.boot();
+        let (olehs, annas) = call_from_oleh().await;
+        olehs.hang_up();
+        annas.until_ended().await;
+        centre.wait_for_no_contacts();
+
+        // Asterisk freezes. A waiting caller is not offered until it resumes.
+        anna.call("*461").until_ended().await;
+        let anns = ann.call("600");
+        anns.until_hears("music").await;
+        let contact = centre.wait_for_only_contact();
+        kyiv.signal("STOP");
+        centre.wait_for_stage(&contact, "stranded");
+        kyiv.signal("CONT");
+        centre.wait_for_stage(&contact, "queued");
+        anna.call("*45").until_ended().await;
+        let annas = anna.next_incoming_call().await;
+        annas.answer();
+        anns.until_hears("anna").await;
+        anns.hang_up();
+        annas.until_ended().await;
+    });
+}
+
+#[test]
+fn metrics_and_readiness_follow_asterisk() {
+    with_asterisk(async || {
+        let centre = PhoneFixture::bootstrap_centre("connector-metrics");
+        let mut kyiv = Asterisk::start(kyiv_config());
+        let address = test_support::address(Ipv4Addr::LOCALHOST);
+        let settings = format!("[metrics]\nlisten = \"{address}\"");
+        let _connector = centre.start_connector_with("kyiv", &kyiv, &settings);
+        let ann = kyiv.caller("ann");
+        let call = ann.call("600");
+        call.until_hears("music").await;
+        wait_for_samples(address, &["asterisk_connected 1", "ready 1", "calls 1"]);
+        kyiv.kill();
+        wait_for_samples(address, &["asterisk_connected 0", "ready 0"]);
+    });
+}
+
+fn wait_for_samples(address: SocketAddr, samples: &[&str]) {
+    let start = Instant::now();
+    loop {
+        let mut stream = TcpStream::connect(address).expect("the gateway is listening");
+        stream.write_all(b"GET /metrics HTTP/1.0\r\n\r\n").expect("the gateway is reading");
+        let scrape = io::read_to_string(stream).expect("a response");
+        if samples.iter().all(|it| scrape.contains(&format!("\nquorumcall_gateway_{it}\n"))) {
+            return;
+        }
+        assert!(start.elapsed() < TEST_TIMEOUT, "expected {samples:?} in: {scrape}");
+        test_support::back_off(start);
+    }
+}
