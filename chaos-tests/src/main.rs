@@ -75,13 +75,17 @@ struct Arguments {
           value_parser = clap::value_parser!(u64).range(1..=1_000))]
     rate: u64,
     /// With --failover: the node binary, either `quorumcall` or an earlier release's
-    /// `quorumcall-node` [default: this binary].
+    /// `quorumcall-node` [default: `QUORUMCALL_BIN`, or this binary].
     #[arg(long, value_name = "PROGRAM", requires = "failover")]
     program: Option<PathBuf>,
     /// With --failover: also measure the first write after killing the leader's site with this etcd
     /// binary.
     #[arg(long, value_name = "PROGRAM", requires = "failover", conflicts_with = "how")]
     etcd: Option<PathBuf>,
+    /// With --failover: fail if a time exceeds its target in docs/sizing.md, or if the median first
+    /// write is slower than that of --etcd.
+    #[arg(long, requires = "failover")]
+    check_targets: bool,
     /// Layer 2: instead of injecting faults, measure command throughput for this many seconds.
     #[arg(long, value_name = "SECONDS", conflicts_with_all = ["seed", "seeds", "minutes", "failover"],
           value_parser = clap::value_parser!(u64).range(1..=600))]
@@ -293,8 +297,16 @@ fn measure_failover(arguments: &Arguments, seed: u64, repetitions: u32) -> ExitC
     if arguments.output == Format::Text {
         totals.print();
     }
+    let misses = if arguments.check_targets { measured.missed_targets() } else { Vec::new() };
+    for miss in &misses {
+        eprintln!("target missed: {miss}");
+    }
     let is_measured = measured.times.worst_ms.is_some();
-    if is_measured && totals.failed.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    if is_measured && misses.is_empty() && totals.failed.is_empty() {
+        ExitCode::SUCCESS
+    } else {
+        ExitCode::FAILURE
+    }
 }
 
 fn measure_throughput(arguments: &Arguments, duration: Duration) -> ExitCode {

@@ -9,6 +9,8 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
+use rustix::process::{Pid, Signal, kill_process};
+
 use super::RunError;
 use super::clock::Clocks;
 use super::net::{SITES, listen_address, nodes, proxy_address, site_of};
@@ -169,24 +171,16 @@ impl Cluster {
         }
     }
 
-    fn signal(&self, node: u64, signal: &str) -> Result<(), RunError> {
-        let mut kill = Command::new("kill");
-        kill.args(["-s", signal]);
-        self.run_with_pid(node, kill)
+    fn pid(&self, node: u64) -> Result<Pid, RunError> {
+        match &self.processes()[node as usize - 1] {
+            Some(process) => Ok(Pid::from_child(&process.child)),
+            None => Err(RunError(format!("node {node} is not running"))),
+        }
     }
 
-    /// Runs `command` with the node's process ID as its last argument.
-    fn run_with_pid(&self, node: u64, mut command: Command) -> Result<(), RunError> {
-        let pid = match &self.processes()[node as usize - 1] {
-            Some(process) => process.child.id().to_string(),
-            None => return Err(RunError(format!("node {node} is not running"))),
-        };
-        let done = command.arg(pid).output()?;
-        if done.status.success() {
-            return Ok(());
-        }
-        let stderr = String::from_utf8_lossy(&done.stderr);
-        Err(RunError(format!("{command:?}: {stderr}")))
+    fn signal(&self, node: u64, signal: Signal) -> Result<(), RunError> {
+        kill_process(self.pid(node)?, signal)
+            .map_err(|error| RunError(format!("cannot send {signal:?} to node {node}: {error}")))
     }
 
     /// Pauses a node with SIGSTOP, which it cannot intercept.
@@ -195,7 +189,7 @@ impl Cluster {
     ///
     /// Returns an error if the node is not running.
     pub fn pause(&self, node: u64) -> Result<(), RunError> {
-        self.signal(node, "STOP")
+        self.signal(node, Signal::STOP)
     }
 
     /// Resumes a node with SIGCONT.
@@ -204,7 +198,7 @@ impl Cluster {
     ///
     /// Returns an error if the node is not running.
     pub fn resume(&self, node: u64) -> Result<(), RunError> {
-        self.signal(node, "CONT")
+        self.signal(node, Signal::CONT)
     }
 
     /// Simulates a full disk by preventing the node's files from growing.
@@ -215,7 +209,11 @@ impl Cluster {
     pub fn fill_disk(&self, node: u64) -> Result<(), RunError> {
         let mut limit = Command::new("prlimit");
         limit.arg(format!("--fsize={FULL_DISK_BYTES}:")).arg("--pid");
-        self.run_with_pid(node, limit)
+        let output = limit.arg(self.pid(node)?.as_raw_nonzero().to_string()).output()?;
+        if output.status.success() {
+            return Ok(());
+        }
+        Err(RunError(format!("{limit:?}: {}", String::from_utf8_lossy(&output.stderr))))
     }
 
     /// Waits for a node to exit and returns its exit code, or `None` if it is still running or was

@@ -16,6 +16,7 @@
 pub mod etcd;
 mod load_generator;
 mod session;
+mod targets;
 mod times;
 
 use std::collections::BTreeMap;
@@ -82,7 +83,7 @@ pub struct Settings {
     pub loss_kind: LossKind,
     /// Total contact arrival rate across all sites, per second.
     pub contacts_per_second: u64,
-    /// The binary under test, or `None` for the current one.
+    /// The binary under test, or `None` for the default of [`daemon_path`].
     pub binary: Option<PathBuf>,
     /// Directory in which to keep the run's history. If `None`, the history is kept only on
     /// failure.
@@ -108,6 +109,15 @@ pub struct FailoverMeasurement {
     pub run: Report,
 }
 
+impl FailoverMeasurement {
+    /// Describes each missed target of `docs/sizing.md`. If etcd was measured, its median time to
+    /// the first write is also a target.
+    pub fn missed_targets(&self) -> Vec<String> {
+        let profile = super::profile(self.rtt_ms);
+        targets::missed(&self.times, profile, self.how, self.etcd_first_write.as_ref())
+    }
+}
+
 /// Measures failover time by repeatedly taking down the leader's site under load. Also returns the
 /// outcome of the whole run.
 ///
@@ -118,7 +128,7 @@ pub struct FailoverMeasurement {
 pub fn measure(settings: &Settings) -> Result<(FailoverMeasurement, SeedOutcome), RunError> {
     let dir = artefacts::RunDir::new(settings.history_dir.as_deref())?;
     let daemon = match &settings.binary {
-        Some(program) => link_daemon(program, dir.path())?,
+        Some(program) => link_daemon(program)?,
         None => daemon_path()?,
     };
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
