@@ -203,6 +203,8 @@ fn reports_match_real_call_data() {
         let mut expected = BTreeMap::<(u64, &str), Figures>::new();
         let half_hour = |time: u64| time / HALF_HOUR_S * HALF_HOUR_S;
         for call in calls {
+            // The arrival's interval has a row even if the wait ends in the next interval.
+            expected.entry((half_hour(call.arrived), &call.queue)).or_default();
             let of_wait =
                 expected.entry((half_hour(call.waited_until()), &call.queue)).or_default();
             of_wait[0] += 1;
