@@ -1,5 +1,5 @@
 //! The console's output volume and CPU cost. To print the numbers, run
-//! `cargo test -p admin-tui --lib -- --ignored --nocapture what_a_console_costs`.
+//! `cargo test --release -p admin-tui --lib -- --ignored --nocapture what_a_console_costs`.
 
 use std::cell::RefCell;
 use std::io::{self, Write};
@@ -21,6 +21,10 @@ const AGENTS: u64 = 10_000;
 /// How many seconds of simulated time each view is measured for, so that byte counts are
 /// deterministic.
 const SECONDS: u32 = 30;
+/// The target for a view's CPU usage in an optimised build, in percent of one core.
+const CPU_PERCENT_MAX: f64 = 1.0;
+/// The target for the time from a key to its frame in an optimised build.
+const KEY_LATENCY_P99_MAX: Duration = Duration::from_millis(50);
 
 /// A writer that counts bytes.
 struct ByteCounter<'a>(&'a AtomicUsize);
@@ -264,7 +268,7 @@ fn full_frame_and_changing_agent_list_stay_small() {
 }
 
 #[test]
-#[ignore = "it prints numbers"]
+#[ignore = "benchmark: `chaos-tests/soak` runs it"]
 fn what_a_console_costs() {
     for (view, key) in [("overview", "1"), ("wall", "W"), ("agents", "4")] {
         let Cost { first_frame_bytes, bytes_per_second, cpu_percent } = measure_cost(key);
@@ -274,12 +278,13 @@ fn what_a_console_costs() {
         );
         let [usual, low] = [false, true].map(|is_low_bandwidth| paced_cost(key, is_low_bandwidth));
         println!("{view}, 200 busy queues: {usual} bytes a second, or {low} with --low-bandwidth");
+        assert!(cpu_percent <= CPU_PERCENT_MAX, "{view}");
     }
 }
 
 /// Measures the time from a key to its finished frame, while a busy centre's snapshots arrive.
 #[test]
-#[ignore = "benchmark: `chaos-tests/before-release` runs it"]
+#[ignore = "benchmark: `chaos-tests/soak` runs it"]
 fn measure_key_latency() {
     const KEYS: &str = "1jjj\t2j3jjj>4jjj/a7\r5j60t1?\x1b:site drain kyiv\x1b";
     let size = (200, 50);
@@ -325,4 +330,6 @@ fn measure_key_latency() {
     }
     let percent = started.elapsed().as_secs_f64() * 100.0 / seconds;
     println!("the overview, without its connection: {percent:.2} % of a core");
+    assert!(p99 <= KEY_LATENCY_P99_MAX);
+    assert!(percent <= CPU_PERCENT_MAX);
 }

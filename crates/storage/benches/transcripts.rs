@@ -10,7 +10,7 @@
 use std::fs::{self, File};
 use std::io;
 use std::path::Path;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use proto::stored::v1::{RecordingPart, RecordingTranscript, Speaker, TranscriptSegment};
 use rustix::fs::{Advice, fadvise};
@@ -20,6 +20,8 @@ use xxhash_rust::xxh3::xxh3_64_with_seed;
 const VOCABULARY: u64 = 20_000;
 const SEGMENTS: u64 = 50;
 const WORDS_PER_SEGMENT: u64 = 12;
+/// The target for a search that can use the index, which needs at least three letters.
+const INDEXED_SEARCH_MAX: Duration = Duration::from_secs(2);
 
 fn random(seed: u64, draw: u64) -> u64 {
     xxh3_64_with_seed(&draw.to_le_bytes(), seed)
@@ -101,7 +103,9 @@ fn main() -> io::Result<()> {
         for cache in ["cold", "warm"] {
             let started = Instant::now();
             let hits = store.search(&query, |_| true, || false)?.hits.len();
-            println!("{name}, {cache}: {hits} hits in {:.1?}", started.elapsed());
+            let elapsed = started.elapsed();
+            println!("{name}, {cache}: {hits} hits in {elapsed:.1?}");
+            assert!(text.chars().count() < 3 || elapsed <= INDEXED_SEARCH_MAX);
         }
     }
     Ok(())

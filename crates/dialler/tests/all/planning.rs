@@ -89,9 +89,9 @@ proptest! {
     }
 }
 
-/// Prints the table in `docs/benchmarks.md`.
+/// Prints the table in `docs/benchmarks.md`, and checks its main figures to the nearest percent.
 #[test]
-#[ignore = "a measurement"]
+#[ignore = "benchmark: `chaos-tests/soak` runs it"]
 fn measure_pacing() {
     use DialMode::{Predictive, Progressive};
     const DAYS: u64 = 10;
@@ -119,11 +119,17 @@ fn measure_pacing() {
             waits.append(&mut sim.inbound_waits);
         }
         let in_target = waits.iter().filter(|wait| **wait <= Millis::seconds(20)).count();
+        let occupancy = 100.0 * handle_ms as f64 / (20 * DAYS * shift.0) as f64;
+        let service_level = 100.0 * in_target as f64 / waits.len() as f64;
         println!(
-            "{mode:?}, {inbound_per_hour} inbound/h, reserve {inbound_reserve:?}: outbound occupancy {:.1} %, abandoned {:.2} %, service level {:.1} %",
-            100.0 * handle_ms as f64 / (20 * DAYS * shift.0) as f64,
+            "{mode:?}, {inbound_per_hour} inbound/h, reserve {inbound_reserve:?}: outbound occupancy {occupancy:.1} %, abandoned {:.2} %, service level {service_level:.1} %",
             100.0 * f64::from(abandoned) / f64::from(answered),
-            100.0 * in_target as f64 / waits.len() as f64,
         );
+        assert!(100 * abandoned <= 3 * answered);
+        if inbound_per_hour == 0.0 {
+            assert!(occupancy.round() >= if mode == Predictive { 85.0 } else { 72.0 });
+        } else if inbound_reserve.is_none() {
+            assert!(service_level.round() >= 98.0);
+        }
     }
 }

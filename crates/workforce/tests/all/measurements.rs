@@ -2,7 +2,7 @@
 //! run only with `--ignored --nocapture`.
 
 use std::collections::BTreeMap;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use acd::time::Millis;
 use jiff::ToSpan;
@@ -115,6 +115,8 @@ fn surge_days() {
             let effects: Vec<_> = effects.collect();
             println!("  {} to {}, {from} to {to:?}: {effects:?}", done.agents.len(), done.queue);
         }
+        let [[sales_without, sales_with], [_, billing_with]] = levels;
+        assert!(sales_with > sales_without + 0.3 && billing_with >= 0.8, "seed {seed}");
     }
 }
 
@@ -125,11 +127,12 @@ fn calm_days() {
         let (visits, moves) =
             Scenario::calm(seed, 480).with_rules(automatic()).run_with_leader(INTERVAL);
         println!("seed {seed}: sales {:.3}, {} moves", level(&visits, SALES, 0..480), moves.len());
+        assert_eq!(moves, [], "seed {seed}");
     }
 }
 
 #[test]
-#[ignore = "a benchmark"]
+#[ignore = "benchmark: `chaos-tests/soak` runs it"]
 fn speed_of_recommendation() {
     let day = Scenario::new(0, 20, [1_500, 1_000]).with_load(BILLING, 1_100.0, 0..20);
     let day = day.with_load(SALES, 1_200.0, 0..20);
@@ -139,14 +142,16 @@ fn speed_of_recommendation() {
     let (agents, levels) = (options[0].action.agents().len(), options[0].levels());
     println!("{} options in {:?}; {agents} agents: {levels:.2?}", options.len(), start.elapsed());
     assert!(options[0].is_recommended());
+    assert!(start.elapsed() <= Duration::from_secs(2));
 }
 
 #[test]
-#[ignore = "a benchmark"]
+#[ignore = "benchmark: `chaos-tests/soak` runs it"]
 fn speed_of_what_if() {
     let day = Scenario::new(0, 600, [30, 30]).with_load(BILLING, 25.0, 0..600);
     let day = what_if::past_day(day.with_load(SALES, 25.0, 0..600));
     let start = Instant::now();
     let all = day.compare(&[Change::Volume { factor: 1.15, queue: None }]).unwrap().pop_first();
     println!("{} calls, {} pairs in {:?}: {all:.3?}", day.contacts(), day.pairs(), start.elapsed());
+    assert!(start.elapsed() <= Duration::from_secs(3));
 }

@@ -314,7 +314,11 @@ fn measure_time_to_first_screen() {
         .map(|_| {
             let start = std::time::Instant::now();
             let pane = Pane::open(&cluster.operator_path());
-            pane.wait_for_text(&["Service level"]);
+            // `wait_for_text` waits in steps of 10 ms, which is too coarse for a ratio.
+            while !pane.text().contains("Service level") {
+                assert!(start.elapsed() < crate::sites::TEST_TIMEOUT, "{}", pane.text());
+                std::thread::sleep(Duration::from_millis(1));
+            }
             let took = start.elapsed();
             assert!(pane.quit());
             took
