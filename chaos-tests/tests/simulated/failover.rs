@@ -110,7 +110,7 @@ fn no_election_in_30_seconds_under_load() {
 }
 
 #[test]
-#[ignore = "slow: `chaos-tests/before-release` runs it"]
+#[ignore = "slow: `chaos-tests/soak` runs it"]
 fn no_election_in_30_minutes_under_load() {
     assert_stable_under_load(30 * 60);
 }

@@ -5,7 +5,7 @@
 use chaos_tests::layer1::{Mode, run_repeated};
 
 #[test]
-#[ignore = "slow: `chaos-tests/before-release` runs 200 seeds"]
+#[ignore = "slow: `chaos-tests/soak` runs it"]
 fn membership_changes_under_faults_are_safe_and_reproducible() {
     let outcome = run_repeated(1, Mode::DynamicMembership);
     assert!(

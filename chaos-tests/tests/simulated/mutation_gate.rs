@@ -73,22 +73,22 @@ macro_rules! gate {
 
 gate! {
     a_reply_before_the_fsync_is_caught: ReplyBeforeFsync in StaticMembership, 0;
-    #[ignore = "slow: `chaos-tests/before-release` runs it"]
+    #[ignore = "slow: `chaos-tests/soak` runs it"]
     a_vote_that_is_not_persisted_is_caught: VoteNotPersisted in StaticMembership, 0;
     a_fence_that_is_not_checked_is_caught: FenceNotChecked in StaticMembership, 0;
     an_arrival_that_is_reset_on_requeue_is_caught: ArrivalResetOnRequeue in StaticMembership, 0;
     a_memory_that_is_not_in_snapshots_is_caught: MemoryNotInSnapshot in StaticMembership, 0;
     a_deadline_that_runs_in_a_gap_is_caught: DeadlineInGap in StaticMembership, 0;
-    #[ignore = "slow: `chaos-tests/before-release` runs it"]
+    #[ignore = "slow: `chaos-tests/soak` runs it"]
     a_gap_that_is_not_announced_is_caught: GapNotAnnounced in StaticMembership, 1;
-    #[ignore = "slow: `chaos-tests/before-release` runs it"]
+    #[ignore = "slow: `chaos-tests/soak` runs it"]
     a_replica_with_another_order_is_caught: OtherOrder in StaticMembership, 1;
-    #[ignore = "slow: `chaos-tests/before-release` runs it"]
+    #[ignore = "slow: `chaos-tests/soak` runs it"]
     records_that_are_not_written_are_caught: RecordsNotWritten in StaticMembership, 0;
     a_commit_of_a_later_leader_that_is_taken_is_caught: LaterCommitTaken in StaticMembership, 3;
-    #[ignore = "slow: `chaos-tests/before-release` runs it"]
+    #[ignore = "slow: `chaos-tests/soak` runs it"]
     a_vote_that_comes_too_early_is_caught: VoteTooEarly in DynamicMembership, 1;
-    #[ignore = "slow: `chaos-tests/before-release` runs it"]
+    #[ignore = "slow: `chaos-tests/soak` runs it"]
     voters_that_become_fewer_by_themselves_are_caught: FewerVoters in DynamicMembership, 0;
     an_island_that_draws_the_numbers_of_its_cluster_is_caught: IslandNumbers in Islands, 0;
     an_island_that_counts_what_its_cluster_has_counted_is_caught: IslandTally in Islands, 0;

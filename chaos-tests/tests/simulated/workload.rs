@@ -8,17 +8,20 @@ use chaos_tests::history::{AgreedLog, History};
 use chaos_tests::report::Report;
 use chaos_tests::workload::Coverage;
 
-/// Returns the number of seeds to run: `QUORUMCALL_SEEDS` if set, otherwise `default`.
-fn seeds(default: u64) -> u64 {
-    let requested = std::env::var("QUORUMCALL_SEEDS").ok();
-    requested.and_then(|text| text.parse().ok()).unwrap_or(default)
+/// Returns `QUORUMCALL_SEEDS` consecutive seeds (3 by default), from `QUORUMCALL_SEED` (1).
+fn seeds() -> std::ops::Range<u64> {
+    let number = |name: &str, default: u64| {
+        std::env::var(name).map_or(default, |text| text.parse().expect("a number"))
+    };
+    let first = number("QUORUMCALL_SEED", 1);
+    first..first + number("QUORUMCALL_SEEDS", 3)
 }
 
 #[test]
 fn every_invariant_holds_without_bugs_and_runs_are_deterministic() {
     let mut coverage = Coverage::default();
     let mut hashes = Vec::new();
-    for seed in 1..=seeds(3) {
+    for seed in seeds() {
         let history = run_seed(seed, InjectedBug::Nothing);
         let verdicts = verdicts(&history);
         let broken: Vec<_> = verdicts.iter().filter(|(_, verdict)| !verdict.holds()).collect();
@@ -30,7 +33,7 @@ fn every_invariant_holds_without_bugs_and_runs_are_deterministic() {
         hashes.push(history.hash());
     }
     println!("{coverage}");
-    assert_eq!(run_seed(1, InjectedBug::Nothing).hash(), hashes[0]);
+    assert_eq!(run_seed(seeds().start, InjectedBug::Nothing).hash(), hashes[0]);
     assert!(
         hashes[1..].iter().all(|hash| *hash != hashes[0]),
         "a different seed gives a different history"
