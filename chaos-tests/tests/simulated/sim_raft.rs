@@ -431,5 +431,7 @@ fn log_passes_openraft_storage_suite() {
 
 #[test]
 fn runtime_passes_openraft_runtime_suite() {
-    openraft_rt::testing::Suite::<NodeRuntime>::test_all();
+    // The suite leaves its thread on virtual time, which would falsify the reported duration.
+    let suite = std::thread::spawn(openraft_rt::testing::Suite::<NodeRuntime>::test_all);
+    suite.join().expect("the suite passes");
 }

@@ -116,7 +116,7 @@ pub(crate) fn run(command: &mut Command) {
 /// Panics if the test fails, if it cannot create a namespace, or if the closure is not defined in
 /// the test function itself.
 pub fn run_isolated<F: AsyncFnOnce()>(test: F) {
-    isolate(ClusterPermit::acquire_idle, test);
+    isolate(|| ClusterPermit::acquire_one_of(4), test);
 }
 
 /// Like [`run_isolated`], but no other test runs concurrently. Real-time audio in a browser needs

@@ -40,6 +40,13 @@ pub use pages::{Invite, PageEvent, PageId};
 pub use server::{Registration, SoftphoneServer};
 pub use user_agent::{ActionError, OwnerFn, PageAction};
 
+/// The user agent without I/O, which a system test drives against Asterisk on a simulated clock.
+#[doc(hidden)]
+pub mod internals {
+    pub use crate::sip::{DATAGRAM_BYTES_MAX, Message, StartLine};
+    pub use crate::user_agent::{KEEP_ALIVE_INTERVAL, UserAgent};
+}
+
 /// Returns a property test configuration with a fixed seed, unless `PROPTEST_RNG_SEED` sets one.
 #[cfg(test)]
 fn seeded() -> proptest::test_runner::Config {

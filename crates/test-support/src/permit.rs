@@ -1,13 +1,12 @@
-//! Limits how many multi-process clusters the tests of one binary run concurrently.
+//! Limits how many clusters the tests of one binary run concurrently.
 
 use std::io::{self, Write};
 use std::sync::{Condvar, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 use std::{env, thread};
 
-/// Maximum number of mostly idle test clusters that run concurrently, sized for a small machine. A
-/// cluster under load counts as two.
-const CLUSTER_CAPACITY: usize = 4;
+/// The capacity of a small machine, in units that every kind of cluster's share divides evenly.
+const CLUSTER_CAPACITY: usize = 24;
 
 static AVAILABLE: Mutex<usize> = Mutex::new(CLUSTER_CAPACITY);
 static CAPACITY_RELEASED: Condvar = Condvar::new();
@@ -21,20 +20,22 @@ impl ClusterPermit {
     /// Blocks until there is capacity for a test cluster that is under load or whose timing is
     /// measured, and returns its permit.
     pub fn acquire_loaded() -> Self {
-        Self::acquire_capacity(2)
+        Self::acquire_one_of(2)
     }
 
     /// Blocks until there is capacity for a mostly idle test cluster, and returns its permit.
     pub fn acquire_idle() -> Self {
-        Self::acquire_capacity(1)
+        Self::acquire_one_of(6)
     }
 
     /// Blocks until no other test cluster runs, and returns a permit that keeps it so.
     pub fn acquire_exclusive() -> Self {
-        Self::acquire_capacity(CLUSTER_CAPACITY)
+        Self::acquire_one_of(1)
     }
 
-    fn acquire_capacity(room: usize) -> Self {
+    /// Blocks until there is capacity for a kind of cluster of which `count` can run concurrently.
+    pub fn acquire_one_of(count: usize) -> Self {
+        let room = CLUSTER_CAPACITY.div_ceil(count);
         let started = Instant::now();
         // Poisoning is harmless: a failed test has still stopped its cluster.
         let free = AVAILABLE.lock().unwrap_or_else(PoisonError::into_inner);

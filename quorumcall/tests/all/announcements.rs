@@ -133,7 +133,7 @@ fn wait_for_web_state(events: &mut HttpResponse, expected: &[&str]) -> Value {
 
 #[test]
 fn announcements_reach_their_audience_and_survive_node_loss() {
-    let _turn = ClusterPermit::acquire_loaded();
+    let _turn = ClusterPermit::acquire_idle();
     let (mut cluster, operator) = bootstrap_three_sites("announcements");
     let dir = cluster.dir().to_owned();
     let file = |name: &str| dir.join(name).display().to_string();

@@ -110,7 +110,7 @@ fn create(options: &str) -> String {
 
 #[test]
 fn campaign_is_validated_before_its_list_is_uploaded() {
-    let _turn = ClusterPermit::acquire_loaded();
+    let _turn = ClusterPermit::acquire_idle();
     let centre = Centre::start("campaigns-validation", &["kyiv"]);
     for (options, error) in [
         ("--queue sales", "E-NEEDS-YES"),
@@ -141,7 +141,7 @@ fn campaign_is_validated_before_its_list_is_uploaded() {
 
 #[test]
 fn campaign_lifecycle_is_audited_without_numbers() {
-    let _turn = ClusterPermit::acquire_loaded();
+    let _turn = ClusterPermit::acquire_idle();
     let centre = Centre::start("campaigns-lifecycle", &["kyiv"]);
     centre.ok(ADMIN, &create("--queue sales --consent contract --yes"));
     centre.fails(ADMIN, &create("--queue sales --yes"), "campaign-exists");
@@ -178,7 +178,7 @@ fn campaign_lifecycle_is_audited_without_numbers() {
 
 #[test]
 fn roles_and_scope_restrict_campaigns_and_the_do_not_call_list() {
-    let _turn = ClusterPermit::acquire_loaded();
+    let _turn = ClusterPermit::acquire_idle();
     let centre = Centre::start("campaigns-roles", &["kyiv"]);
     centre.fails("oleh", &create("--queue loans --yes"), "permission denied");
     centre.fails("vera", &create("--queue sales --yes"), "outside the teams");
@@ -203,7 +203,7 @@ fn roles_and_scope_restrict_campaigns_and_the_do_not_call_list() {
 
 #[test]
 fn do_not_call_numbers_match_in_any_format() {
-    let _turn = ClusterPermit::acquire_loaded();
+    let _turn = ClusterPermit::acquire_idle();
     let centre = Centre::start("campaigns-dnc", &["kyiv"]);
     let listed =
         || ["+380671234567", "(050)123-45-67", "00380631234567"].map(|it| centre.is_listed(it));
@@ -232,7 +232,7 @@ fn do_not_call_numbers_match_in_any_format() {
 
 #[test]
 fn erasure_and_do_not_call_survive_a_restore_that_pauses_the_campaign() {
-    let _turn = ClusterPermit::acquire_loaded();
+    let _turn = ClusterPermit::acquire_idle();
     let mut centre = Centre::start("campaigns-restore", &["kyiv"]);
     centre.write("registry.csv", "0631234567");
     centre.ok(ADMIN, &create("--queue sales --yes"));

@@ -41,7 +41,7 @@ roles = ["gateway"]
 
 #[test]
 fn partitioned_agents_keep_working_without_signing_in_again() {
-    let _turn = ClusterPermit::acquire_loaded();
+    let _turn = ClusterPermit::acquire_idle();
     let mut world = World::bootstrap_single("island");
     let file = world.data_path("centre.toml").display().to_string();
     fs::write(&file, CENTRE).expect("writable");

@@ -7,6 +7,7 @@
 //! Tests start in name order. The longest are in modules that sort early, so that they do not delay
 //! the end of the run.
 
+mod agent_planning;
 mod announcements;
 mod bench;
 mod bootstrap;
@@ -36,7 +37,6 @@ mod restore;
 mod roles;
 mod start;
 mod terminal;
-mod workforce;
 
 use common::{
     backups, demo_run, http, load_generator, orchestrated, pane, probing, receiver, sites,

@@ -46,7 +46,7 @@ fn read_log(world: &World, program: &str) -> String {
 
 #[test]
 fn readiness_follows_the_cluster_and_liveness_does_not() {
-    let _turn = ClusterPermit::acquire_loaded();
+    let _turn = ClusterPermit::acquire_idle();
     let (mut world, _) = bootstrap("probes");
     world.kill("kyiv");
     let http = reserve_address();
@@ -76,7 +76,7 @@ fn readiness_follows_the_cluster_and_liveness_does_not() {
 
 #[test]
 fn gateway_reports_requests_streams_and_webhooks() {
-    let _turn = ClusterPermit::acquire_loaded();
+    let _turn = ClusterPermit::acquire_idle();
     let (world, key) = bootstrap("gateway-metrics");
     let (http, key) = (reserve_address(), key + "\r\n");
     let (_gateway, metrics) = start(&world, "gateway", &[("HTTP__LISTEN", &http)]);

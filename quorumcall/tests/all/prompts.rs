@@ -56,7 +56,7 @@ fn error_of(operator: &Operator, args: &[&str]) -> String {
 
 #[test]
 fn audio_survives_node_loss_and_a_restore() {
-    let _turn = ClusterPermit::acquire_loaded();
+    let _turn = ClusterPermit::acquire_idle();
     let (mut cluster, operator) = bootstrap_three_sites("prompts");
     let dir = cluster.dir().to_owned();
     let [source, centre, saved, backup, ca] =
@@ -120,7 +120,7 @@ fn audio_survives_node_loss_and_a_restore() {
 
 #[test]
 fn backup_commands_warn_of_audio_that_every_node_has_lost() {
-    let _turn = ClusterPermit::acquire_loaded();
+    let _turn = ClusterPermit::acquire_idle();
     let (cluster, operator) = bootstrap_sites(&["kyiv"], "prompts-lost", "metro");
     let [backup, data] =
         ["backup.qc", "restored"].map(|name| cluster.dir().join(name).display().to_string());
@@ -146,7 +146,7 @@ fn backup_commands_warn_of_audio_that_every_node_has_lost() {
 
 #[test]
 fn prompts_are_managed_over_http() {
-    let _turn = ClusterPermit::acquire_loaded();
+    let _turn = ClusterPermit::acquire_idle();
     let (cluster, operator) = bootstrap_sites(&["kyiv"], "prompts-http", "metro");
     let (dir, web) = (cluster.dir(), PrincipalId::new("web").expect("a slug"));
     let centre = dir.join("centre.toml").display().to_string();

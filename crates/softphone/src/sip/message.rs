@@ -9,7 +9,7 @@ const HEADERS_MAX: usize = 64;
 
 /// A status code and its reason phrase.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Status(pub u16, &'static str);
+pub struct Status(pub u16, &'static str);
 
 impl Status {
     pub const RINGING: Self = Self(180, "Ringing");
@@ -27,14 +27,14 @@ impl Status {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum StartLine {
+pub enum StartLine {
     Request { uri: String },
     Response { code: u16 },
 }
 
 /// A received request or response. Its header values contain no line breaks.
 #[derive(Clone, Debug)]
-pub(crate) struct Message {
+pub struct Message {
     pub start: StartLine,
     pub call_id: String,
     /// The number in `CSeq`.

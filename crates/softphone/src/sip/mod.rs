@@ -3,8 +3,9 @@
 mod message;
 mod transactions;
 
-pub(crate) use message::{Message, OutgoingRequest, SERVER, StartLine, Status, random_token};
+pub use message::{Message, StartLine};
+pub(crate) use message::{OutgoingRequest, SERVER, Status, random_token};
 pub(crate) use transactions::{TransactionId, Transactions};
 
 /// The size of a receive buffer that never truncates a datagram.
-pub(crate) const DATAGRAM_BYTES_MAX: usize = 1 << 16;
+pub const DATAGRAM_BYTES_MAX: usize = 1 << 16;

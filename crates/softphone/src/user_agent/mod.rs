@@ -3,8 +3,6 @@
 //!
 //! Media bypasses the gateway, so a closed event stream never ends an established leg.
 
-#[cfg(test)]
-mod asterisk_tests;
 mod requests;
 #[cfg(test)]
 mod tests;
@@ -31,7 +29,7 @@ const RING_TIMEOUT: Duration = Duration::from_secs(600);
 const RELOAD_GRACE: Duration = Duration::from_secs(5);
 /// The interval of empty UPDATE requests, which detect legs that Asterisk lost in a crash. Asterisk
 /// ignores OPTIONS within a dialog unless `res_pjsip_dlg_options` is loaded.
-const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(30);
+pub const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(30);
 
 /// Decodes the user part of a Request-URI into the softphone's owner.
 pub type OwnerFn = fn(&str) -> Option<String>;
@@ -124,7 +122,7 @@ impl Leg {
     }
 }
 
-pub(crate) struct UserAgent {
+pub struct UserAgent {
     local: SocketAddr,
     asterisk: Option<IpAddr>,
     owner_of: OwnerFn,

@@ -35,6 +35,7 @@ use proto::api::v1::commands_client::CommandsClient;
 use proto::api::v1::{SubmitRequest, submit_request};
 use proto::stored::v1 as stored;
 use storage::DiskIdentity;
+use test_support::ClusterPermit;
 pub use test_support::{label, principal};
 
 pub type TestChannel = Channel<TokioRuntime>;
@@ -96,6 +97,12 @@ pub fn allocate_loopback_address() -> Ipv4Addr {
     Ipv4Addr::new(127, 128 | CLUSTERS_CREATED.fetch_add(1, Ordering::Relaxed) & 63, high, low)
 }
 
+thread_local! {
+    /// Limits the concurrent tests with clusters, however many test threads there are. The permit
+    /// belongs to the test's thread, so a test with two clusters cannot deadlock.
+    static PERMIT: ClusterPermit = ClusterPermit::acquire_one_of(8);
+}
+
 pub struct Cluster {
     pub dir: tempfile::TempDir,
     pub bootstrapped: NewCluster,
@@ -144,6 +151,7 @@ impl Cluster {
     }
 
     pub async fn bootstrap_with_options(how: ClusterOptions<'_>) -> Self {
+        PERMIT.with(|_| ());
         let ClusterOptions { sites, profile, settings, validity: valid, feature_level, prepare } =
             how;
         let host = allocate_loopback_address();

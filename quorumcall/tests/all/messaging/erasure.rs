@@ -62,7 +62,7 @@ fn wait_until_erased(data_dir: &Path) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn erased_messages_leave_every_site_and_others_survive_a_restore() {
-    let _turn = ClusterPermit::acquire_loaded();
+    let _turn = ClusterPermit::acquire_idle();
     let (mut cluster, operator) = bootstrap_three_sites("message-erasure");
     configure(&cluster, &operator);
     let [backup, erased, ca] = ["backup.qc", "erased.txt", "cluster/ca.pem"]

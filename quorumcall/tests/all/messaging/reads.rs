@@ -141,7 +141,7 @@ async fn accept(desktop: &mut Desktop) -> OfferToken {
 
 #[tokio::test]
 async fn messages_reach_only_their_readers() {
-    let _turn = ClusterPermit::acquire_loaded();
+    let _turn = ClusterPermit::acquire_idle();
     let (cluster, operator) = bootstrap_sites(&["kyiv"], "message-reads", "metro");
     configure(&cluster, &operator);
     timeout(TEST_TIMEOUT, check_reads(&cluster, &operator)).await.expect("no stall");

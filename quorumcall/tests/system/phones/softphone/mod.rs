@@ -10,6 +10,7 @@ mod firewall;
 pub mod laptop;
 mod site;
 pub mod tab;
+mod user_agent;
 
 use phone_lab::network;
 

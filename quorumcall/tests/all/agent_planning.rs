@@ -119,7 +119,7 @@ impl Floor {
 
 #[test]
 fn idle_agents_are_recommended_and_a_schedule_is_planned() {
-    let _turn = ClusterPermit::acquire_loaded();
+    let _turn = ClusterPermit::acquire_idle();
     let mut floor = Floor::open("workforce", 30);
     assert_eq!(floor.read(&["rebalance"])["options"], json!([]), "there is no demand yet");
     floor.call_sales(6);
@@ -168,7 +168,7 @@ fn idle_agents_are_recommended_and_a_schedule_is_planned() {
 
 #[test]
 fn automatic_move_is_reverted_by_the_next_leader() {
-    let _turn = ClusterPermit::acquire_loaded();
+    let _turn = ClusterPermit::acquire_idle();
     // The burst below counts as up to 72 erlangs, which the move must be able to serve.
     let mut floor = Floor::open("automatic-moves", 100);
     floor.apply("[settings.rebalancing]\nautomatic = true\nagents_max = 90");
@@ -193,7 +193,7 @@ fn automatic_move_is_reverted_by_the_next_leader() {
 fn measure_routing_latency_during_predictions() {
     const SAMPLES: usize = 100;
     const RATIO_MAX: f64 = 2.0;
-    let _turn = ClusterPermit::acquire_loaded();
+    let _turn = ClusterPermit::acquire_idle();
     let floor = Floor::open("prediction-latency", 2_500);
     floor.call_sales(200);
     floor.operator.watch_until(&["rebalance"], |balance| balance["queue"] == "sales");

@@ -1,12 +1,13 @@
 //! The user agent's own requests, against a real Asterisk.
 
 use std::net::UdpSocket;
+use std::time::{Duration, Instant};
 
 use phone_lab::{Asterisk, Config, with_asterisk};
-
-use super::*;
-use crate::sip::{DATAGRAM_BYTES_MAX, StartLine};
-use crate::{DEFAULT_LISTEN, ENDPOINT};
+use softphone::internals::{
+    DATAGRAM_BYTES_MAX, KEEP_ALIVE_INTERVAL, Message, StartLine, UserAgent,
+};
+use softphone::{DEFAULT_LISTEN, ENDPOINT, PageAction};
 
 struct Link {
     agent: UserAgent,
