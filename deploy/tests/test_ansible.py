@@ -14,9 +14,12 @@ from support import BINARY, CENTRE, DEPLOY, SITES, Hosts, Operator, Traffic, att
 
 def build_packages(directory: Path) -> None:
     """Packages the tested binary twice: as quorumcall.deb, and with a higher version as next.deb."""
-    os.environ.update(DPKG_DEB_COMPRESSOR_TYPE="none", CARGO_TARGET_DIR=str(directory))
-    run("", DEPLOY / "package", "--program", BINARY)
-    run("dpkg-deb --raw-extract", next(directory.glob("debian/*.deb")), directory / "package")
+    package = os.environ.get("QUORUMCALL_PACKAGE")
+    if package is None:
+        package = str(directory / "built.deb")
+        os.environ.update(DPKG_DEB_COMPRESSOR_TYPE="none", CARGO_TARGET_DIR=str(directory))
+        run("", DEPLOY / "package", "--program", BINARY, "--output", package)
+    run("dpkg-deb --raw-extract", package, directory / "package")
     for version, name in [("1.0", "quorumcall.deb"), ("1.1", "next.deb")]:
         run(f"sed -i 's/^Version: .*/Version: {version}/'", directory / "package/DEBIAN/control")
         run("dpkg-deb -Zzstd -z1 --build", directory / "package", directory / name)

@@ -26,7 +26,7 @@ pub fn cache_dir() -> PathBuf {
 #[track_caller]
 pub fn require_cached(relative_path: &str) -> PathBuf {
     let path = cache_dir().join(relative_path);
-    assert!(path.exists(), "{} is missing: run .ci/install as root", path.display());
+    assert!(path.exists(), "{} is missing: run .ci/system", path.display());
     path
 }
 
@@ -41,7 +41,7 @@ pub fn require_program(program: &str, package: &str) {
     let dirs = env::var_os("PATH").unwrap_or_default();
     assert!(
         env::split_paths(&dirs).any(|dir| dir.join(program).is_file()),
-        "{program} is missing: install Debian's {package}, or run .ci/install as root"
+        "{program} is missing: install Debian's {package}, or run .ci/system"
     );
 }
 
@@ -69,7 +69,7 @@ mod tests {
     }
 
     #[test]
-    #[should_panic(expected = "no-such-library is missing: run .ci/install")]
+    #[should_panic(expected = "no-such-library is missing: run .ci/system")]
     fn missing_library_fails_and_names_the_installer() {
         require_cached("no-such-library");
     }

@@ -1,5 +1,5 @@
 //! The softphone's microphone check and audio settings, with Chromium's fake devices. Calls need
-//! Asterisk, and are tested in `tests/phones`.
+//! Asterisk, and are tested in `tests/system/phones`.
 
 use serde_json::json;
 

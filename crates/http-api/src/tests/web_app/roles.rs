@@ -109,8 +109,8 @@ const EXPECTED_ACCESS: &str = "
 const USERS: [&str; 7] =
     ["viewer", "supervisor", "operator", "admin", "agent", "listener", "nobody"];
 
-/// Returns whether the mock node can serve `path`. The end-to-end tests in `web_app/admin_api.rs` and
-/// `http.rs` check the roles of the other routes against a real node.
+/// Returns whether the mock node can serve `path`. The end-to-end tests in `browser/admin_api.rs` and
+/// `http_routes.rs` check the roles of the other routes against a real node.
 fn is_mocked(path: &str) -> bool {
     let unmocked = [
         "/v1/admin/",
