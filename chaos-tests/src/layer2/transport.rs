@@ -183,6 +183,19 @@ impl ProcessTransport {
         })
     }
 
+    /// Watches a node's cluster events, such as new terms. Unlike contact events, they are also
+    /// served by a node that is still catching up after a partition.
+    pub(super) async fn watch_cluster(&self, node: u64) -> Result<ProcessWatch, RunError> {
+        let connection = self.connection(self.operator.principal(), node)?;
+        let kinds = vec![api::watch_request::Kind::Cluster.into()];
+        let request =
+            api::WatchRequest { after: None, filter: Some(api::watch_request::Filter { kinds }) };
+        let response = WatchesClient::with_origin(connection, origin()).watch(request).await;
+        let response = response
+            .map_err(|status| RunError(format!("node {node} cannot be watched: {status}")))?;
+        Ok(ProcessWatch { stream: response.into_inner(), listed: None, partial_entry: Vec::new() })
+    }
+
     /// Returns a node's live contacts, with metadata on how current the node's state is. Returns
     /// `None` if the node does not respond or the contacts exceed one page.
     pub async fn contacts(&self, node: u64) -> Option<(api::Freshness, Contacts)> {

@@ -44,7 +44,7 @@ use crate::checks::check_all;
 use crate::history::Recorder;
 use crate::layer1::SeedOutcome;
 use crate::report::Report;
-use crate::workload::{Transport, Watch, WatchUpdate};
+use crate::workload::{Watch, WatchUpdate};
 
 /// Arrival rate for failover measurements, in contacts per second.
 ///
@@ -250,9 +250,7 @@ async fn run_site_loss(
     let leader = injector.wait_for_leader().await?;
     let site = site_of(leader);
     let other_site_node = nodes_of((site + 1) % SITES.len())[0];
-    let watch = injector.transport.watch(other_site_node, None).await;
-    let watch =
-        watch.ok_or_else(|| RunError(format!("node {other_site_node} cannot be watched")))?;
+    let watch = injector.transport.watch_cluster(other_site_node).await?;
     let (at, at_ms) = (Instant::now(), injector.recorder.now());
     let loss = SiteLoss { at, at_ms, site };
     failover_log.record_loss(loss);
