@@ -94,6 +94,16 @@ test('only the history at the end of a mail is folded', () => {
   }
 })
 
+test('a separator folds only history', () => {
+  const rule = '_'.repeat(32)
+  const form = `Form\n${rule}\nFrom: Kyiv\nTo: Lviv\nTwo kettles`
+  const quote = `${rule}\nFrom: Shop\nSent: 3 May\n\nPaid?`
+  assert.deepEqual(splitQuote(`${form}\n${quote}`), {body: form, quote})
+  for (const body of [form, 'Hello\n-----Original Message-----\nFrom: Shop\n> Paid?\nYes.']) {
+    assert.deepEqual(splitQuote(body), {body, quote: ''})
+  }
+})
+
 test('only web addresses become links, and searches are literal', () => {
   assert.deepEqual(splitLinks('See (https://shop.example/a?b=1).'), ['See (', 'https://shop.example/a?b=1', ').'])
   assert.equal(splitLinks('javascript:void(0) data:text/html,x').length, 1)
