@@ -1,4 +1,4 @@
-//! The credentials that a mailbox's IMAP and SMTP connections share.
+//! The credentials of a mailbox's IMAP and SMTP connections.
 
 use tokio::sync::Mutex;
 use tokio::time::Instant;
@@ -24,8 +24,8 @@ impl Account {
     }
 
     /// Returns the secret for a login. Files are read again, so rotation needs no restart.
-    pub async fn secret(&self) -> Result<LoginSecret, MailError> {
-        let oauth = match &self.config.login {
+    pub async fn secret(&self, method: &LoginMethod) -> Result<LoginSecret, MailError> {
+        let oauth = match method {
             LoginMethod::PasswordFile(file) => {
                 return read_secret(file)
                     .map(LoginSecret::Password)
@@ -39,8 +39,7 @@ impl Account {
         {
             return Ok(LoginSecret::AccessToken(token.clone()));
         }
-        let (token, lifetime) =
-            oauth.request_token(&self.config.user).await.map_err(MailError::Credentials)?;
+        let (token, lifetime) = oauth.request_token(&self.config.user).await?;
         *cached = Some((token.clone(), Instant::now() + lifetime / 2));
         Ok(LoginSecret::AccessToken(token))
     }

@@ -52,6 +52,11 @@ pub(crate) fn compose(config: &MailboxConfig, reply: &OutgoingReply) -> Result<M
         .from(config.address.clone())
         .to(NamedAddress::new(None, to))
         .subject(subject)
+        // Sending services replace the Message-ID, but their bounces return this copy.
+        .raw_header(HeaderValue::new(
+            HeaderName::new_from_ascii_str("X-Quorumcall-Message-ID"),
+            format!("<{id}>"),
+        ))
         .message_id(Some(format!("<{id}>")));
     if !parent.message_id.is_empty() {
         let ancestors = parent.references.iter().chain([&parent.message_id]);

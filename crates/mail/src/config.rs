@@ -14,6 +14,8 @@ use crate::oauth::{OAuthConfig, OAuthToml};
 
 /// The maximum size of the signature and of the acknowledgement.
 const TEMPLATE_BYTES_MAX: usize = 4_000;
+/// The systemd unit hides the kernel's copy in `/proc/sys`.
+const HOST_NAME_FILE: &str = "/etc/hostname";
 
 /// A `[[mailbox]]` table, before validation.
 #[derive(Debug, Deserialize)]
@@ -27,6 +29,10 @@ pub struct MailboxToml {
     user: Option<String>,
     password_file: Option<PathBuf>,
     oauth: Option<OAuthToml>,
+    smtp_user: Option<String>,
+    smtp_password_file: Option<PathBuf>,
+    smtp_auth: Option<bool>,
+    smtp_helo: Option<String>,
     ca_file: Option<PathBuf>,
     folder: Option<String>,
     #[serde(default)]
@@ -47,6 +53,10 @@ pub struct MailboxConfig {
     pub(crate) smtp: Endpoint,
     pub(crate) user: String,
     pub(crate) login: LoginMethod,
+    /// The SMTP user and secret, or `None` for a relay that needs no login.
+    pub(crate) smtp_login: Option<(String, LoginMethod)>,
+    /// The name in `EHLO`.
+    pub(crate) smtp_helo: String,
     /// CA certificates that are trusted in addition to the system's.
     pub(crate) authorities: Vec<CertificateDer<'static>>,
     pub(crate) folder: String,
@@ -92,15 +102,41 @@ impl MailboxToml {
             (None, Some(oauth)) => LoginMethod::OAuth(oauth.validate(dir)?),
             _ => return Err("set either `password_file` or [mailbox.oauth]".to_owned()),
         };
+        let user = self.user.unwrap_or_else(|| address.email.to_string());
+        let smtp_login = match (self.smtp_auth, self.smtp_user, self.smtp_password_file) {
+            (Some(false), None, None) => None,
+            (Some(false), ..) => {
+                return Err(
+                    "`smtp_auth = false` excludes `smtp_user` and `smtp_password_file`".to_owned()
+                );
+            }
+            (_, smtp_user, file) => {
+                let file = file.map(|file| resolve_secret_file(dir, &file)).transpose()?;
+                let method = file.map_or_else(|| login.clone(), LoginMethod::PasswordFile);
+                Some((smtp_user.unwrap_or_else(|| user.clone()), method))
+            }
+        };
+        let smtp_helo = match self.smtp_helo {
+            Some(name) => {
+                qualified_name(&name).ok_or("`smtp_helo` must be a fully qualified host name")?
+            }
+            // An unreadable host name counts as unqualified.
+            None => default_helo(
+                &fs::read_to_string(HOST_NAME_FILE).unwrap_or_default(),
+                address.email.domain(),
+            ),
+        };
         let authorities = self.ca_file.map(|file| read_certificates(&dir.join(file)));
         Ok(MailboxConfig {
             name: InboxId::new(&self.name).map_err(|error| format!("`name`: {error}"))?,
             queue: QueueId::new(&self.queue).map_err(|error| format!("`queue`: {error}"))?,
             imap: Endpoint::parse(self.imap.as_deref().or(imap), "imap", 993, 143)?,
             smtp: Endpoint::parse(self.smtp.as_deref().or(smtp), "smtp", 465, 587)?,
-            user: self.user.unwrap_or_else(|| address.email.to_string()),
+            user,
             address,
             login,
+            smtp_login,
+            smtp_helo,
             authorities: authorities.transpose()?.unwrap_or_default(),
             folder: self.folder.unwrap_or_else(|| "INBOX".to_owned()),
             import_days: self.import_days,
@@ -144,6 +180,18 @@ impl fmt::Display for Endpoint {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} port {}", self.host, self.port)
     }
+}
+
+/// Returns the ASCII form of a fully qualified domain name.
+fn qualified_name(name: &str) -> Option<String> {
+    idna::domain_to_ascii_strict(name.trim()).ok().filter(|name| name.contains('.'))
+}
+
+/// Returns the host's name, or else the sender's domain. Servers reject unqualified and local names.
+fn default_helo(host: &str, domain: &str) -> String {
+    let is_local = |name: &str| name.ends_with(".local") || name.ends_with(".localdomain");
+    let host = qualified_name(host).filter(|name| !is_local(name));
+    host.or_else(|| qualified_name(domain)).unwrap_or_else(|| domain.to_owned())
 }
 
 fn validate_template(key: &str, text: Option<String>) -> Result<Option<String>, String> {
@@ -210,6 +258,14 @@ pub(crate) mod tests {
     }
 
     #[test]
+    fn greeting_is_fully_qualified() {
+        assert_eq!(default_helo("kyiv.shop.test\n", "shop.test"), "kyiv.shop.test");
+        for host in ["", "gateway-0", "localhost.localdomain"] {
+            assert_eq!(default_helo(host, "shop.test"), "shop.test");
+        }
+    }
+
+    #[test]
     fn errors_name_the_invalid_key() {
         for (keys, expected) in [
             (PASSWORD.replace("imaps://", ""), "`imap` must be"),
@@ -219,6 +275,8 @@ pub(crate) mod tests {
             (format!("{PASSWORD}{MICROSOFT}"), "either `password_file`"),
             (format!("{PASSWORD}ca_file = 'secret'"), "no PEM certificate"),
             (format!("{PASSWORD}signature = '{}'", "x".repeat(4_001)), "`signature` exceeds"),
+            (format!("{PASSWORD}smtp_helo = 'a b.test'"), "`smtp_helo`"),
+            (format!("{PASSWORD}smtp_auth = false\nsmtp_user = 'a'"), "excludes"),
             (MICROSOFT.replace("tenant", "#"), "`oauth.tenant`"),
             (MICROSOFT.replace("microsoft", "google"), "`oauth.refresh_token_file`"),
             (format!("{MICROSOFT}token_url = 'http://shop.test'"), "`oauth.token_url`"),

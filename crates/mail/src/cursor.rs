@@ -19,7 +19,7 @@ const TRANSIT_SECS_MAX: i64 = 7 * DAY_SECS;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct MailCursor {
     /// Identifies the UID sequence: a hash of the user, the folder and its `UIDVALIDITY`.
-    epoch: String,
+    pub epoch: String,
     /// The last processed UID.
     pub uid: u32,
     /// The last UID of the backlog: the mail that was in the folder when the epoch began.

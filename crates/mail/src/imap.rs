@@ -4,6 +4,7 @@
 //! a rejected or interrupted `FETCH` or `SEARCH` as an empty result, which would skip mail.
 
 use std::io;
+use std::pin::Pin;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -18,24 +19,30 @@ use rustls::ClientConfig;
 use rustls::pki_types::ServerName;
 use tokio::net::TcpStream;
 use tokio::time::{Instant, sleep, timeout_at};
+use tokio_io_timeout::TimeoutReader;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
 use crate::account::{Account, LoginSecret};
 use crate::config::MailboxConfig;
 use crate::error::{MailError, within};
+use crate::responses::classify_imap;
 
+type ImapStream = Pin<Box<TimeoutReader<TlsStream<TcpStream>>>>;
+
+/// The time limit of a command, and of the server's silence during an `IDLE` or a download.
 const COMMAND_TIMEOUT: Duration = Duration::from_secs(30);
 /// The slowest tolerated download, in bytes per second.
 const DOWNLOAD_RATE_MIN: u32 = 100_000;
 /// The duration of one `IDLE`, which bounds the delay after a lost notification or connection.
-const IDLE_DURATION: Duration = Duration::from_secs(30);
+const IDLE_DURATION: Duration = Duration::from_secs(15);
 /// The polling interval for servers without `IDLE`.
 const POLL_INTERVAL: Duration = Duration::from_secs(10);
 /// The size of the largest mail that is downloaded whole. It fits 25 MB of encoded attachments.
 const MAIL_BYTES_MAX: u32 = 40 << 20;
 /// How much of a larger mail is downloaded.
 const PREVIEW_BYTES: u32 = 1 << 20;
+const REMARKS_BYTES_MAX: usize = 1_000;
 
 /// The server's metadata of a mail.
 #[derive(Clone, Copy, Debug, Default)]
@@ -60,19 +67,21 @@ impl MailSummary {
 
 /// An authenticated connection. It must be dropped after an error or a cancelled call.
 pub(crate) struct ImapConnection {
-    session: Session<TlsStream<TcpStream>>,
+    session: Session<ImapStream>,
     pub uid_validity: u32,
     /// The highest UID that the folder had assigned when it was opened.
     pub last_uid: u32,
     supports_idle: bool,
     /// Whether the server has announced mail since the last wait.
     has_new_mail: bool,
+    /// The text of the current command's status responses, which may explain missing data.
+    remarks: String,
 }
 
 impl ImapConnection {
     /// Connects, logs in and opens the configured folder.
     pub async fn open(account: &Account) -> Result<Self, MailError> {
-        let secret = account.secret().await?;
+        let secret = account.secret(&account.config.login).await?;
         let session = within(COMMAND_TIMEOUT, log_in(account, secret)).await?;
         let mut connection = Self {
             session,
@@ -80,6 +89,7 @@ impl ImapConnection {
             last_uid: 0,
             supports_idle: false,
             has_new_mail: false,
+            remarks: String::new(),
         };
         connection.run("CAPABILITY", |_| {}).await?;
 
@@ -104,6 +114,16 @@ impl ImapConnection {
         Ok(connection)
     }
 
+    /// Replaces a failed connection. Fails if the folder's UIDs have changed meanwhile.
+    pub async fn reopen(&mut self, account: &Account) -> Result<(), MailError> {
+        let reopened = Self::open(account).await?;
+        if reopened.uid_validity != self.uid_validity {
+            return Err(MailError::Imap("the folder's UIDVALIDITY changed".to_owned()));
+        }
+        *self = Self { has_new_mail: true, ..reopened };
+        Ok(())
+    }
+
     /// Returns the UIDs that match `criteria`, in ascending order.
     pub async fn search(&mut self, criteria: &str) -> Result<Vec<u32>, MailError> {
         let mut uids = Vec::new();
@@ -123,7 +143,11 @@ impl ImapConnection {
         let mut summary = None;
         self.run(&format!("UID FETCH {uid} (RFC822.SIZE INTERNALDATE FLAGS)"), |response| {
             for attribute in attributes_of(response, uid) {
-                let summary = summary.get_or_insert(MailSummary { uid, ..MailSummary::default() });
+                let summary = summary.get_or_insert(MailSummary {
+                    uid,
+                    arrived_at: now.as_second(),
+                    ..MailSummary::default()
+                });
                 match attribute {
                     AttributeValue::Rfc822Size(bytes) => summary.bytes = *bytes,
                     AttributeValue::InternalDate(date) => {
@@ -139,24 +163,48 @@ impl ImapConnection {
             }
         })
         .await?;
+        if summary.is_none() {
+            // An overloaded server may omit a mail that still exists.
+            let error = self.missing_data_error();
+            if !matches!(error, MailError::Imap(_))
+                || self.search(&format!("UID {uid}")).await?.contains(&uid)
+            {
+                return Err(error);
+            }
+        }
         Ok(summary)
+    }
+
+    fn missing_data_error(&self) -> MailError {
+        classify_imap(&format!("FETCH returned no data:{}", self.remarks))
     }
 
     /// Downloads a mail, or the beginning of an oversized one.
     pub async fn download(&mut self, mail: MailSummary) -> Result<Vec<u8>, MailError> {
         let bytes_max = if mail.is_oversized() { PREVIEW_BYTES } else { MAIL_BYTES_MAX };
         let transfer = Duration::from_secs((mail.bytes.min(bytes_max) / DOWNLOAD_RATE_MIN).into());
-        let command = format!("UID FETCH {} (BODY.PEEK[]<0.{bytes_max}>)", mail.uid);
+        let section = format!("[]<0.{bytes_max}>");
+        let raw =
+            within(COMMAND_TIMEOUT + transfer, self.fetch_section(mail.uid, &section)).await?;
+        if raw.is_empty() && mail.bytes > 0 { Err(self.missing_data_error()) } else { Ok(raw) }
+    }
+
+    pub async fn download_headers(&mut self, uid: u32) -> Result<Vec<u8>, MailError> {
+        within(COMMAND_TIMEOUT, self.fetch_section(uid, &format!("[HEADER]<0.{PREVIEW_BYTES}>")))
+            .await
+    }
+
+    async fn fetch_section(&mut self, uid: u32, section: &str) -> Result<Vec<u8>, MailError> {
         let mut raw = None;
-        let download = self.execute(&command, |response| {
-            for attribute in attributes_of(response, mail.uid) {
+        self.execute(&format!("UID FETCH {uid} (BODY.PEEK{section})"), |response| {
+            for attribute in attributes_of(response, uid) {
                 if let AttributeValue::BodySection { data: Some(data), .. } = attribute {
                     raw = Some(data.to_vec());
                 }
             }
-        });
-        within(COMMAND_TIMEOUT + transfer, download).await?;
-        raw.ok_or_else(|| MailError::Imap(format!("no content for UID {}", mail.uid)))
+        })
+        .await?;
+        raw.ok_or_else(|| self.missing_data_error())
     }
 
     /// Waits until the folder may have new mail, or for one polling period.
@@ -179,7 +227,15 @@ impl ImapConnection {
         while !is_idling {
             let on_response =
                 |response: &Response<'_>| is_idling = matches!(response, Response::Continue(_));
-            self.read(&tag, on_response).await?;
+            match self.read(&tag, on_response).await {
+                Ok(false) => {}
+                // Some proxies advertise `IDLE` but reject it. A lost connection fails the next command.
+                Ok(true) | Err(MailError::Imap(_)) => {
+                    self.supports_idle = false;
+                    return Ok(());
+                }
+                Err(error) => return Err(error),
+            }
         }
         let deadline = Instant::now() + IDLE_DURATION;
         while !self.has_new_mail {
@@ -208,6 +264,7 @@ impl ImapConnection {
         command: &str,
         mut on_response: impl FnMut(&Response<'_>),
     ) -> Result<(), MailError> {
+        self.remarks.clear();
         let tag = self.session.run_command(command).await?;
         while !self.read(&tag, &mut on_response).await? {}
         Ok(())
@@ -220,11 +277,17 @@ impl ImapConnection {
         on_response: impl FnOnce(&Response<'_>),
     ) -> Result<bool, MailError> {
         let response = self.session.read_response().await.map_err(ImapError::Io)?;
-        match response.ok_or(ImapError::ConnectionLost)?.parsed() {
+        let response = response.ok_or(ImapError::ConnectionLost)?;
+        if let Response::Done { outcome, .. } | Response::Data { outcome, .. } = response.parsed()
+            && self.remarks.len() < REMARKS_BYTES_MAX
+        {
+            self.remarks.extend([" ", outcome.information.as_deref().unwrap_or_default()]);
+        }
+        match response.parsed() {
             Response::Done { tag, status: Status::Ok, .. } => return Ok(tag == command),
             Response::Done { outcome, .. } | Response::Data { status: Status::Bye, outcome } => {
                 let reason = outcome.information.as_deref().unwrap_or("rejected");
-                return Err(MailError::Imap(reason.to_owned()));
+                return Err(classify_imap(reason));
             }
             Response::MailboxData(MailboxDatum::Exists(_)) => self.has_new_mail = true,
             Response::Capabilities(list) => {
@@ -248,6 +311,9 @@ fn attributes_of<'a>(response: &'a Response<'a>, uid: u32) -> &'a [AttributeValu
 impl From<ImapError> for MailError {
     fn from(error: ImapError) -> Self {
         Self::Imap(match error {
+            ImapError::Io(error) if error.kind() == io::ErrorKind::TimedOut => {
+                return Self::TimedOut(COMMAND_TIMEOUT);
+            }
             // Parse errors quote the receive buffer, which may hold a mail.
             ImapError::Io(error) if error.kind() == io::ErrorKind::Other => {
                 "invalid response".to_owned()
@@ -257,15 +323,18 @@ impl From<ImapError> for MailError {
     }
 }
 
-async fn log_in(
-    account: &Account,
-    secret: LoginSecret,
-) -> Result<Session<TlsStream<TcpStream>>, MailError> {
+async fn log_in(account: &Account, secret: LoginSecret) -> Result<Session<ImapStream>, MailError> {
     let MailboxConfig { imap: server, user, .. } = &account.config;
-    let client = connect(&account.config).await.map_err(|error| MailError::Connect {
-        server: server.to_string(),
-        reason: error.to_string(),
-    })?;
+    let client =
+        connect(&account.config).await.map_err(|error| match error.downcast::<MailError>() {
+            Ok(rejection) => rejection,
+            Err(error) if error.kind() == io::ErrorKind::TimedOut => {
+                MailError::TimedOut(COMMAND_TIMEOUT)
+            }
+            Err(error) => {
+                MailError::Connect { server: server.to_string(), reason: error.to_string() }
+            }
+        })?;
     let session = match secret {
         // Nearly all servers support LOGIN, but its quoted strings are limited to ASCII.
         LoginSecret::Password(password) if user.is_ascii() && password.is_ascii() => {
@@ -283,20 +352,25 @@ async fn log_in(
         Err(ImapError::No(reason) | ImapError::Bad(reason)) => {
             // Extract the server's words from `async_imap`'s debug formatting.
             let words = reason.split('"').nth(1).unwrap_or(&reason);
-            Err(account.on_login_rejected(server, words.to_owned()).await)
+            Err(match classify_imap(words) {
+                MailError::Credentials(reason) | MailError::Imap(reason) => {
+                    account.on_login_rejected(server, reason).await
+                }
+                other => other,
+            })
         }
         session => Ok(session?),
     }
 }
 
 /// Opens a verified TLS connection, and consumes the server's greeting.
-async fn connect(config: &MailboxConfig) -> io::Result<Client<TlsStream<TcpStream>>> {
+async fn connect(config: &MailboxConfig) -> io::Result<Client<ImapStream>> {
     let server = &config.imap;
     let mut stream = TcpStream::connect((server.host.as_str(), server.port)).await?;
     stream.set_nodelay(true)?;
     if server.uses_starttls {
         let mut client = Client::new(stream);
-        client.read_response().await?;
+        check_greeting(client.read_response().await?.as_ref().map(|data| data.parsed()))?;
         let upgrade = client.run_command_and_check_ok("STARTTLS", None).await;
         upgrade.map_err(|error| io::Error::other(format!("STARTTLS failed: {error}")))?;
         stream = client.into_inner();
@@ -310,11 +384,24 @@ async fn connect(config: &MailboxConfig) -> io::Result<Client<TlsStream<TcpStrea
             .with_root_certificates(roots)
             .with_no_client_auth();
     let name = ServerName::try_from(server.host.clone()).map_err(io::Error::other)?;
-    let mut client = Client::new(TlsConnector::from(Arc::new(tls)).connect(name, stream).await?);
+    let mut stream =
+        TimeoutReader::new(TlsConnector::from(Arc::new(tls)).connect(name, stream).await?);
+    stream.set_timeout(Some(COMMAND_TIMEOUT));
+    let mut client = Client::new(Box::pin(stream));
     if !server.uses_starttls {
-        client.read_response().await?;
+        check_greeting(client.read_response().await?.as_ref().map(|data| data.parsed()))?;
     }
     Ok(client)
+}
+
+/// Fails with a wrapped [`MailError`] if the server declines the connection.
+fn check_greeting(greeting: Option<&Response<'_>>) -> io::Result<()> {
+    if let Some(Response::Data { status: Status::Bye, outcome }) = greeting {
+        return Err(io::Error::other(classify_imap(
+            outcome.information.as_deref().unwrap_or("rejected"),
+        )));
+    }
+    Ok(())
 }
 
 /// A single SASL response. A further challenge describes an error and gets an empty response.

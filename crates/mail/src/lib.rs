@@ -9,6 +9,7 @@ mod acknowledgement;
 mod compose;
 mod config;
 mod cursor;
+mod download;
 mod error;
 mod imap;
 mod mailbox;
@@ -16,6 +17,9 @@ mod message;
 mod oauth;
 mod original;
 mod reader;
+mod responses;
+#[cfg(test)]
+mod server_tests;
 mod smtp;
 mod text;
 mod thread;

@@ -16,9 +16,11 @@ use rustls::pki_types::PrivatePkcs8KeyDer;
 use rustls::pki_types::pem::PemObject;
 use serde::Deserialize;
 use serde_json::{Value, json};
-use upstream::outbound::{OutboundClient, Post};
+use upstream::outbound::{OutboundClient, Post, PostError};
 
 use crate::config::{read_secret, resolve_secret_file};
+use crate::error::MailError;
+use crate::responses::classify_oauth;
 use crate::text::single_line;
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(20);
@@ -118,7 +120,7 @@ impl OAuthToml {
 
 impl OAuthConfig {
     /// Requests an access token for the mailbox of `user`, and returns it with its lifetime.
-    pub async fn request_token(&self, user: &str) -> Result<(String, Duration), String> {
+    pub async fn request_token(&self, user: &str) -> Result<(String, Duration), MailError> {
         let url = &self.token_url;
         let form_type = HeaderValue::from_static("application/x-www-form-urlencoded");
         let loopback = loopback_host(url);
@@ -126,20 +128,32 @@ impl OAuthConfig {
             url,
             private_allowlist: loopback.as_slice(),
             headers: &HeaderMap::from_iter([(CONTENT_TYPE, form_type)]),
-            body: &self.form(user)?.into(),
+            body: &self.form(user).map_err(MailError::Credentials)?.into(),
             timeout: REQUEST_TIMEOUT,
             response_bytes_max: Some(RESPONSE_BYTES_MAX),
         };
         let response =
-            OutboundClient::new().post(post).await.map_err(|error| format!("{url}: {error}"))?;
+            OutboundClient::for_provider().post(post).await.map_err(|error| match error {
+                PostError::TimedOut => MailError::TimedOut(REQUEST_TIMEOUT),
+                error => MailError::Connect {
+                    server: "the OAuth token endpoint".to_owned(),
+                    reason: error.to_string(),
+                },
+            })?;
         // A body that is not JSON is reported by its status.
         let body: Value = serde_json::from_slice(&response.body).unwrap_or_default();
         let Some(token) = body["access_token"].as_str() else {
-            let reason = body["error_description"].as_str().or(body["error"].as_str());
-            let reason = single_line(reason.unwrap_or("no access token"), 300);
-            return Err(format!("{url} returned {}: {reason}", response.status));
+            let (status, error) =
+                (response.status.as_u16(), body["error"].as_str().unwrap_or("no access token"));
+            let description = body["error_description"].as_str().unwrap_or_default();
+            let reason =
+                format!("the OAuth token endpoint returned {status}: {error} {description}");
+            return Err(classify_oauth(status, error, single_line(&reason, 400)));
         };
-        let lifetime = body["expires_in"].as_u64().unwrap_or(0).min(LIFETIME_SECS_MAX.into());
+        // Microsoft's first version of the endpoint returns a string.
+        let lifetime =
+            body["expires_in"].as_u64().or_else(|| body["expires_in"].as_str()?.parse().ok());
+        let lifetime = lifetime.unwrap_or(0).min(LIFETIME_SECS_MAX.into());
         Ok((token.to_owned(), Duration::from_secs(lifetime)))
     }
 

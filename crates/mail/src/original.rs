@@ -48,13 +48,9 @@ pub(crate) struct MailLocator {
 }
 
 impl MailLocator {
-    /// Creates a locator. `headers` is `None` for an unreadable mail.
-    pub fn new(summary: MailSummary, headers: Option<&MailHeaders>) -> Self {
-        Self {
-            uid: summary.uid,
-            fingerprint: headers.map_or_else(|| summary.fingerprint(), MailHeaders::fingerprint),
-            message_id: headers.map(|headers| headers.message_id.clone()).unwrap_or_default(),
-        }
+    /// Creates a locator. `fingerprint` is that of the headers, or of an unreadable mail's summary.
+    pub fn new(uid: u32, fingerprint: String, message_id: &str) -> Self {
+        Self { uid, fingerprint, message_id: message_id.to_owned() }
     }
 
     fn parse(text: &str) -> Option<Self> {
@@ -95,8 +91,8 @@ impl MailLocator {
         let raw = connection.download(summary).await?;
         let expected = self.fingerprint.clone();
         let compare = move || {
-            let is_match = summary.fingerprint() == expected
-                || MailHeaders::parse(&raw).fingerprint() == expected;
+            let is_match =
+                summary.fingerprint() == expected || MailHeaders::fingerprint(&raw) == expected;
             is_match.then_some((summary, raw))
         };
         Ok(run_parser(compare).await.flatten())

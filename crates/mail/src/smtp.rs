@@ -1,5 +1,6 @@
 //! Mail submission. Each mail has its own connection, so none is sent into a dead one.
 
+use std::error::Error as _;
 use std::time::Duration;
 
 use lettre::Message;
@@ -7,13 +8,17 @@ use lettre::address::Envelope;
 use lettre::transport::smtp::Error as SmtpError;
 use lettre::transport::smtp::authentication::{Credentials, DEFAULT_MECHANISMS, Mechanism};
 use lettre::transport::smtp::client::{AsyncSmtpConnection, Certificate, TlsParameters};
-use lettre::transport::smtp::extension::ClientId;
+use lettre::transport::smtp::commands::{Data, Mail, Rcpt};
+use lettre::transport::smtp::extension::{ClientId, Extension, MailBodyParameter, MailParameter};
+use lettre::transport::smtp::response::Response;
 
 use crate::account::{Account, LoginSecret};
 use crate::config::MailboxConfig;
 use crate::error::{MailError, within};
+use crate::responses::{SmtpStage, classify_smtp};
 
 const LOGIN_TIMEOUT: Duration = Duration::from_secs(30);
+const ENVELOPE_TIMEOUT: Duration = Duration::from_secs(30);
 /// Generous, because a retry after a timeout may deliver a second copy.
 const SEND_TIMEOUT: Duration = Duration::from_secs(240);
 const QUIT_TIMEOUT: Duration = Duration::from_secs(1);
@@ -29,7 +34,9 @@ pub(crate) async fn send_automatic(account: &Account, mail: &Message) -> Result<
     let envelope = Envelope::new(None, mail.envelope().to().to_vec())
         .map_err(|error| MailError::Undeliverable(error.to_string()))?;
     match submit(account, &envelope, mail).await {
-        Err(MailError::Undeliverable(_)) => send(account, mail).await,
+        Err(
+            MailError::Undeliverable(_) | MailError::SenderRejected(_) | MailError::Credentials(_),
+        ) => send(account, mail).await,
         result => result,
     }
 }
@@ -42,18 +49,66 @@ pub(crate) async fn check(account: &Account) -> Result<(), MailError> {
 
 async fn submit(account: &Account, envelope: &Envelope, mail: &Message) -> Result<(), MailError> {
     let mut connection = within(LOGIN_TIMEOUT, log_in(account)).await?;
-    let classify = |error: SmtpError| {
-        if error.is_permanent() || error.is_client() {
-            return MailError::Undeliverable(error.to_string());
-        }
-        // Temporary failures are logged, and the server's text may name the recipient.
-        let status = error.status().map(|code| format!("temporary rejection ({code})"));
-        MailError::Smtp(status.unwrap_or_else(|| error.to_string()))
-    };
     let raw = mail.formatted();
-    within(SEND_TIMEOUT, async { connection.send(envelope, &raw).await.map_err(classify) }).await?;
+    within(ENVELOPE_TIMEOUT, send_envelope(&mut connection, envelope, raw.is_ascii())).await?;
+    within(SEND_TIMEOUT, async {
+        check_reply(SmtpStage::Content, 2, connection.message(&raw).await)
+    })
+    .await?;
     quit(connection).await;
     Ok(())
+}
+
+/// Sends the commands that precede the mail. `lettre`'s own transaction hides which of them failed.
+async fn send_envelope(
+    connection: &mut AsyncSmtpConnection,
+    envelope: &Envelope,
+    is_ascii: bool,
+) -> Result<(), MailError> {
+    let mut addresses = envelope.to().iter().chain(envelope.from());
+    let is_international = addresses.any(|address| !address.to_string().is_ascii());
+    let mut parameters = Vec::new();
+    for (is_needed, extension, parameter) in [
+        (is_international, Extension::SmtpUtfEight, MailParameter::SmtpUtfEight),
+        (!is_ascii, Extension::EightBitMime, MailParameter::Body(MailBodyParameter::EightBitMime)),
+    ] {
+        if is_needed && !connection.server_info().supports_feature(extension) {
+            return Err(MailError::Undeliverable(format!("the SMTP server lacks {extension}")));
+        }
+        parameters.extend(is_needed.then_some(parameter));
+    }
+    let sender = Mail::new(envelope.from().cloned(), parameters);
+    check_reply(SmtpStage::Sender, 2, connection.command(sender).await)?;
+    for address in envelope.to() {
+        let recipient = Rcpt::new(address.clone(), Vec::new());
+        check_reply(SmtpStage::Recipient, 2, connection.command(recipient).await)?;
+    }
+    check_reply(SmtpStage::Content, 3, connection.command(Data).await)
+}
+
+/// Checks that the code of `reply` begins with the digit `class`.
+fn check_reply(
+    stage: SmtpStage,
+    class: u16,
+    reply: Result<Response, SmtpError>,
+) -> Result<(), MailError> {
+    match reply {
+        Ok(reply) if u16::from(reply.code()) / 100 == class => Ok(()),
+        Ok(reply) => Err(MailError::Smtp(format!("unexpected reply {}", reply.code()))),
+        // A parse error may quote the reply, and so name the recipient.
+        Err(error) if error.is_response() => {
+            Err(MailError::Smtp("incomplete or invalid reply".to_owned()))
+        }
+        Err(error) => {
+            Err(rejection(stage, &error).unwrap_or_else(|| MailError::Smtp(error.to_string())))
+        }
+    }
+}
+
+/// Classifies `error` if it is a reply of the server.
+fn rejection(stage: SmtpStage, error: &SmtpError) -> Option<MailError> {
+    let text = error.source().map(ToString::to_string).unwrap_or_default();
+    Some(classify_smtp(stage, error.status()?.into(), &text))
 }
 
 async fn quit(mut connection: AsyncSmtpConnection) {
@@ -63,28 +118,40 @@ async fn quit(mut connection: AsyncSmtpConnection) {
 
 async fn log_in(account: &Account) -> Result<AsyncSmtpConnection, MailError> {
     let config = &account.config;
-    let (mechanisms, secret) = match account.secret().await? {
+    let mut connection = connect(config).await.map_err(|error| {
+        rejection(SmtpStage::Greeting, &error).unwrap_or_else(|| MailError::Connect {
+            server: config.smtp.to_string(),
+            reason: error.to_string(),
+        })
+    })?;
+    let Some((user, method)) = &config.smtp_login else { return Ok(connection) };
+    let (mechanisms, secret) = match account.secret(method).await? {
         LoginSecret::Password(password) => (DEFAULT_MECHANISMS, password),
         LoginSecret::AccessToken(token) => (&[Mechanism::Xoauth2][..], token),
     };
-    let mut connection = connect(config).await.map_err(|error| MailError::Connect {
-        server: config.smtp.to_string(),
-        reason: error.to_string(),
-    })?;
-    match connection.auth(mechanisms, &Credentials::new(config.user.clone(), secret)).await {
-        Ok(_) => Ok(connection),
-        Err(error) => Err(account.on_login_rejected(&config.smtp, error.to_string()).await),
-    }
+    let Err(error) = connection.auth(mechanisms, &Credentials::new(user.clone(), secret)).await
+    else {
+        return Ok(connection);
+    };
+    let reason = match rejection(SmtpStage::Login, &error) {
+        Some(MailError::Credentials(reason)) => reason,
+        Some(other) => return Err(other),
+        // The server offers no suitable mechanism, or rejects a token with a challenge.
+        None if error.is_client() => error.to_string(),
+        None => return Err(MailError::Smtp(error.to_string())),
+    };
+    Err(account.on_login_rejected(&config.smtp, reason).await)
 }
 
 async fn connect(config: &MailboxConfig) -> Result<AsyncSmtpConnection, SmtpError> {
     let server = &config.smtp;
     let mut tls = TlsParameters::builder(server.host.clone());
-    for authority in &config.authorities {
+    for authority in config.authorities.iter().cloned().chain(upstream::outbound::extra_roots()) {
         tls = tls.add_root_certificate(Certificate::from_der(authority.to_vec())?);
     }
     let tls = tls.build_rustls()?;
-    let (address, hello) = ((server.host.as_str(), server.port), ClientId::default());
+    let (address, hello) =
+        ((server.host.as_str(), server.port), ClientId::Domain(config.smtp_helo.clone()));
     let implicit_tls = (!server.uses_starttls).then(|| tls.clone());
     let mut connection =
         AsyncSmtpConnection::connect_tokio1(address, None, &hello, implicit_tls, None).await?;

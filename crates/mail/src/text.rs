@@ -16,6 +16,10 @@ pub(crate) fn single_line(text: &str, bytes_max: usize) -> String {
     prefix(text, bytes_max).replace(is_control, " ").trim().to_owned()
 }
 
+pub(crate) fn contains_any(text: &str, phrases: &[&str]) -> bool {
+    phrases.iter().any(|phrase| text.contains(phrase))
+}
+
 /// Returns the first `bytes` bytes of the SHA-256 of `fields`, in hexadecimal. The results are
 /// stored and sent in Message-IDs, so the encoding must not change.
 pub(crate) fn digest(bytes: usize, fields: &[&str]) -> String {

@@ -1,20 +1,13 @@
-//! Decides whether a received mail needs an agent, is only a notice, or is ignored.
+//! Decides whether a received mail needs an agent, or is a notice that may be set aside.
 
+use messaging::{MessageHandling, SetAsideReason};
 use proto::stored::v1::MessageContent;
 
 use crate::imap::MailSummary;
-use crate::message::{MailOrigin, ParsedMail};
+use crate::message::{DeliveryReport, MailHeaders, MailOrigin, ParsedMail};
 use crate::original::MailLocator;
 use crate::text::digest;
-use crate::thread::{OwnMessageId, correspondence_tag, own_ancestors, thread_key};
-
-#[derive(Debug, PartialEq, Eq)]
-pub(crate) enum MailHandling {
-    /// Joins the thread's open conversation or opens one. `customer` is empty if it is unknown.
-    Route { customer: String, may_acknowledge: bool },
-    /// Is shown only if the thread has an open conversation.
-    Notice,
-}
+use crate::thread::{OwnMessageId, own_ancestors, thread_key};
 
 /// A mail in the form in which the cluster receives it.
 #[derive(Debug)]
@@ -23,71 +16,111 @@ pub(crate) struct TriagedMail {
     /// The idempotency key. It covers the content, because some mailers reuse Message-IDs.
     pub id: String,
     pub content: MessageContent,
-    pub handling: MailHandling,
+    pub handling: MessageHandling,
+    /// The address of the customer whom the mail concerns. Empty if unknown, like the name.
+    pub customer: String,
+    pub customer_name: String,
+    pub may_acknowledge: bool,
     pub sent_at: Option<i64>,
 }
 
-/// Parses and classifies a mail. Returns `None` for the mailbox's own mail, and for automatic
-/// responses to mail that no gateway sent.
-pub(crate) fn triage(raw: &[u8], summary: MailSummary, own_address: &str) -> Option<TriagedMail> {
-    let mail = ParsedMail::parse(raw);
-    let headers = &mail.headers;
+impl TriagedMail {
+    fn routed(headers: &MailHeaders, id: String, content: MessageContent) -> Self {
+        Self {
+            thread: thread_key(headers, &id),
+            id,
+            content,
+            handling: MessageHandling::Route,
+            customer: headers.reply_to.clone(),
+            customer_name: headers.sender_name.clone(),
+            may_acknowledge: false,
+            sent_at: headers.sent_at,
+        }
+    }
+
+    /// Attributes the mail to `recipient` instead of its sender, in a thread of its own.
+    fn attribute_to(&mut self, recipient: &str) {
+        self.thread.clone_from(&self.id);
+        self.customer = recipient.to_owned();
+        self.customer_name.clear();
+        self.content.reply_to = recipient.to_owned();
+    }
+
+    /// A bounced reply needs an agent even after the conversation has ended, because the customer
+    /// is still waiting.
+    fn apply_report(&mut self, report: &DeliveryReport) {
+        self.attribute_to(&report.recipient);
+        let may_concern_reply =
+            match report.message_ids.iter().find_map(|id| OwnMessageId::parse(id)) {
+                Some(sent) => {
+                    self.thread = sent.thread.to_owned();
+                    // The thread's own mail determines where replies go, so a forged report cannot divert them.
+                    self.content.reply_to.clear();
+                    !sent.is_automatic
+                }
+                None => report.message_ids.is_empty() && !report.recipient.is_empty(),
+            };
+        if !(report.is_failure && may_concern_reply) {
+            self.handling = MessageHandling::Notice(SetAsideReason::DeliveryReport);
+        }
+    }
+}
+
+/// Parses and classifies a mail.
+pub(crate) fn triage(raw: &[u8], summary: MailSummary, own_address: &str) -> TriagedMail {
+    let parsed = ParsedMail::parse(raw);
+    let (headers, fingerprint) = (&parsed.headers, MailHeaders::fingerprint(raw));
+    let mut content = parsed.content(summary.bytes, summary.is_oversized());
+    let files: String = content.attachments.iter().map(|file| file.name.as_str()).collect();
+    // Without a Message-ID, mails that look equal are distinct deliveries.
+    let delivery = match headers.message_id.as_str() {
+        "" => digest(16, &[&summary.fingerprint(), &String::from_utf8_lossy(raw)]),
+        _ => String::new(),
+    };
+    let id = digest(16, &[&fingerprint, &content.text, &files, &delivery]);
+    content.locator = MailLocator::new(summary.uid, fingerprint, &headers.message_id).to_string();
+
+    let mut mail = TriagedMail::routed(headers, id, content);
     if OwnMessageId::parse(&headers.message_id).is_some()
         && headers.from.eq_ignore_ascii_case(own_address)
     {
-        return None;
+        mail.attribute_to(&headers.to);
+        mail.handling = MessageHandling::Notice(SetAsideReason::OwnMessage);
+    } else if let Some(report) = DeliveryReport::parse(&parsed, &mail.content.text, own_address) {
+        mail.apply_report(&report);
+    } else if headers.origin == MailOrigin::AutoResponder {
+        if let Some(sent) = own_ancestors(headers).next() {
+            mail.thread = sent.thread.to_owned();
+        }
+        mail.handling = MessageHandling::Notice(SetAsideReason::AutomaticReply);
+    } else {
+        mail.may_acknowledge = headers.origin == MailOrigin::Person
+            && headers.references.is_empty()
+            && !headers.reply_to.is_empty()
+            && !headers.reply_to.eq_ignore_ascii_case(own_address);
     }
-    let mut content = mail.content(summary.bytes, summary.is_oversized());
-    content.locator = MailLocator::new(summary, (!raw.is_empty()).then_some(headers)).to_string();
-    let files: String = content.attachments.iter().map(|file| file.name.as_str()).collect();
-    // Without a Message-ID, equal mails are distinct deliveries.
-    let delivery =
-        if headers.message_id.is_empty() { summary.fingerprint() } else { String::new() };
-    let id = digest(16, &[&headers.fingerprint(), &content.text, &files, &delivery]);
-
-    let (thread, handling) = match headers.origin {
-        MailOrigin::Person | MailOrigin::Program => {
-            let may_acknowledge = headers.origin == MailOrigin::Person
-                && headers.references.is_empty()
-                && !headers.reply_to.is_empty()
-                && !headers.reply_to.eq_ignore_ascii_case(own_address);
-            let customer = headers.reply_to.clone();
-            (thread_key(headers, &id), MailHandling::Route { customer, may_acknowledge })
-        }
-        MailOrigin::AutoResponder => {
-            (own_ancestors(headers).next()?.thread.to_owned(), MailHandling::Notice)
-        }
-        MailOrigin::MailServer => {
-            content.reply_to.clear();
-            triage_report(&mail)?
-        }
-    };
-    Some(TriagedMail { thread, id, content, handling, sent_at: headers.sent_at })
+    mail
 }
 
-/// Returns the thread and handling of a delivery report. A bounced reply needs an agent even after
-/// the conversation has ended, because the customer is still waiting.
-fn triage_report(report: &ParsedMail<'_>) -> Option<(String, MailHandling)> {
-    let returned = report.returned_headers().unwrap_or_default();
-    let sent = OwnMessageId::parse(&returned.message_id)
-        .or_else(|| own_ancestors(&report.headers).next())?;
-    let is_authentic = sent.tag == correspondence_tag(&returned.to, &returned.subject);
-    let handling = if is_authentic && !sent.is_automatic && report.is_failure_report() {
-        MailHandling::Route { customer: returned.to.clone(), may_acknowledge: false }
-    } else {
-        MailHandling::Notice
-    };
-    Some((sent.thread.to_owned(), handling))
+/// Returns the placeholder of an unreadable mail. `epoch` identifies the folder's UID sequence.
+pub(crate) fn placeholder(headers: MailHeaders, summary: MailSummary, epoch: &str) -> TriagedMail {
+    let parsed = ParsedMail::without_body(headers);
+    let locator = MailLocator::new(summary.uid, summary.fingerprint(), &parsed.headers.message_id);
+    let content =
+        MessageContent { locator: locator.to_string(), ..parsed.content(summary.bytes, true) };
+    TriagedMail::routed(&parsed.headers, digest(16, &[epoch, &content.locator]), content)
 }
 
 #[cfg(test)]
 mod tests {
+    use super::MessageHandling::{Notice, Route};
     use super::*;
+    use crate::thread::correspondence_tag;
 
     const OLENA: &str = "From: olena@customer.test";
     const THREAD: &str = "0123456789abcdef0123456789abcdef";
 
-    fn receive(raw: &str) -> Option<TriagedMail> {
+    fn receive(raw: &str) -> TriagedMail {
         triage(raw.as_bytes(), MailSummary::default(), "support@shop.test")
     }
 
@@ -96,18 +129,12 @@ mod tests {
         OwnMessageId { thread: THREAD, is_automatic, tag }.format("c1", 2, "shop.test")
     }
 
-    fn routed(may_acknowledge: bool) -> MailHandling {
-        MailHandling::Route { customer: "olena@customer.test".into(), may_acknowledge }
-    }
-
     #[test]
     fn answers_join_their_thread_but_new_matters_do_not() {
         let thread = |from: &str, subject: &str, parent: &str| {
-            receive(&format!("{from}\nSubject: {subject}\nIn-Reply-To: <{parent}>\n"))
-                .unwrap()
-                .thread
+            receive(&format!("{from}\nSubject: {subject}\nIn-Reply-To: <{parent}>\n")).thread
         };
-        let first = receive(&format!("{OLENA}\nSubject: Order 7\nMessage-ID: <1@c>\n")).unwrap();
+        let first = receive(&format!("{OLENA}\nSubject: Order 7\nMessage-ID: <1@c>\n"));
         for (parent, expected) in [("1@c", first.thread.as_str()), (&own_id(false), THREAD)] {
             for subject in ["Re: Order 7", "[EXTERNAL] AW: Re[2]: order  7", "Відповідь: Order 7"]
             {
@@ -122,49 +149,98 @@ mod tests {
     #[test]
     fn only_a_persons_first_mail_is_acknowledged() {
         for (header, expected) in [
-            ("Auto-Submitted: no", Some(routed(true))),
-            ("auto-submitted: Auto-Generated", Some(routed(false))),
-            ("In-Reply-To: <1@c>", Some(routed(false))),
-            ("List-Id: <support.shop.test>", Some(routed(false))),
-            ("Precedence: bulk", Some(routed(false))),
-            ("Return-Path: <>", Some(routed(false))),
-            ("X-Auto-Response-Suppress: All", Some(routed(false))),
-            ("Auto-Submitted: auto-replied (vacation)", None),
-            ("X-Autoreply: yes", None),
-            ("Auto-Submitted: auto-generated\nReturn-Path: <>\nIn-Reply-To: <1@c>", None),
+            ("Auto-Submitted: no", (Route, true)),
+            ("X-Autoreply: no", (Route, true)),
+            ("X-Autorespond: False", (Route, true)),
+            ("auto-submitted: Auto-Generated", (Route, false)),
+            ("In-Reply-To: <1@c>", (Route, false)),
+            ("List-Id: <support.shop.test>", (Route, false)),
+            ("Precedence: bulk", (Route, false)),
+            ("Return-Path: <>", (Route, false)),
+            ("X-Auto-Response-Suppress: All", (Route, false)),
+            (
+                "Auto-Submitted: auto-replied (vacation)",
+                (Notice(SetAsideReason::AutomaticReply), false),
+            ),
+            ("X-Autoreply: yes", (Notice(SetAsideReason::AutomaticReply), false)),
+            (
+                "Auto-Submitted: auto-generated\nReturn-Path: <>\nIn-Reply-To: <1@c>",
+                (Notice(SetAsideReason::AutomaticReply), false),
+            ),
         ] {
-            let handling = receive(&format!("{OLENA}\n{header}\n\nHi")).map(|mail| mail.handling);
-            assert_eq!(handling, expected, "{header}");
+            let mail = receive(&format!("{OLENA}\n{header}\n\nHi"));
+            assert_eq!((mail.handling, mail.may_acknowledge), expected, "{header}");
+            assert_eq!(mail.customer, "olena@customer.test");
         }
     }
 
     #[test]
-    fn own_replies_are_ignored_but_web_forms_are_routed() {
-        let own = format!("From: support@shop.test\nMessage-ID: <{}>\n\nHi", own_id(false));
-        assert!(receive(&own).is_none());
-        let form = receive("From: support@shop.test\nReply-To: olena@customer.test\n\nHi");
-        assert_eq!(form.unwrap().handling, routed(true));
+    fn own_replies_are_set_aside_but_web_forms_are_routed() {
+        let own = format!("To: olena@customer.test\nMessage-ID: <{}>", own_id(false));
+        for (header, handling) in [
+            (own.as_str(), Notice(SetAsideReason::OwnMessage)),
+            ("Reply-To: olena@customer.test\nSubject: Undelivered parcel", Route),
+        ] {
+            let mail = receive(&format!("From: support@shop.test\n{header}\n\nHi"));
+            assert_eq!((mail.handling, mail.customer.as_str()), (handling, "olena@customer.test"));
+        }
     }
 
     #[test]
     fn only_the_bounce_of_an_agents_reply_is_routed() {
-        let returned = |id: &str| {
-            format!("Message-ID: <{id}>\nTo: olena@customer.test\nSubject: Re: Order 7\n")
-        };
-        let report = |action: &str, id: &str| {
-            let raw = format!(
+        let notice = Notice(SetAsideReason::DeliveryReport);
+        for (action, id, handling) in [
+            ("\tFailed", own_id(false), Route),
+            ("delayed\n\nAction: failed", own_id(false), Route),
+            ("delayed", own_id(false), notice),
+            ("relayed", own_id(false), notice),
+            ("failed", own_id(true), notice),
+            ("failed", "other@shop.test".to_owned(), notice),
+        ] {
+            let mail = receive(&format!(
                 "Content-Type: multipart/report; report-type=delivery-status; boundary=b\n\n\
                  --b\nContent-Type: message/delivery-status\n\nAction: {action}\n\
-                 --b\nContent-Type: text/rfc822-headers\n\n{}--b--\n",
-                returned(id)
+                 --b\nContent-Type: text/rfc822-headers\n\nMessage-ID: <{id}>\n\
+                 To: olena@customer.test\nSubject: Changed by a filter\n--b--\n"
+            ));
+            assert_eq!((mail.handling, mail.customer.as_str()), (handling, "olena@customer.test"));
+        }
+    }
+
+    #[test]
+    fn non_standard_bounces_return_to_their_thread() {
+        for raw in [
+            "MAILER-DAEMON\nSubject: Delivery unsuccessful\n\n<olena@customer.test>: sorry\n--- Copy\nMessage-Id:\n <OWN>\n\nWe will retry",
+            "mailer-daemon@c.test\nX-Failed-Recipients: olena@customer.test\nReferences: <OWN>\n\nSorry",
+            "postmaster@c.test\nAuto-Submitted: auto-replied\nIn-Reply-To: <OWN>\n\nolena@customer.test?",
+            "no-reply@c.test\nSubject: Undeliverable: Delayed parcel\n\nTo: olena@customer.test\nOWN",
+            "mailer-daemon@c.test\n\nMessage-ID: <1@r>\nX-Quorumcall-Message-ID: <OWN>\nTo: olena@customer.test",
+            "olena@customer.test\nX-Autoreply: yes\nIn-Reply-To: <OWN>\n\nYour mail was not\ndelivered.",
+        ] {
+            let mail = receive(&format!("From: {}", raw.replace("OWN", &own_id(false))));
+            assert_eq!((mail.handling, mail.thread.as_str()), (Route, THREAD), "{raw}");
+            assert_eq!(
+                [mail.customer, mail.content.reply_to],
+                ["olena@customer.test", ""],
+                "{raw}"
             );
-            receive(&raw).map(|mail| mail.handling)
+        }
+    }
+
+    #[test]
+    fn unidentified_bounce_is_routed_unless_it_is_a_warning() {
+        let report = |text: &str| {
+            receive(&format!("From: mailer-daemon@c.test\n\nolena@customer.test: {text}"))
         };
-        assert_eq!(report("failed", &own_id(false)), Some(routed(false)));
-        assert_eq!(report("delayed", &own_id(false)), Some(MailHandling::Notice));
-        assert_eq!(report("failed", &own_id(true)), Some(MailHandling::Notice));
-        assert_eq!(report("failed", "other@shop.test"), None);
-        let plain = format!("From: MAILER-DAEMON@c.test\n\nSorry.\n\n{}", returned(&own_id(false)));
-        assert_eq!(receive(&plain).unwrap().thread, THREAD);
+        assert_eq!(report("no such user").handling, Route);
+        assert_ne!(report("delivery attempts will continue").handling, Route);
+    }
+
+    #[test]
+    fn placeholders_of_equal_size_and_time_are_distinct() {
+        let [first, second] = [1, 2].map(|uid| {
+            placeholder(MailHeaders::default(), MailSummary { uid, ..MailSummary::default() }, "a")
+        });
+        assert!(first.id != second.id && first.thread != second.thread);
     }
 }

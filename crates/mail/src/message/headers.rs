@@ -2,7 +2,8 @@
 
 use mail_parser::{Address, HeaderValue, Message, MimeHeaders};
 
-use super::mime::split_headers;
+use super::charset::decode_as_labelled;
+use super::mime::{normalise_headers, raw_header, split_headers};
 use crate::text::{digest, single_line};
 
 const SUBJECT_BYTES_MAX: usize = 600;
@@ -40,11 +41,19 @@ pub(crate) struct MailHeaders {
     /// The `Date`, in Unix seconds.
     pub sent_at: Option<i64>,
     pub origin: MailOrigin,
+    /// Whether the sender is missing, or is an address such as `postmaster` or `no-reply`.
+    pub is_from_system: bool,
+    /// The `X-Failed-Recipients` of a bounce.
+    pub failed_recipients: String,
 }
 
 impl MailHeaders {
     pub fn parse(raw: &[u8]) -> Self {
-        let Some(headers) = split_headers(raw).0 else { return Self::default() };
+        Self::from_parsed(split_headers(raw, normalise_headers).0)
+    }
+
+    fn from_parsed(headers: Option<Message<'_>>) -> Self {
+        let Some(headers) = headers else { return Self::default() };
         let from = first_address(headers.from()).unwrap_or_default();
         let mut references: Vec<String> = message_ids(headers.references()).collect();
         let parent = message_ids(headers.in_reply_to()).next();
@@ -67,25 +76,41 @@ impl MailHeaders {
             references,
             sent_at: headers.date().filter(|date| date.is_valid()).map(|date| date.to_timestamp()),
             origin: classify(&headers, &reply_to),
+            is_from_system: is_system_address(&reply_to),
+            failed_recipients: single_line(
+                raw_header(&headers, "X-Failed-Recipients"),
+                ADDRESS_BYTES_MAX,
+            ),
             from,
             reply_to,
         }
     }
 
-    /// Returns a hash that recognises the mail after its UID has changed.
-    pub fn fingerprint(&self) -> String {
-        let sent_at = self.sent_at.unwrap_or(0).to_string();
-        digest(16, &[&self.message_id, &self.reply_to, &self.subject, &sent_at])
+    /// Returns a hash that recognises the mail `raw` after its UID has changed. The hash is stored,
+    /// so it uses the headers without any repair.
+    pub fn fingerprint(raw: &[u8]) -> String {
+        let headers = Self::from_parsed(split_headers(raw, decode_as_labelled).0);
+        let sent_at = headers.sent_at.unwrap_or(0).to_string();
+        digest(16, &[&headers.message_id, &headers.reply_to, &headers.subject, &sent_at])
     }
 }
 
+pub(super) fn is_valid_address(text: &str) -> bool {
+    text.len() <= ADDRESS_BYTES_MAX
+        && !text.contains(char::is_control)
+        && text.parse::<lettre::Address>().is_ok()
+}
+
+fn is_system_address(address: &str) -> bool {
+    let user = address.split('@').next().unwrap_or_default().to_ascii_lowercase();
+    let user = user.replace(['-', '_', '.'], "");
+    ["", "noreply", "donotreply", "postmaster", "mailerdaemon", "maildaemon", "bounce", "bounces"]
+        .contains(&user.as_str())
+        || user.starts_with("microsoftexchange")
+}
+
 fn first_address(list: Option<&Address<'_>>) -> Option<String> {
-    let is_valid = |text: &&str| {
-        text.len() <= ADDRESS_BYTES_MAX
-            && !text.contains(char::is_control)
-            && text.parse::<lettre::Address>().is_ok()
-    };
-    list?.first()?.address().filter(is_valid).map(str::to_owned)
+    list?.first()?.address().filter(|text| is_valid_address(text)).map(str::to_owned)
 }
 
 fn message_ids<'a>(value: &'a HeaderValue<'a>) -> impl Iterator<Item = String> {
@@ -98,11 +123,13 @@ fn is_valid_id(id: &str) -> bool {
 }
 
 fn classify(headers: &Message<'_>, reply_to: &str) -> MailOrigin {
-    let value = |name: &str| {
-        let header = headers.headers_raw().find(|(key, _)| key.eq_ignore_ascii_case(name));
-        header.map(|(_, value)| value.trim().to_ascii_lowercase()).unwrap_or_default()
+    let value = |name: &str| raw_header(headers, name).to_ascii_lowercase();
+    let is_set = |name: &&str| {
+        let value = value(name);
+        let word = value.split([' ', ';', '(']).next().unwrap_or_default();
+        !["", "no", "none", "false", "off", "0"].contains(&word)
     };
-    let has_any = |names: &[&str]| names.iter().any(|name| !value(name).is_empty());
+    let has_any = |names: &[&str]| names.iter().any(is_set);
     let report = headers.content_type().and_then(|value| value.attribute("report-type"));
     let report = report.unwrap_or_default().to_ascii_lowercase();
     let (automatic, precedence) = (value("Auto-Submitted"), value("Precedence"));
@@ -111,6 +138,7 @@ fn classify(headers: &Message<'_>, reply_to: &str) -> MailOrigin {
 
     if report.ends_with("delivery-status")
         || user == "mailer-daemon"
+        || (is_system_address(reply_to) && value("From").contains("mailer-daemon"))
         || has_any(&["X-Failed-Recipients"])
     {
         MailOrigin::MailServer
@@ -131,10 +159,7 @@ fn classify(headers: &Message<'_>, reply_to: &str) -> MailOrigin {
         || suppressed.contains("autoreply")
         || user.starts_with("owner-")
         || user.ends_with("-request")
-        || matches!(
-            user.replace(['-', '_', '.'], "").as_str(),
-            "" | "noreply" | "donotreply" | "postmaster"
-        )
+        || is_system_address(reply_to)
     {
         MailOrigin::Program
     } else {

@@ -1,27 +1,13 @@
-//! Converts untrusted HTML into plain text, or into a document without active or remote content.
+//! Converts untrusted HTML into a document without active or remote content.
 
 use ammonia::{Builder, UrlRelative};
-use mail_parser::decoders::html::html_to_text;
+
+use super::html_text::to_text;
 
 /// The maximum number of tags that are sanitised. Parsing takes quadratic time in their depth.
 const TAGS_MAX: usize = 20_000;
 /// The maximum size of a tag that keeps its attributes.
 const TAG_BYTES_MAX: usize = 2_048;
-
-/// Returns the text of `html`, with a line for each block. Takes linear time.
-pub(super) fn to_text(html: &str) -> String {
-    // `html_to_text` breaks lines only at `<br>` and `</p>`, and only without attributes.
-    let html = rewrite_tags(html, |name, _| match name.trim_start_matches('/') {
-        "blockquote" | "div" | "h1" | "h2" | "h3" | "h4" | "hr" | "li" | "p" | "pre" | "tr" => {
-            "<br>".to_owned()
-        }
-        "td" | "th" => " ".to_owned(),
-        "body" => "</head>".to_owned(),
-        _ => format!("<{name}>"),
-    });
-    let text = html_to_text(&html);
-    text.lines().map(str::trim).filter(|line| !line.is_empty()).collect::<Vec<_>>().join("\n")
-}
 
 /// Returns a document with the text, structure and links of `html`, but no scripts, styles, forms
 /// or images.

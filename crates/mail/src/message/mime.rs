@@ -1,52 +1,91 @@
 //! A bounded walk of a mail's MIME tree.
 //!
-//! `mail_parser` parses the headers and transfer encodings. Its own walk is not used, because it
+//! `mail_parser` parses the headers. Its own walk is not used, because it
 //! limits neither depth nor parts, and converts text attachments to UTF-8.
 
 use std::borrow::Cow;
 
-use mail_parser::decoders::base64::base64_decode;
-use mail_parser::decoders::quoted_printable::quoted_printable_decode;
+use data_encoding::BASE64;
 use mail_parser::{Message, MessageParser, MimeHeaders};
 
 use super::charset;
+use super::encodings::{self, lines};
+use super::html_tokens::{HtmlToken, HtmlTokens};
+use super::tnef::TnefMessage;
 use crate::text::single_line;
 
 const DEPTH_MAX: usize = 12;
 const PARTS_MAX: usize = 500;
+const MEDIA_TYPE_BYTES_MAX: usize = 80;
 const HEADER_BYTES_MAX: usize = 256 * 1024;
 
 /// A leaf of the MIME tree.
+#[derive(Default)]
 pub(super) struct MimePart<'a> {
     /// The lower-case type and subtype.
     pub media_type: String,
     pub file_name: Option<String>,
-    /// Whether the part is text or HTML to display, as opposed to an attachment.
+    /// Whether the part is not listed as a file. Stored messages refer to files by their position.
     pub is_body: bool,
-    /// Whether the part is inside a `multipart/alternative`.
-    pub is_alternative: bool,
+    /// Whether the part is a body, or a file whose disposition is `inline`.
+    pub is_displayed: bool,
+    /// Whether the disposition is `attachment`.
+    pub is_attachment: bool,
+    /// Identifies the outermost `multipart/alternative` around the part.
+    pub alternative: Option<usize>,
+    /// The raw `Content-Type`.
+    content_type: String,
     charset: Option<String>,
     transfer_encoding: String,
-    encoded: &'a [u8],
+    encoded: Cow<'a, [u8]>,
 }
 
 impl MimePart<'_> {
-    /// Returns the content without its transfer encoding. Undecodable lines are kept as they are.
+    /// Returns the content without its transfer encoding.
     pub fn bytes(&self) -> Cow<'_, [u8]> {
-        let decode = match self.transfer_encoding.as_str() {
-            "base64" => base64_decode,
-            "quoted-printable" => quoted_printable_decode,
-            _ => return self.encoded.into(),
-        };
-        let decode_line = |line: &[u8]| decode(line).unwrap_or_else(|| line.to_vec());
-        decode(self.encoded)
-            .unwrap_or_else(|| lines(self.encoded).flat_map(decode_line).collect())
-            .into()
+        if self.transfer_encoding.contains("base64") {
+            encodings::decode_base64(&self.encoded).into()
+        } else if self.transfer_encoding.contains("quoted-printable") {
+            encodings::decode_quoted_printable(&self.encoded).into()
+        } else {
+            Cow::Borrowed(&self.encoded[..])
+        }
     }
 
     pub fn text(&self) -> String {
-        charset::decode(&self.bytes(), self.charset.as_deref())
+        let (bytes, is_html) = (self.bytes(), self.media_type == "text/html");
+        let mut label = self.charset.clone();
+        if is_html && label.is_none() && str::from_utf8(&bytes).is_err() {
+            label = meta_charset(&String::from_utf8_lossy(&bytes));
+        }
+        let text = charset::decode(&bytes, label.as_deref());
+        let has = |name: &str, expected: &str| {
+            let value = encodings::parameter(&self.content_type, name);
+            value.is_some_and(|value| value.eq_ignore_ascii_case(expected))
+        };
+        if !is_html && has("format", "flowed") {
+            return encodings::unwrap_flowed(&text, has("delsp", "yes"));
+        }
+        text
     }
+
+    pub fn is_mail(&self) -> bool {
+        matches!(self.media_type.as_str(), "message/rfc822" | "message/global")
+    }
+
+    fn is_tnef(&self) -> bool {
+        self.media_type.ends_with("ms-tnef")
+            || self.file_name.as_ref().is_some_and(|name| name.eq_ignore_ascii_case("winmail.dat"))
+    }
+}
+
+fn meta_charset(html: &str) -> Option<String> {
+    HtmlTokens(html).find_map(|token| match token {
+        HtmlToken::Start(tag) if tag.name == "meta" => tag
+            .attribute("charset")
+            .or_else(|| encodings::parameter(&tag.attribute("content")?, "charset")),
+        _ => None,
+    })
 }
 
 /// The leaves of a MIME tree, in order.
@@ -60,51 +99,123 @@ pub(super) struct MimeParts<'a> {
 impl<'a> MimeParts<'a> {
     pub fn parse(raw: &'a [u8]) -> Self {
         let mut parts = Self::default();
-        parts.walk(raw, 0, false);
+        parts.walk(raw, 0, None);
+        if !parts.is_incomplete {
+            parts.unpack_tnef();
+        }
         parts
     }
 
-    fn walk(&mut self, raw: &'a [u8], depth: usize, is_alternative: bool) {
+    /// Appends the contents of each `winmail.dat`, so that the other files keep their positions.
+    fn unpack_tnef(&mut self) {
+        let containers = self.leaves.iter().filter(|part| part.is_tnef());
+        let containers: Vec<_> = containers.map(|part| part.bytes().into_owned()).collect();
+        for (index, container) in containers.iter().enumerate() {
+            let message = TnefMessage::parse(container);
+            let is_text =
+                |part: &MimePart<'_>| part.is_body && !part.bytes().trim_ascii().is_empty();
+            if index == 0
+                && !self.leaves.iter().any(is_text)
+                && let Some((media_type, bytes)) = message.body()
+            {
+                let is_body = media_type.starts_with("text/");
+                self.leaves.push(MimePart {
+                    media_type: media_type.to_owned(),
+                    is_body,
+                    is_displayed: is_body,
+                    encoded: bytes.into(),
+                    ..MimePart::default()
+                });
+            }
+            for file in message.files {
+                let media_type = file.media_type.as_deref().unwrap_or("application/octet-stream");
+                self.leaves.push(MimePart {
+                    media_type: single_line(&media_type.to_lowercase(), MEDIA_TYPE_BYTES_MAX),
+                    file_name: file.name,
+                    is_attachment: true,
+                    encoded: file.data.to_vec().into(),
+                    ..MimePart::default()
+                });
+            }
+        }
+    }
+
+    fn walk(&mut self, raw: &'a [u8], depth: usize, alternative: Option<usize>) {
         if depth > DEPTH_MAX || self.leaves.len() >= PARTS_MAX {
             self.is_incomplete = true;
             return;
         }
-        let (headers, body) = split_headers(raw);
+        let (headers, body) = split_headers(raw, charset::decode);
         let headers = headers.as_ref();
         let content_type = headers.and_then(MimeHeaders::content_type);
-        let parameter = |name| content_type?.attribute(name);
+        let raw_value = |name: &str| headers.map_or("", |headers| raw_header(headers, name));
+        let parameter = |name: &str| {
+            let value = content_type?.attribute(name).filter(|value| !value.is_empty());
+            value
+                .map(str::to_owned)
+                .or_else(|| encodings::parameter(raw_value("Content-Type"), name))
+        };
         let mut media_type = content_type
             .and_then(|value| Some(format!("{}/{}", value.ctype(), value.subtype()?)))
-            .map_or_else(|| "text/plain".to_owned(), |name| single_line(&name.to_lowercase(), 80));
+            .map_or_else(
+                || "text/plain".to_owned(),
+                |name| single_line(&name.to_lowercase(), MEDIA_TYPE_BYTES_MAX),
+            );
         if media_type.starts_with("multipart/") {
-            let children = parameter("boundary").map(|boundary| split_multipart(body, boundary));
+            let children = parameter("boundary").map(|boundary| split_multipart(body, &boundary));
             if let Some(children) = children.filter(|children| !children.is_empty()) {
-                let is_alternative = is_alternative || media_type == "multipart/alternative";
+                let own = (media_type == "multipart/alternative").then_some(self.leaves.len());
                 for child in children {
-                    self.walk(child, depth + 1, is_alternative);
+                    self.walk(child, depth + 1, alternative.or(own));
                 }
                 return;
             }
             "text/plain".clone_into(&mut media_type);
         }
-        let file_name = headers.and_then(MimeHeaders::attachment_name).map(str::to_owned);
+        let parsed_name = headers.and_then(MimeHeaders::attachment_name);
+        let file_name = encodings::parameter(raw_value("Content-Disposition"), "filename")
+            .or_else(|| encodings::parameter(raw_value("Content-Type"), "name"))
+            .map(|name| encodings::replace_words(&name, |decoded| decoded))
+            .or_else(|| parsed_name.map(str::to_owned));
         let disposition = headers.and_then(MimeHeaders::content_disposition);
-        let is_file = file_name.is_some() || disposition.is_some_and(|value| value.is_attachment());
-        let transfer_encoding = headers.and_then(MimeHeaders::content_transfer_encoding);
+        let is_attachment = disposition.is_some_and(|value| value.is_attachment());
+        let is_body = parsed_name.is_none()
+            && !is_attachment
+            && matches!(media_type.as_str(), "text/plain" | "text/html");
         self.leaves.push(MimePart {
-            is_body: !is_file && matches!(media_type.as_str(), "text/plain" | "text/html"),
-            is_alternative,
+            is_body,
+            is_displayed: is_body || disposition.is_some_and(|value| value.is_inline()),
+            is_attachment,
+            alternative,
             media_type,
             file_name,
-            charset: parameter("charset").map(str::to_owned),
-            transfer_encoding: transfer_encoding.unwrap_or_default().to_ascii_lowercase(),
-            encoded: body,
+            content_type: raw_value("Content-Type").to_owned(),
+            charset: parameter("charset"),
+            transfer_encoding: raw_value("Content-Transfer-Encoding").to_ascii_lowercase(),
+            encoded: body.into(),
         });
     }
 }
 
-/// Splits a mail or a part into its parsed headers, if it has any, and its body.
-pub(super) fn split_headers(raw: &[u8]) -> (Option<Message<'static>>, &[u8]) {
+/// Returns the undecoded value of the header `name`, or an empty string.
+pub(super) fn raw_header<'a>(headers: &'a Message<'_>, name: &str) -> &'a str {
+    let header = headers.headers_raw().find(|(key, _)| key.eq_ignore_ascii_case(name));
+    header.map_or("", |(_, value)| value.trim())
+}
+
+/// Decodes headers, and rewrites their encoded words into a form that `mail_parser` reads correctly.
+pub(super) fn normalise_headers(bytes: &[u8], label: Option<&str>) -> String {
+    encodings::replace_words(&charset::decode(bytes, label), |decoded| {
+        format!("=?utf-8?B?{}?=", BASE64.encode(decoded.as_bytes()))
+    })
+}
+
+/// Splits a mail or a part into its parsed headers, if it has any, and its body. `decode` converts
+/// the headers from a character set.
+pub(super) fn split_headers(
+    raw: &[u8],
+    decode: fn(&[u8], Option<&str>) -> String,
+) -> (Option<Message<'static>>, &[u8]) {
     let header_lines = lines(raw).take_while(|line| !matches!(*line, b"\n" | b"\r\n"));
     let (head, rest) = raw.split_at(header_lines.map(<[u8]>::len).sum());
     let body = &rest[lines(rest).next().map_or(0, <[u8]>::len)..];
@@ -112,7 +223,7 @@ pub(super) fn split_headers(raw: &[u8]) -> (Option<Message<'static>>, &[u8]) {
         return (None, body);
     }
     let parse = |charset: Option<&str>| {
-        let text = charset::decode(&head[..head.len().min(HEADER_BYTES_MAX)], charset) + "\r\n\r\n";
+        let text = decode(&head[..head.len().min(HEADER_BYTES_MAX)], charset) + "\r\n\r\n";
         MessageParser::default().parse_headers(&text).map(Message::into_owned)
     };
     let Some(headers) = parse(None) else { return (None, raw) };
@@ -144,8 +255,4 @@ fn split_multipart<'a>(body: &'a [u8], boundary: &str) -> Vec<&'a [u8]> {
     }
     parts.extend(start.map(|start| &body[start..]));
     parts
-}
-
-fn lines(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
-    bytes.split_inclusive(|&byte| byte == b'\n')
 }

@@ -1,17 +1,24 @@
 //! Parsing of received mail. Any sequence of bytes yields a result.
 
+mod body;
 mod charset;
+mod encodings;
 mod headers;
 mod html;
+mod html_text;
+mod html_tokens;
 mod mime;
+mod report;
 #[cfg(test)]
 mod tests;
+mod tnef;
 
 use acd::features::conversations::limits::{ATTACHMENTS_MAX, TEXT_BYTES_MAX};
 use proto::stored::v1::{MessageAttachment, MessageContent};
 
 pub(crate) use self::headers::{MailHeaders, MailOrigin};
 use self::mime::{MimePart, MimeParts};
+pub(crate) use self::report::DeliveryReport;
 use crate::text::{prefix, single_line};
 
 const FILE_STEM_BYTES_MAX: usize = 160;
@@ -37,18 +44,15 @@ impl<'a> ParsedMail<'a> {
         Self { headers: MailHeaders::parse(raw), parts: MimeParts::parse(raw) }
     }
 
-    /// Returns the whole text. HTML is converted unless it has a plain-text alternative.
+    pub fn without_body(headers: MailHeaders) -> Self {
+        Self { headers, parts: MimeParts::default() }
+    }
+
+    /// Returns the whole text. HTML is converted unless it has an equivalent plain-text alternative.
     pub fn text(&self) -> String {
-        let has_alternative = self
-            .bodies("text/plain")
-            .any(|part| part.is_alternative && !part.bytes().trim_ascii().is_empty());
-        let bodies = self.parts.leaves.iter().filter(|part| part.is_body);
-        let texts = bodies.filter_map(|part| match part.media_type.as_str() {
-            "text/html" if part.is_alternative && has_alternative => None,
-            "text/html" => Some(html::to_text(&part.text())),
-            _ => Some(part.text()),
-        });
-        let mut text = texts.collect::<Vec<_>>().join("\n");
+        let mut text = body::text(&self.parts.leaves, 0)
+            .replace("\r\n", "\n")
+            .replace(['\r', '\x0b', '\x0c'], "\n");
         text.retain(|c| !c.is_control() || matches!(c, '\n' | '\t'));
         text.trim().to_owned()
     }
@@ -92,32 +96,9 @@ impl<'a> ParsedMail<'a> {
             references: headers.references.clone(),
             has_html: self.bodies("text/html").next().is_some(),
             attachments,
-            locator: String::new(),
             sender_name: headers.sender_name.clone(),
+            ..MessageContent::default()
         }
-    }
-
-    /// Returns the headers of the mail to which a delivery report refers.
-    pub fn returned_headers(&self) -> Option<MailHeaders> {
-        let types =
-            ["message/rfc822", "text/rfc822-headers", "message/global", "message/global-headers"];
-        if let Some(part) = self.files().find(|part| types.contains(&part.media_type.as_str())) {
-            return Some(MailHeaders::parse(&part.bytes()));
-        }
-        // Servers that predate RFC 3464 paste the mail into the report's text.
-        let text = self.text();
-        let mut paragraphs = prefix(&text, TEXT_BYTES_MAX)
-            .split("\n\n")
-            .map(|text| MailHeaders::parse(text.as_bytes()));
-        paragraphs.find(|headers| !headers.message_id.is_empty())
-    }
-
-    /// Returns whether a delivery report describes a failure, as opposed to a delay or a success.
-    pub fn is_failure_report(&self) -> bool {
-        let status = self.files().find(|part| part.media_type.ends_with("delivery-status"));
-        status.is_none_or(|part| {
-            part.text().to_ascii_lowercase().replace(' ', "").contains("action:failed")
-        })
     }
 
     fn bodies(&self, media_type: &str) -> impl Iterator<Item = &MimePart<'a>> {
@@ -138,7 +119,7 @@ fn file_name(part: &MimePart<'_>) -> String {
             Some(("message", "rfc822")) => "eml",
             Some(("text", "calendar")) => "ics",
             Some(("text" | "message", _)) => "txt",
-            Some((_, subtype @ ("gif" | "jpeg" | "pdf" | "png"))) => subtype,
+            Some((_, subtype @ ("gif" | "jpeg" | "pdf" | "png" | "rtf"))) => subtype,
             _ => "bin",
         };
         return format!("attachment.{extension}");

@@ -7,7 +7,7 @@ use std::time::{Duration, SystemTime};
 use encoding_rs::{KOI8_U, WINDOWS_1251};
 use phone_lab::network::run_isolated;
 
-use super::{MailCentre, wait_until};
+use super::{MailCentre, PASSWORD, wait_until};
 
 const UKRAINIAN: &str = "Ґанок і їжа є, дякую";
 
@@ -112,5 +112,20 @@ fn another_site_takes_over_and_survives_new_uids() {
         assert_eq!(subjects(&centre), ["First", "Second", "Third"]);
         assert_eq!(centre.original(&lviv, &first, "text").status, 404);
         assert_eq!(centre.original(&lviv, &second, "text").bytes(), b"2");
+    });
+}
+
+#[test]
+fn mail_before_the_first_successful_login_is_read() {
+    run_isolated(async || {
+        let centre = MailCentre::start("mail-first-login");
+        write_old_mail(&centre);
+        centre.write_file("support.password", "wrong");
+        let gateway = centre.start_gateway("kyiv", &MailCentre::mailbox());
+        wait_until("a rejected login", || centre.log(&gateway).find("rejected the login"));
+        centre.write("olena", "Meanwhile", "\nHello");
+        centre.write_file("support.password", PASSWORD);
+        centre.wait_for_message("Meanwhile");
+        assert_eq!(subjects(&centre), ["Meanwhile"]);
     });
 }

@@ -17,13 +17,11 @@ const ATTACH_FILE: &str = r"{
     picker.dispatchEvent(new Event('change'))
 }";
 
-/// Accepts the mail with `text`. Retries, because an action times out after 5 s on a busy machine.
+/// Accepts the mail with `text`.
 pub(super) fn answer(agent: &Page<'_>, text: &str) {
     agent.find("button", "Answer");
-    agent.poll_until_some(text, || {
-        agent.press("Alt+Enter");
-        agent.shows(text).then_some(())
-    });
+    agent.press("Alt+Enter");
+    agent.wait_for_all(&[text]);
 }
 
 pub(super) fn reply(agent: &Page<'_>, text: &str) {

@@ -1,0 +1,54 @@
+//! Selects and joins the parts of a mail that a mail client would display.
+
+use std::collections::HashSet;
+
+use super::headers::MailHeaders;
+use super::html_text::to_text;
+use super::mime::{MimePart, MimeParts};
+
+/// The maximum nesting of displayed forwarded mails. Deeper ones are only attachments.
+const FORWARD_DEPTH_MAX: usize = 2;
+
+/// Returns the text of a mail that is nested in `depth` other mails.
+pub(super) fn text(parts: &[MimePart<'_>], depth: usize) -> String {
+    let groups = parts.chunk_by(|a, b| a.alternative.is_some() && a.alternative == b.alternative);
+    join(groups.map(|group| match group {
+        [part] if part.is_mail() && !part.is_attachment && depth < FORWARD_DEPTH_MAX => {
+            quote_mail(&part.bytes(), depth + 1)
+        }
+        _ => {
+            let texts = |media_type: &'static str| {
+                let matches =
+                    move |part: &&MimePart<'_>| part.is_displayed && part.media_type == media_type;
+                group.iter().filter(matches).map(MimePart::text)
+            };
+            let plain = join(texts("text/plain"));
+            let rendered = join(texts("text/html").map(|html| to_text(&html)));
+            if is_equivalent(&plain, &rendered) { plain } else { rendered }
+        }
+    }))
+}
+
+fn join(texts: impl Iterator<Item = String>) -> String {
+    texts.filter(|text| !text.trim().is_empty()).collect::<Vec<_>>().join("\n")
+}
+
+/// Returns whether a plain-text alternative has all the words and deletions of the `rendered` HTML.
+/// The sender saw only the HTML, and the alternative may be a stub in any language.
+fn is_equivalent(plain: &str, rendered: &str) -> bool {
+    if plain.is_empty() || rendered.is_empty() {
+        return rendered.is_empty();
+    }
+    let is_separator = |c: char| !c.is_alphanumeric() && c != '~';
+    let words: HashSet<&str> = plain.split(is_separator).chain([""]).collect();
+    let is_image = |line: &&str| line.starts_with('[') && line.ends_with(']');
+    let lines = rendered.lines().filter(|line| !is_image(line));
+    lines.flat_map(|line| line.split(is_separator)).all(|word| words.contains(word))
+}
+
+fn quote_mail(raw: &[u8], depth: usize) -> String {
+    let headers = MailHeaders::parse(raw);
+    let body = text(&MimeParts::parse(raw).leaves, depth);
+    let mail = join([headers.from, headers.subject, body].into_iter());
+    mail.lines().flat_map(|line| ["\n> ", line]).collect()
+}

@@ -1,0 +1,145 @@
+//! Delivery reports: those of RFC 3464, and the free text of Exim, qmail and mail filters.
+
+use super::headers::is_valid_address;
+use super::{MailHeaders, MailOrigin, ParsedMail};
+use crate::text::{contains_any, prefix};
+use crate::thread::OwnMessageId;
+
+/// How much of each part is searched.
+const PART_BYTES_MAX: usize = 128 * 1024;
+const FAILURE_PHRASES: &[&str] = &[
+    "undeliver",
+    "not delivered",
+    "not be delivered",
+    "n't be delivered",
+    "n't delivered",
+    "unable to deliver",
+    "delivery fail",
+    "delivery has failed",
+    "failure notice",
+    "returned mail",
+    "(failure)",
+    "rejected",
+    "blocked",
+    "user unknown",
+    "mailbox is full",
+    "550 5.",
+    "552 5.",
+    "554 5.",
+    "unzustellbar",
+    "non remis",
+    "не доставлен",
+    "недоставлен",
+    "доставить",
+    "доставити",
+];
+const DELAY_PHRASES: &[&str] = &[
+    "warning only",
+    "warning message only",
+    "only a warning",
+    "not yet been delivered",
+    "will be retried",
+    "will retry",
+    "will keep trying",
+    "attempts will continue",
+    "not need to resend",
+];
+
+/// A mail server's report on a sent mail.
+pub(crate) struct DeliveryReport {
+    /// Whether the report describes a failure, as opposed to a delay or a success.
+    pub is_failure: bool,
+    /// The Message-IDs that the report quotes or refers to, the most reliable first.
+    pub message_ids: Vec<String>,
+    /// The sent mail's recipient. Empty if it is unknown.
+    pub recipient: String,
+}
+
+impl DeliveryReport {
+    /// Returns the report in `mail`, whose text is `text`, or `None` for any other kind of mail.
+    pub fn parse(mail: &ParsedMail<'_>, text: &str, own_address: &str) -> Option<Self> {
+        let headers = &mail.headers;
+        let status = mail.files().find(|part| part.media_type.ends_with("delivery-status"));
+        if headers.origin == MailOrigin::Person && status.is_none() {
+            return None;
+        }
+        let mut source = text.to_owned();
+        for part in &mail.parts.leaves {
+            if part.media_type.starts_with("message/") || part.media_type.starts_with("text/") {
+                source.extend(["\n", prefix(&part.text(), PART_BYTES_MAX)]);
+            }
+        }
+        let message_ids = find_message_ids(&source, headers);
+        // The rest of the subject and of the text may quote the sent mail.
+        let title = headers.subject.split(':').next().unwrap_or_default().to_lowercase();
+        let explanation = explanation(text);
+        let sender = headers.from.to_ascii_lowercase();
+        let resembles_report = status.is_some()
+            || sender.starts_with("postmaster@")
+            || contains_any(&format!("{title} {explanation}"), FAILURE_PHRASES);
+        let concerns_reply = message_ids.iter().any(|id| OwnMessageId::parse(id).is_some());
+        let recipient = find_recipient(&source, headers, own_address);
+        // A customer who writes through a list may use the same words as a bounce.
+        let may_be_server = headers.origin == MailOrigin::AutoResponder
+            || headers.is_from_system
+            || status.is_some();
+        let is_report = headers.origin == MailOrigin::MailServer
+            || (may_be_server && resembles_report && concerns_reply);
+
+        let status = status.map(|part| part.text().to_ascii_lowercase()).unwrap_or_default();
+        let actions: Vec<_> = field_values(&status, "action").collect();
+        let is_failure = if actions.is_empty() {
+            !contains_any(&title, &["delay", "(success)", "successful mail delivery report"])
+                && !contains_any(&explanation, DELAY_PHRASES)
+        } else {
+            let harmless = ["delayed", "delivered", "relayed", "expanded"];
+            actions.iter().any(|action| !harmless.iter().any(|word| action.starts_with(word)))
+        };
+        is_report.then_some(Self { is_failure, message_ids, recipient })
+    }
+}
+
+/// Returns the text before the returned mail, in lower case and on one line.
+fn explanation(text: &str) -> String {
+    let text = text.to_lowercase();
+    let starts = [">", "received:", "return-path:", "from:", "message-id:"];
+    let lines = text.lines().take_while(|line| !starts.iter().any(|start| line.starts_with(start)));
+    lines.flat_map(str::split_whitespace).collect::<Vec<_>>().join(" ")
+}
+
+fn field_values<'a>(text: &'a str, name: &'a str) -> impl Iterator<Item = &'a str> {
+    let fields = text.lines().filter_map(|line| line.split_once(':'));
+    fields
+        .filter(move |(key, _)| key.trim().eq_ignore_ascii_case(name))
+        .map(|(_, value)| value.trim())
+}
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    let words = text.split(|c: char| c.is_whitespace() || "<>()[],;:\"".contains(c));
+    words.map(|word| word.trim_matches(['.', '?', '!', '\''])).filter(|word| !word.is_empty())
+}
+
+fn find_message_ids(source: &str, headers: &MailHeaders) -> Vec<String> {
+    let source = source.to_ascii_lowercase();
+    // This also matches `X-Original-Message-ID` and the gateway's own header.
+    let labelled = source.split("message-id:").skip(1).filter_map(|rest| words(rest).next());
+    let references = headers.references.iter().rev().map(String::as_str);
+    let unlabelled = words(&source).filter(|word| OwnMessageId::parse(word).is_some());
+    labelled.chain(references).chain(unlabelled).map(str::to_owned).collect()
+}
+
+fn find_recipient(source: &str, headers: &MailHeaders, own_address: &str) -> String {
+    // After forwarding, the final recipient is not the address by which the customer is known.
+    let names = ["To", "Original-Recipient", "Final-Recipient"];
+    let fields = names.into_iter().flat_map(|name| field_values(source, name));
+    let responder = if headers.is_from_system { "" } else { headers.from.as_str() };
+    let mut candidates =
+        fields.chain([headers.failed_recipients.as_str(), responder, source]).flat_map(words);
+    let found = candidates.find(|word| {
+        is_valid_address(word)
+            && !word.eq_ignore_ascii_case(own_address)
+            && !contains_any(&word.to_ascii_lowercase(), &["postmaster@", "mailer-daemon@"])
+            && OwnMessageId::parse(word).is_none()
+    });
+    found.unwrap_or_default().to_owned()
+}
