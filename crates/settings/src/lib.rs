@@ -7,6 +7,8 @@
 //! covered and is validated in one place. Each variable has a span beyond the end of the file,
 //! which attributes an error to the variable.
 
+pub mod extra_ca;
+
 use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::ops::Range;

@@ -22,8 +22,8 @@ const CA_BUNDLE_PATHS: [&str; 4] = [
 /// Environment variable that overrides the CA bundle, as in OpenSSL.
 const CA_BUNDLE_ENV: &str = "SSL_CERT_FILE";
 
-/// Builds an HTTP/1.1 client configuration that trusts the system's CAs. Blocks to read the CA
-/// bundle.
+/// Builds an HTTP/1.1 client configuration that trusts the system's CAs and the additional ones.
+/// Blocks to read their files.
 ///
 /// # Errors
 ///
@@ -43,6 +43,7 @@ pub fn external_tls_config(clock: Arc<dyn WallClock>) -> Result<Arc<ClientConfig
     if usable == 0 {
         return Err(file_error(&"the file contains no CA certificate"));
     }
+    roots.add_parsable_certificates(settings::extra_ca::read_certificates()?);
     config_with_roots(roots, clock).map_err(|error| error.to_string())
 }
 

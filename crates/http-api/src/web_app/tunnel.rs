@@ -2,7 +2,7 @@
 //! the gateway opens the connections and relays the bytes. They are TLS, so it can neither read nor
 //! modify them.
 
-use std::io;
+use std::sync::LazyLock;
 use std::time::Duration;
 
 use client::Client;
@@ -13,11 +13,11 @@ use proto::api::v1::sign_in_client::SignInClient;
 use proto::api::v1::with_provider_request::{Connected, Message as Wanted};
 use proto::api::v1::with_provider_response::{Connect, Message as Said};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::TcpStream;
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 use tonic::Status;
 use tonic::transport::Channel;
+use upstream::outbound::{ByteStream, OutboundClient, PostError};
 
 use super::calls::should_fail_over;
 
@@ -82,7 +82,7 @@ async fn relay(
         started.await.unwrap_or_else(|_| Err(Status::unavailable("timed out opening the tunnel")));
     let (first, mut inbound) = started?;
     let mut next = RelayInput::Node(first.and_then(|first| first.message).map(Box::new));
-    let mut provider: Option<TcpStream> = None;
+    let mut provider: Option<Box<dyn ByteStream>> = None;
     let mut part = vec![0; CHUNK_BYTES_MAX];
     loop {
         match next {
@@ -105,6 +105,7 @@ async fn relay(
                     if let Some(stream) = &mut provider {
                         // The next read detects a broken connection.
                         let _ = stream.write_all(&data).await;
+                        let _ = stream.flush().await;
                     }
                 }
                 last => return Ok(last),
@@ -137,10 +138,9 @@ async fn send_to_node(node: &mpsc::Sender<WithProviderRequest>, message: Wanted)
     let _ = node.send(WithProviderRequest { message: Some(message) }).await;
 }
 
-async fn connect(host: &str, port: u32) -> io::Result<TcpStream> {
-    let port = u16::try_from(port).map_err(io::Error::other)?;
-    match timeout(CONNECT_TIMEOUT, TcpStream::connect((host, port))).await {
-        Ok(stream) => stream,
-        Err(_) => Err(io::ErrorKind::TimedOut.into()),
-    }
+async fn connect(host: &str, port: u32) -> Result<Box<dyn ByteStream>, PostError> {
+    static OUTBOUND: LazyLock<OutboundClient> = LazyLock::new(OutboundClient::for_provider);
+    let port = u16::try_from(port).map_err(|_| PostError::InvalidUrl)?;
+    let opened = timeout(CONNECT_TIMEOUT, OUTBOUND.open_relay(host, port)).await;
+    opened.unwrap_or(Err(PostError::TimedOut))
 }

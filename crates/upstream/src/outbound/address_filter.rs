@@ -33,6 +33,20 @@ pub(super) fn check_address(
     }
 }
 
+pub(super) fn is_public(address: IpAddr) -> bool {
+    classify(address) == AddressScope::Public
+}
+
+/// Returns whether `host` can be a public DNS name. A proxy could read any other host as its own
+/// machine, a neighbour, or an IP address such as `0x7f.1`.
+pub(super) fn is_public_name(host: &str) -> bool {
+    let host = host.trim_end_matches('.').to_ascii_lowercase();
+    let Some((_, top_level)) = host.rsplit_once('.') else { return false };
+    host.bytes().all(|byte| byte.is_ascii_alphanumeric() || b".-_".contains(&byte))
+        && top_level.starts_with(|first: char| first.is_ascii_alphabetic())
+        && !["localhost", "localdomain", "local", "internal", "arpa"].contains(&top_level)
+}
+
 /// Classifies an address according to the IANA special-purpose registries.
 fn classify(address: IpAddr) -> AddressScope {
     match address.to_canonical() {

@@ -1,10 +1,7 @@
 //! An HTTP connection to an external server.
 
-use std::env;
 use std::io;
 use std::net::IpAddr;
-use std::path::PathBuf;
-use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::select_ok;
@@ -14,43 +11,40 @@ use hyper::client::conn::http1::{Builder, SendRequest};
 use hyper::header::{CONTENT_TYPE, HOST, HeaderValue, USER_AGENT};
 use hyper::{Method, Request, Uri};
 use hyper_util::rt::TokioIo;
-use rustls::crypto::ring::default_provider;
-use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, ServerName};
-use rustls::{ClientConfig, RootCertStore};
+use rustls::pki_types::ServerName;
 use tokio::io::{AsyncRead, AsyncWrite};
-use tokio::net::{TcpStream, lookup_host};
+use tokio::net::TcpStream;
 use tokio::time::{Instant, timeout};
-use tokio_rustls::TlsConnector;
 
-use super::{Post, PostError, PostResponse, address_filter};
+use super::proxy::ProxySettings;
+use super::route::Route;
+use super::trust::TlsClient;
+use super::{Post, PostError, PostResponse};
 
 /// The maximum number of an external server's IP addresses that are tried in parallel when
 /// connecting.
 const ADDRESSES_MAX: usize = 4;
 /// The maximum size, in bytes, of the status line and headers in a response from an external
 /// server.
-const HEAD_BYTES_MAX: usize = 16 << 10;
+pub(super) const HEAD_BYTES_MAX: usize = 16 << 10;
 /// The maximum number of bytes to read and discard from an unneeded HTTP response body. Draining
 /// the body lets the connection be reused.
 const DRAIN_BYTES_MAX: usize = 64 << 10;
 /// The timeout for reading and discarding an unneeded HTTP response body, which is done so that the
 /// connection can be reused.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(1);
-/// The paths of the system CA bundle on common platforms: Debian, Red Hat, Alpine, macOS and SUSE.
-const CA_BUNDLE_PATHS: [&str; 4] = [
-    "/etc/ssl/certs/ca-certificates.crt",
-    "/etc/pki/tls/certs/ca-bundle.crt",
-    "/etc/ssl/cert.pem",
-    "/etc/ssl/ca-bundle.pem",
-];
+
+/// A byte stream to an external server: TCP, TLS or a proxy's tunnel.
+pub trait ByteStream: AsyncRead + AsyncWrite + Send + Unpin {}
+
+impl<T: AsyncRead + AsyncWrite + Send + Unpin> ByteStream for T {}
 
 /// An external HTTP server, identified by the scheme, host and port of a URL.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct RemoteServer {
     pub is_https: bool,
-    host: String,
-    port: u16,
+    pub host: String,
+    pub port: u16,
 }
 
 impl RemoteServer {
@@ -63,53 +57,49 @@ impl RemoteServer {
         let host = url.host()?.trim_matches(['[', ']']).to_owned();
         Some(Self { is_https, host, port: url.port_u16().unwrap_or(usual) })
     }
+
+    /// Returns `HOST:PORT`, with brackets around an IPv6 address.
+    pub fn authority(&self) -> String {
+        let Self { host, port, .. } = self;
+        if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
+    }
+
+    /// Performs the TLS handshake on `stream` if the server uses HTTPS.
+    pub async fn secure(
+        &self,
+        stream: Box<dyn ByteStream>,
+        tls: &TlsClient,
+    ) -> io::Result<Box<dyn ByteStream>> {
+        if !self.is_https {
+            return Ok(stream);
+        }
+        let name = ServerName::try_from(self.host.clone()).map_err(io::Error::other)?;
+        let tls = tls.clone().map_err(io::Error::other)?;
+        Ok(Box::new(tls.connect(name, stream).await?))
+    }
 }
 
 pub(super) struct Connection {
     sender: SendRequest<Full<Bytes>>,
-    pub address: IpAddr,
+    /// The server's address, or `None` behind a proxy, which carries only public destinations.
+    pub address: Option<IpAddr>,
     pub opened_at: Instant,
     /// When the connection was last used.
     pub last_used: Instant,
 }
 
 impl Connection {
-    /// Opens an HTTP connection to `server`. Resolves its host name, and connects only to a public
-    /// IP address or one in `private_allowlist`.
+    /// Opens an HTTP connection to `server`.
     pub async fn open(
         server: &RemoteServer,
-        private_allowlist: &[IpAddr],
-        tls: &Result<TlsConnector, rustls::Error>,
+        route: Route,
+        proxy: &ProxySettings,
+        tls: &TlsClient,
     ) -> Result<Self, PostError> {
-        let found =
-            resolve_addresses(server).await.map_err(|error| PostError::Unresolved { error })?;
-        let mut allowed = Vec::new();
-        let mut refused = None;
-        for address in found {
-            match address_filter::check_address(address, private_allowlist, server.is_https) {
-                Ok(()) => allowed.push(address),
-                Err(why) => refused = Some(why),
-            }
-        }
-        allowed.truncate(ADDRESSES_MAX);
-        let tries = allowed.into_iter().map(|address| Box::pin(connect(address, server.port)));
-        let tries: Vec<_> = tries.collect();
-        if tries.is_empty() {
-            let error = io::Error::other("the host name resolves to no address");
-            return Err(refused.unwrap_or(PostError::Unresolved { error }));
-        }
-        let unreachable = |error| PostError::Unreachable { error };
-        let ((stream, address), _) = select_ok(tries).await.map_err(unreachable)?;
-        let sender = match server.is_https {
-            false => http_handshake(stream).await?,
-            true => {
-                let name = ServerName::try_from(server.host.clone());
-                let name = name.map_err(|_| PostError::InvalidUrl)?;
-                let tls =
-                    tls.as_ref().map_err(|error| unreachable(io::Error::other(error.clone())))?;
-                http_handshake(tls.connect(name, stream).await.map_err(unreachable)?).await?
-            }
-        };
+        let (stream, address) = open_stream(server, route, proxy, tls).await?;
+        let stream = server.secure(stream, tls).await;
+        let stream = stream.map_err(|error| PostError::Unreachable { error })?;
+        let sender = http_handshake(stream).await?;
         let now = Instant::now();
         Ok(Self { sender, address, opened_at: now, last_used: now })
     }
@@ -160,9 +150,23 @@ impl Connection {
     }
 }
 
-async fn resolve_addresses(server: &RemoteServer) -> io::Result<Vec<IpAddr>> {
-    let found = lookup_host((server.host.as_str(), server.port)).await?;
-    Ok(found.map(|address| address.ip()).collect())
+/// Connects to `server` without TLS. Also returns its address, unless the route is the proxy.
+pub(super) async fn open_stream(
+    server: &RemoteServer,
+    route: Route,
+    proxy: &ProxySettings,
+    tls: &TlsClient,
+) -> Result<(Box<dyn ByteStream>, Option<IpAddr>), PostError> {
+    let Route::Direct(mut addresses) = route else {
+        let tunnel = proxy.open_tunnel(server, tls).await;
+        return Ok((tunnel.map_err(|error| PostError::Proxy { reason: error.to_string() })?, None));
+    };
+    addresses.truncate(ADDRESSES_MAX);
+    let attempts: Vec<_> =
+        addresses.into_iter().map(|address| Box::pin(connect(address, server.port))).collect();
+    let ((stream, address), _) =
+        select_ok(attempts).await.map_err(|error| PostError::Unreachable { error })?;
+    Ok((Box::new(stream), Some(address)))
 }
 
 async fn connect(address: IpAddr, port: u16) -> io::Result<(TcpStream, IpAddr)> {
@@ -173,7 +177,7 @@ async fn connect(address: IpAddr, port: u16) -> io::Result<(TcpStream, IpAddr)> 
 }
 
 async fn http_handshake(
-    stream: impl AsyncRead + AsyncWrite + Send + Unpin + 'static,
+    stream: Box<dyn ByteStream>,
 ) -> Result<SendRequest<Full<Bytes>>, PostError> {
     let opened = Builder::new().max_buf_size(HEAD_BYTES_MAX).handshake(TokioIo::new(stream)).await;
     let (sender, connection) = opened.map_err(|error| PostError::Broken { error: error.into() })?;
@@ -182,27 +186,4 @@ async fn http_handshake(
         let _ = connection.await;
     });
     Ok(sender)
-}
-
-/// Loads the system's trusted CA certificates.
-pub fn system_roots() -> RootCertStore {
-    let named = env::var_os("SSL_CERT_FILE").map(PathBuf::from);
-    let mut files = named.into_iter().chain(CA_BUNDLE_PATHS.map(PathBuf::from));
-    let found = files.find_map(|file| CertificateDer::pem_file_iter(file).ok());
-    let mut authorities = RootCertStore::empty();
-    let certificates = found.into_iter().flatten().map_while(Result::ok);
-    authorities.add_parsable_certificates(certificates);
-    if authorities.is_empty() {
-        tracing::debug!("outbound HTTPS is unavailable: ca-certificates is not installed");
-    }
-    authorities
-}
-
-pub(super) fn tls_connector(authorities: RootCertStore) -> Result<TlsConnector, rustls::Error> {
-    let mut config = ClientConfig::builder_with_provider(Arc::new(default_provider()))
-        .with_safe_default_protocol_versions()?
-        .with_root_certificates(authorities)
-        .with_no_client_auth();
-    config.alpn_protocols = vec![b"http/1.1".to_vec()];
-    Ok(TlsConnector::from(Arc::new(config)))
 }

@@ -1,7 +1,7 @@
 //! HTTP requests to external servers: CRMs, webhook receivers and messengers.
 //!
 //! ```text
-//!  post ─▶ pooled connection, or a new one: host name ─▶ addresses ─▶ [reach] address filter ─▶ TCP ─▶ TLS
+//!  post ─▶ pooled connection, or a new one: host name ─▶ addresses ─▶ address filter ─▶ TCP or proxy ─▶ TLS
 //! ```
 //!
 //! The host name is resolved for each new connection, and only checked addresses are used, which
@@ -9,9 +9,12 @@
 
 mod address_filter;
 mod connection;
+mod proxy;
+mod route;
 mod signature;
 #[cfg(test)]
 pub(crate) mod tests;
+mod trust;
 
 use std::collections::HashMap;
 use std::error::Error;
@@ -23,14 +26,18 @@ use std::time::Duration;
 use hyper::body::Bytes;
 use hyper::header::HeaderMap;
 use hyper::{Method, StatusCode, Uri};
-use rustls::RootCertStore;
 use tokio::sync::{Semaphore, oneshot};
 use tokio::time::{Instant, timeout};
 use tokio_rustls::TlsConnector;
 
-pub use self::connection::system_roots;
+pub use self::connection::ByteStream;
 use self::connection::{Connection, RemoteServer};
+use self::proxy::ProxySettings;
+use self::route::Route;
 pub use self::signature::Secret;
+use self::trust::TlsClient;
+pub use self::trust::{extra_roots, system_roots};
+use crate::service_health::FailureKind;
 
 /// The maximum number of idle connections pooled per external server. Pooling saves the three round
 /// trips of a new connection, which matters for a distant CRM.
@@ -91,10 +98,23 @@ pub enum PostError {
     PlainHttp { address: IpAddr },
     #[error("failed to connect: {error}")]
     Unreachable { error: io::Error },
+    #[error("HTTPS_PROXY: {reason}")]
+    Proxy { reason: String },
     #[error("connection lost: {error}")]
     Broken { error: Box<dyn Error + Send + Sync> },
     #[error("the response exceeds {max} bytes")]
     ResponseTooLarge { max: usize },
+}
+
+impl PostError {
+    /// Classifies the error for the service's health report.
+    pub fn failure_kind(&self) -> FailureKind {
+        match self {
+            Self::TimedOut => FailureKind::Timeout,
+            Self::ResponseTooLarge { .. } => FailureKind::Rejected,
+            _ => FailureKind::Unreachable,
+        }
+    }
 }
 
 type Pool = Mutex<HashMap<RemoteServer, Vec<Connection>>>;
@@ -106,18 +126,17 @@ static RELOADED_TLS: Mutex<Option<TlsConnector>> = Mutex::new(None);
 /// Reloads the system's CA certificates for new connections. Keeps the current ones if the trust
 /// store is empty or unreadable.
 pub fn reload_trust_store() {
-    let authorities = connection::system_roots();
-    if !authorities.is_empty()
-        && let Ok(tls) = connection::tls_connector(authorities)
-    {
-        *RELOADED_TLS.lock().unwrap_or_else(PoisonError::into_inner) = Some(tls);
+    match trust::system_client() {
+        Ok(tls) => *RELOADED_TLS.lock().unwrap_or_else(PoisonError::into_inner) = Some(tls),
+        Err(error) => tracing::warn!(%error, "trust store reload failed; keeping the current CAs"),
     }
 }
 
 /// An HTTP client with connection pooling, for requests to external servers such as CRMs and
 /// webhook receivers.
 pub struct OutboundClient {
-    tls: Result<TlsConnector, rustls::Error>,
+    tls: TlsClient,
+    proxy: ProxySettings,
     pool: Arc<Pool>,
     /// Semaphores that limit concurrent connection attempts. There is one per server, so that an
     /// unresponsive server does not delay connections to other servers.
@@ -131,17 +150,36 @@ impl Default for OutboundClient {
 }
 
 impl OutboundClient {
-    /// Creates a client that uses the system trust store.
+    /// Creates a client with the system trust store and the environment's proxy.
     pub fn new() -> Self {
-        Self::with_roots(connection::system_roots())
+        Self::with_settings(trust::system_client(), ProxySettings::from_env())
     }
 
-    fn with_roots(authorities: RootCertStore) -> Self {
-        Self {
-            tls: connection::tls_connector(authorities),
-            pool: Arc::default(),
-            connect_permits: Mutex::default(),
-        }
+    /// Like [`Self::new`], for a server that the host's operator has configured. The proxy may
+    /// resolve its name if the gateway cannot.
+    pub fn for_provider() -> Self {
+        let proxy = ProxySettings { may_resolve: true, ..ProxySettings::from_env() };
+        Self::with_settings(trust::system_client(), proxy)
+    }
+
+    fn with_settings(tls: TlsClient, proxy: ProxySettings) -> Self {
+        Self { tls, proxy, pool: Arc::default(), connect_permits: Mutex::default() }
+    }
+
+    /// Opens a stream on which a node speaks TLS to the OpenID provider, which may have any address.
+    pub async fn open_relay(
+        &self,
+        host: &str,
+        port: u16,
+    ) -> Result<Box<dyn ByteStream>, PostError> {
+        let server = RemoteServer { is_https: true, host: host.to_owned(), port };
+        let route = Route::find(&server, None, &self.proxy).await?;
+        Ok(connection::open_stream(&server, route, &self.proxy, &self.current_tls()).await?.0)
+    }
+
+    fn current_tls(&self) -> TlsClient {
+        let reloaded = RELOADED_TLS.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        reloaded.map_or_else(|| self.tls.clone(), Ok)
     }
 
     /// Sends a `POST` request and returns the response. The request is retried if a pooled
@@ -180,13 +218,11 @@ impl OutboundClient {
     ) -> Result<PostResponse, PostError> {
         while let Some(mut connection) = self.take_idle(server) {
             // The connection may have been opened for a request with a different allowlist.
-            let may_ask = address_filter::check_address(
-                connection.address,
-                post.private_allowlist,
-                server.is_https,
-            )
-            .is_ok();
-            if !may_ask || connection.opened_at.elapsed() >= CONNECTION_LIFETIME {
+            let is_permitted = connection.address.is_none_or(|address| {
+                address_filter::check_address(address, post.private_allowlist, server.is_https)
+                    .is_ok()
+            });
+            if !is_permitted || connection.opened_at.elapsed() >= CONNECTION_LIFETIME {
                 continue;
             }
             match connection.send(method, server, url, post).await {
@@ -214,14 +250,17 @@ impl OutboundClient {
         let place = self.permits_for(server).acquire_owned().await;
         let place =
             place.map_err(|error| PostError::Unreachable { error: io::Error::other(error) })?;
-        let reloaded = RELOADED_TLS.lock().unwrap_or_else(PoisonError::into_inner).clone();
-        let tls = reloaded.map_or_else(|| self.tls.clone(), Ok);
+        let (tls, proxy) = (self.current_tls(), self.proxy.clone());
         let (server, private_allowlist) = (server.clone(), private_allowlist.to_vec());
         let (pool, (reply, opened)) = (self.pool.clone(), oneshot::channel());
         tokio::spawn(async move {
             let _place = place;
-            let connection =
-                timeout(CONNECT_TIMEOUT, Connection::open(&server, &private_allowlist, &tls)).await;
+            let connect = async {
+                let route =
+                    Route::find(&server, Some(private_allowlist.as_slice()), &proxy).await?;
+                Connection::open(&server, route, &proxy, &tls).await
+            };
+            let connection = timeout(CONNECT_TIMEOUT, connect).await;
             if let Err(Ok(connection)) = reply.send(connection.unwrap_or(Err(PostError::TimedOut)))
             {
                 return_to_pool(&pool, &server, connection);

@@ -6,12 +6,12 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::task::Poll;
 
 use rcgen::{CertificateParams, KeyPair};
-use rustls::ServerConfig;
 use rustls::crypto::ring::default_provider;
 use rustls::pki_types::PrivateKeyDer;
 use rustls::version::TLS12;
+use rustls::{RootCertStore, ServerConfig};
 use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
-use tokio::net::TcpListener;
+use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{advance, pause, resume};
 use tokio_rustls::TlsAcceptor;
 
@@ -234,8 +234,8 @@ async fn request_times_out_at_deadline() {
     assert_eq!(start.elapsed().as_secs(), TEST_TIMEOUT.as_secs());
 }
 
-#[tokio::test]
-async fn server_certificate_must_be_trusted() {
+/// Returns a TLS server for `localhost`, and a client that trusts it.
+fn tls_pair() -> (TlsAcceptor, TlsClient) {
     let key = KeyPair::generate().expect("a key");
     let names = CertificateParams::new(vec!["localhost".to_owned()]).expect("a name");
     let certificate = names.self_signed(&key).expect("a certificate").der().clone();
@@ -247,16 +247,90 @@ async fn server_certificate_must_be_trusted() {
         .with_no_client_auth()
         .with_single_cert(vec![certificate.clone()], secret)
         .expect("a certificate");
-    let tls = Some(TlsAcceptor::from(Arc::new(config)));
-    let crm = MockServer::start_with(MockBehaviour::Respond(200, String::new()), tls).await;
-    let url = format!("https://localhost:{}/", crm.address.port());
     let mut authorities = RootCertStore::empty();
-    let other_client = OutboundClient::with_roots(authorities.clone());
-    let refused =
-        post(&other_client, &url, &LOOPBACK).await.expect_err("the certificate is not trusted");
-    assert!(matches!(refused, PostError::Unreachable { .. }), "{refused}");
     authorities.add(certificate).expect("a certificate");
-    post(&OutboundClient::with_roots(authorities), &url, &LOOPBACK).await.expect("an answer");
+    (TlsAcceptor::from(Arc::new(config)), trust::client_with_roots(authorities))
+}
+
+/// Starts an HTTPS server, and returns its URL.
+async fn start_https(tls: TlsAcceptor) -> String {
+    let crm = MockServer::start_with(MockBehaviour::Respond(200, "ok".into()), Some(tls)).await;
+    format!("https://localhost:{}/", crm.address.port())
+}
+
+#[tokio::test]
+async fn server_certificate_must_be_trusted() {
+    let (acceptor, tls) = tls_pair();
+    let url = start_https(acceptor).await;
+    let client = |tls| OutboundClient::with_settings(tls, ProxySettings::default());
+    let rejected = post(&client(tls_pair().1), &url, &LOOPBACK).await.expect_err("not trusted");
+    assert!(matches!(rejected, PostError::Unreachable { .. }), "{rejected}");
+    post(&client(tls), &url, &LOOPBACK).await.expect("an answer");
+}
+
+/// Starts a proxy for one tunnel to `server`, with the credentials `ann:p@ss`. Returns its port.
+async fn start_proxy(server: RemoteServer, tls: Option<TlsAcceptor>) -> u16 {
+    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a port");
+    let port = listener.local_addr().expect("bound").port();
+    tokio::spawn(async move {
+        let (stream, _) = listener.accept().await?;
+        let mut client: Box<dyn ByteStream> = match tls {
+            Some(tls) => Box::new(tls.accept(stream).await?),
+            None => Box::new(stream),
+        };
+        let mut head = String::new();
+        while !head.ends_with("\r\n\r\n") {
+            head.push(char::from(client.read_u8().await?));
+        }
+        assert!(head.starts_with(&format!("CONNECT localhost:{} HTTP/1.1", server.port)), "{head}");
+        if !head.contains("Proxy-Authorization: Basic YW5uOnBAc3M=\r\n") {
+            return client.write_all(b"HTTP/1.1 407 No\r\nContent-Length: 0\r\n\r\n").await;
+        }
+        client.write_all(b"HTTP/1.0 200 Connection established\r\n\r\n").await?;
+        let mut target = TcpStream::connect((Ipv4Addr::LOCALHOST, server.port)).await?;
+        tokio::io::copy_bidirectional(&mut client, &mut target).await.map(drop)
+    });
+    port
+}
+
+#[tokio::test]
+async fn request_passes_through_an_authenticating_proxy() {
+    let (acceptor, tls) = tls_pair();
+    let url = start_https(acceptor.clone()).await;
+    let server = RemoteServer::of(&url.parse().expect("a URL")).expect("a server");
+    for (prefix, expected) in [
+        ("http://ann:p%40ss", "200 OK"),
+        ("https://ann:p%40ss", "200 OK"),
+        ("http://ann:secret", "status 407"),
+        ("socks5://ann:secret", "must be an HTTP or HTTPS URL"),
+    ] {
+        let proxy_tls = prefix.starts_with("https").then(|| acceptor.clone());
+        let port = start_proxy(server.clone(), proxy_tls).await;
+        let proxy =
+            ProxySettings { url: format!("{prefix}@localhost:{port}"), ..Default::default() };
+        let opened = Connection::open(&server, Route::Proxy, &proxy, &tls).await;
+        let outcome = match opened {
+            Ok(connection) => {
+                let client = OutboundClient::with_settings(tls.clone(), proxy);
+                return_to_pool(&client.pool, &server, connection);
+                // Without an allowlist, only the tunnel can carry the request.
+                post(&client, &url, &[]).await.expect("an answer").status.to_string()
+            }
+            Err(error) => error.to_string(),
+        };
+        assert!(outcome.contains(expected) && !outcome.contains("secret"), "{prefix}: {outcome}");
+    }
+}
+
+#[tokio::test]
+async fn private_servers_are_never_proxied() {
+    let (acceptor, tls) = tls_pair();
+    let (url, proxy) = (start_https(acceptor).await, MockServer::start(MockBehaviour::Stall).await);
+    let settings = ProxySettings { url: proxy.address.to_string(), ..Default::default() };
+    let client = OutboundClient::with_settings(tls, settings);
+    assert!(matches!(post(&client, &url, &[]).await, Err(PostError::PrivateAddress { .. })));
+    post(&client, &url, &LOOPBACK).await.expect("an answer");
+    assert_eq!(proxy.connections(), 0);
 }
 
 #[tokio::test]
