@@ -11,6 +11,7 @@ use upstream::crm::Crm;
 use upstream::numbers::NumberPlan;
 use upstream::originals::Originals;
 use upstream::outbound::Secret;
+use upstream::service_health::ServiceRegistry;
 
 use crate::browser::origin::WebAppConfig;
 use crate::browser::static_files::StaticFiles;
@@ -45,6 +46,8 @@ pub(crate) struct AppState {
     pub renewals: Arc<Semaphore>,
     pub session_lookups: Arc<Semaphore>,
     pub crm: Arc<Crm>,
+    /// Receives the health of CRMs and webhooks.
+    pub services: ServiceRegistry,
     pub numbers: NumberPlan,
     /// The web app's configuration and static files, or `None` if the web app is disabled.
     pub pages: Option<(WebAppConfig, StaticFiles)>,
@@ -58,6 +61,7 @@ impl AppState {
         help_page: HelpPageFn,
         lookup_secret: Option<Secret>,
         numbers: NumberPlan,
+        services: ServiceRegistry,
     ) -> Self {
         let at_once = |most| Arc::new(Semaphore::new(most));
         Self {
@@ -84,7 +88,8 @@ impl AppState {
             sign_ins: at_once(limits::SIGN_INS_MAX),
             renewals: at_once(limits::RENEWALS_MAX),
             session_lookups: at_once(limits::SESSION_LOOKUPS_MAX),
-            crm: Arc::new(Crm::new(lookup_secret, numbers.clone())),
+            crm: Arc::new(Crm::new(lookup_secret, numbers.clone(), services.clone())),
+            services,
             numbers,
             pages: pages.map(|pages| {
                 let files = StaticFiles::new(&pages);

@@ -81,8 +81,16 @@ impl HttpServer {
         placement: watch::Receiver<Placement>,
         help_page: HelpPageFn,
     ) -> Result<Self, StartError> {
-        let HttpConfig { listen, tls, trusted_proxies, pages, lookup_secret, numbers, softphone } =
-            config;
+        let HttpConfig {
+            listen,
+            tls,
+            trusted_proxies,
+            pages,
+            lookup_secret,
+            numbers,
+            softphone,
+            services,
+        } = config;
         let listener = Listener::bind(listen, tls, trusted_proxies).await?;
         let nodes = Arc::new(Nodes::discover(identity, site, side, placement).await?);
         tracing::info!(%listen, pages = pages.is_some(), "HTTP server listening");
@@ -91,7 +99,7 @@ impl HttpServer {
                        host only gateways";
             tracing::info!(domain, "{why}");
         }
-        let mut state = AppState::new(nodes, pages, help_page, lookup_secret, numbers);
+        let mut state = AppState::new(nodes, pages, help_page, lookup_secret, numbers, services);
         if let Some(config) = softphone {
             let listen = config.listen;
             let server = SoftphoneServer::bind(config, upstream::softphone::owner_of).await;
@@ -145,13 +153,14 @@ impl HttpServer {
         let nodes = state.nodes.clone();
         tasks.spawn(async move { nodes.poll_cluster().await });
         let (nodes, crm) = (state.nodes.clone(), state.crm.clone());
+        crm.start_probing();
         tasks.spawn(async move {
             loop {
                 crm.read_rules(&nodes.client(RequestClass::Reads)).await;
                 tokio::time::sleep(crm.refresh_delay()).await;
             }
         });
-        tasks.spawn(run_webhooks(state.nodes.clone()));
+        tasks.spawn(run_webhooks(state.nodes.clone(), state.services.clone()));
         if let Some(server) = state.softphone.clone() {
             tasks.spawn(server.run());
         }

@@ -36,7 +36,8 @@ async fn https_clients_get_http2_only_if_they_offer_it() {
     let identity = identity(dir.path(), node.local_addr().expect("bound"));
     let nodes = Arc::new(Nodes::without_discovery(identity, Duration::from_millis(50), 3));
     let web_app = WebAppConfig::of("https://localhost", &[]).ok();
-    let state = AppState::new(nodes, web_app, |_| None, None, NumberPlan::default());
+    let state =
+        AppState::new(nodes, web_app, |_| None, None, NumberPlan::default(), Default::default());
     let listener = TcpListener::bind(localhost).await.expect("a port");
     let server = HttpServer::new(listener, state, Certificates::load(files).ok());
     let address = server.address().expect("bound");

@@ -44,7 +44,8 @@ impl IsolatedGateway {
         let nodes =
             Arc::new(Nodes::without_discovery(identity, Duration::from_millis(50), feature_level));
         let explain: HelpPageFn = |code| (code == "key-missing").then_some("Send your key.");
-        let state = AppState::new(nodes, None, explain, None, NumberPlan::default());
+        let state =
+            AppState::new(nodes, None, explain, None, NumberPlan::default(), Default::default());
         let listener = TcpListener::bind(localhost).await.expect("a port");
         let http = HttpServer::new(listener, state, None);
         let address = http.address().expect("bound");

@@ -24,8 +24,11 @@ pub(super) struct NewCallers {
 
 impl NewCallers {
     pub fn new(config: &ConnectorConfig) -> Self {
-        let crm = Crm::new(config.lookup_secret.clone(), config.numbers.clone());
-        Self { crm: Arc::new(crm), originals: HashMap::new() }
+        let crm =
+            Crm::new(config.lookup_secret.clone(), config.numbers.clone(), config.services.clone());
+        let crm = Arc::new(crm);
+        crm.start_probing();
+        Self { crm, originals: HashMap::new() }
     }
 }
 

@@ -2,9 +2,10 @@
 //!
 //! ```text
 //!  new contact ─▶ [Crm::enrich] ─▶ the queue's `lookup_url` ─▶ priority, skills, agent, attributes
-//!                                   └ timeout, invalid, unreachable: unchanged, warning logged
+//!                                   └ timeout, invalid, unreachable: unchanged, failure reported
 //! ```
 
+mod health;
 mod response;
 #[cfg(test)]
 mod tests;
@@ -30,9 +31,11 @@ use serde_json::json;
 use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, timeout};
 
+use self::health::{CrmHealth, LookupFailure};
 use crate::contact::{CALLBACK_ATTRIBUTE, channel, decode_attributes};
 use crate::numbers::NumberPlan;
 use crate::outbound::{OutboundClient, Post, Secret};
+use crate::service_health::{FailureKind, ServiceRegistry};
 
 /// Maximum number of concurrent CRM lookups. Beyond this limit, new contacts are enqueued without a
 /// lookup.
@@ -48,6 +51,8 @@ const RULES_TIMEOUT: Duration = Duration::from_millis(300);
 const WARNING_INTERVAL: Duration = Duration::from_secs(10);
 /// Interval at which the queues' CRM settings are refreshed.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(30);
+/// Interval between probes of a failing CRM, short enough that one slow lookup raises no alarm.
+const PROBE_INTERVAL: Duration = Duration::from_secs(5);
 /// Retry interval until the queues' CRM settings are first loaded.
 const RETRY_INTERVAL: Duration = Duration::from_secs(2);
 
@@ -68,6 +73,7 @@ pub struct Crm {
     /// The queues' CRM settings, or `None` until they are first loaded.
     rules: watch::Sender<Option<Arc<CrmRules>>>,
     lookup_permits: Semaphore,
+    health: CrmHealth,
     /// When a failed CRM lookup was last logged as a warning.
     last_warning: Mutex<Option<Instant>>,
 }
@@ -111,7 +117,7 @@ impl EnrichedContact {
 }
 
 impl Crm {
-    pub fn new(secret: Option<Secret>, numbers: NumberPlan) -> Self {
+    pub fn new(secret: Option<Secret>, numbers: NumberPlan, services: ServiceRegistry) -> Self {
         Self {
             outbound: OutboundClient::new(),
             secret,
@@ -120,6 +126,7 @@ impl Crm {
             feature_level: AtomicU32::new(0),
             rules: watch::Sender::new(None),
             lookup_permits: Semaphore::new(LOOKUPS_MAX),
+            health: CrmHealth::new(services),
             last_warning: Mutex::default(),
         }
     }
@@ -147,6 +154,48 @@ impl Crm {
         join_all(ready).await;
     }
 
+    /// Spawns a task that probes the failing CRMs until `self` is dropped.
+    pub fn start_probing(self: &Arc<Self>) {
+        let crm = Arc::downgrade(self);
+        tokio::spawn(async move {
+            loop {
+                tokio::time::sleep(PROBE_INTERVAL).await;
+                let Some(crm) = crm.upgrade() else { return };
+                crm.probe_failing().await;
+            }
+        });
+    }
+
+    /// Sends each failing CRM a lookup without a customer, so that its alarm clears without traffic.
+    async fn probe_failing(&self) {
+        let rules = self.rules.borrow().clone().unwrap_or_default();
+        let mut probes = Vec::new();
+        for (queue, of) in rules.iter() {
+            if let Some(look_up) = &of.look_up
+                && self.health.is_failing(queue)
+            {
+                probes.push(self.probe(queue, look_up));
+            }
+        }
+        join_all(probes).await;
+    }
+
+    async fn probe(&self, queue: &str, look_up: &LookUp) {
+        let since_epoch = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default();
+        let caller = stored::Enqueue {
+            contact: format!("probe-{}", since_epoch.as_micros()),
+            queue: queue.to_owned(),
+            channel: stored::Channel::Voice.into(),
+            ..Default::default()
+        };
+        let mut request = self.lookup_request(&caller);
+        request["probe"] = true.into();
+        // A failed probe leaves the real lookup's error in the report.
+        if self.post_lookup(look_up, &caller.contact, request).await.is_ok() {
+            self.health.report(queue, None);
+        }
+    }
+
     fn update_rules(&self, cards: Vec<api::get_rules_response::Card>) {
         let rules = cards.into_iter().filter_map(|screen_pop| {
             let rules = card_rules_from_stored(screen_pop.rules?);
@@ -155,7 +204,9 @@ impl Crm {
                 rules.inspect_err(|error| tracing::warn!(queue = screen_pop.queue, %error)).ok()?;
             Some((screen_pop.queue, rules))
         });
-        self.rules.send_replace(Some(Arc::new(rules.collect())));
+        let rules: CrmRules = rules.collect();
+        self.health.update_queues(&rules);
+        self.rules.send_replace(Some(Arc::new(rules)));
     }
 
     fn update_number_plans(&self, reported: Vec<api::get_rules_response::Numbers>) {
@@ -246,7 +297,10 @@ impl Crm {
         // differently.
         let asked_for = enqueue.asked_for.or_else(|| Some(fingerprint(&enqueue)));
         let plain = stored::Enqueue { asked_for, ..enqueue };
-        match self.send_lookup(&look_up, id.as_str(), self.lookup_request(&plain)).await {
+        match self
+            .send_lookup(&plain.queue, &look_up, id.as_str(), self.lookup_request(&plain))
+            .await
+        {
             Ok(None) => EnrichedContact { contact: plain, original: None },
             Ok(Some(answer)) => {
                 let (contact, faults) =
@@ -282,27 +336,48 @@ impl Crm {
         // A receiver may drop a request whose id it has seen, and a flow can look up several times.
         let since_epoch = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default();
         let id = format!("{}-{}", caller.contact, since_epoch.as_millis());
-        let Some(answer) = self.send_lookup(&look_up, &id, request).await? else { return Ok(None) };
+        let Some(answer) = self.send_lookup(&caller.queue, &look_up, &id, request).await? else {
+            return Ok(None);
+        };
         let queue = caller.queue.clone();
         let (caller, faults) = response::apply_response(&answer, caller, &self.numbers);
-        match faults.first().map(String::as_str) {
-            Some(why @ response::NOT_AN_OBJECT) => return Err(why.to_owned()),
-            Some(_) => self.warn_rate_limited(&queue, &faults.join("; ")),
-            None => {}
+        if !faults.is_empty() {
+            self.warn_rate_limited(&queue, &faults.join("; "));
         }
-        Ok(Some(decode_attributes(&caller.attributes)))
+        let mut attributes = decode_attributes(&caller.attributes);
+        // In a flow, null clears what an earlier lookup has returned.
+        let json = answer.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&answer);
+        let json: serde_json::Value = serde_json::from_slice(json).map_err(|it| it.to_string())?;
+        for (name, value) in &mut attributes {
+            if json["attributes"].get(name).is_some_and(serde_json::Value::is_null) {
+                value.clear();
+            }
+        }
+        Ok(Some(attributes))
     }
 
     /// Sends a customer lookup to the CRM. Returns the response body, or `None` if the CRM does not
     /// know the customer.
     async fn send_lookup(
         &self,
+        queue: &str,
         look_up: &LookUp,
         id: &str,
         request: serde_json::Value,
     ) -> Result<Option<Bytes>, String> {
         let too_many = |_| "too many pending lookups".to_owned();
         let _place = self.lookup_permits.try_acquire().map_err(too_many)?;
+        let result = self.post_lookup(look_up, id, request).await;
+        self.health.report(queue, result.as_ref().err());
+        result.map_err(|(_, why)| why)
+    }
+
+    async fn post_lookup(
+        &self,
+        look_up: &LookUp,
+        id: &str,
+        request: serde_json::Value,
+    ) -> Result<Option<Bytes>, LookupFailure> {
         let body = Bytes::from(request.to_string());
         let signed = self.secret.as_ref();
         let signed = signed.map(|secret| secret.sign(id, SystemTime::now(), &body));
@@ -315,11 +390,15 @@ impl Crm {
             timeout: Duration::from_millis(look_up.within.0),
             response_bytes_max: Some(RESPONSE_BYTES_MAX),
         });
-        let answer = asked.await.map_err(|error| error.to_string())?;
+        let answer = asked.await.map_err(|error| (error.failure_kind(), error.to_string()))?;
         match answer.status.as_u16() {
-            200 => Ok(Some(answer.body)),
+            200 if response::parse_object(&answer.body).is_some() => Ok(Some(answer.body)),
+            200 => Err((FailureKind::Rejected, response::NOT_AN_OBJECT.to_owned())),
             204 | 404 => Ok(None),
-            status => Err(format!("the CRM responded with status {status}")),
+            status => Err((
+                FailureKind::from_http_status(status),
+                format!("the CRM responded with status {status}"),
+            )),
         }
     }
 

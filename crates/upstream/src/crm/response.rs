@@ -21,15 +21,23 @@ const TRUNK_ATTRIBUTES: [&str; 2] = ["from", "to"];
 /// The only fault of a response that cannot be used at all.
 pub(super) const NOT_AN_OBJECT: &str = "the response is not a JSON object";
 
+/// Returns the fields of a response, or `None` if it is not a JSON object.
+pub(super) fn parse_object(response: &[u8]) -> Option<serde_json::Map<String, Value>> {
+    // Some servers write a byte-order mark before JSON. It may be ignored (RFC 8259, section 8.1).
+    let response = response.strip_prefix("\u{feff}".as_bytes()).unwrap_or(response);
+    match serde_json::from_slice(response) {
+        Ok(Value::Object(fields)) => Some(fields),
+        _ => None,
+    }
+}
+
 /// Applies a CRM response to a contact. Also returns a description of each invalid field.
 pub(super) fn apply_response(
     response: &[u8],
     mut contact: stored::Enqueue,
     numbers: &NumberPlan,
 ) -> (stored::Enqueue, Vec<String>) {
-    // Some servers write a byte-order mark before JSON. It may be ignored (RFC 8259, section 8.1).
-    let response = response.strip_prefix("\u{feff}".as_bytes()).unwrap_or(response);
-    let Ok(Value::Object(fields)) = serde_json::from_slice(response) else {
+    let Some(fields) = parse_object(response) else {
         return (contact, vec![NOT_AN_OBJECT.to_owned()]);
     };
     let mut faults = Vec::new();

@@ -4,6 +4,7 @@ use acd::codec::number_plan_to_stored;
 
 use super::*;
 use crate::outbound::tests::{MockBehaviour, MockServer};
+use crate::service_health::ServiceKind;
 
 /// A CRM lookup timeout, in milliseconds, that is long enough for a loaded test machine.
 const LONG_TIMEOUT_MS: u64 = 5_000;
@@ -24,7 +25,7 @@ fn screen_pop(page: Option<&str>, look_up: Option<(&str, u64)>) -> api::get_rule
 
 /// Looks up a caller in the mock CRM.
 async fn enrich(mock_crm: &MockServer, timeout_ms: u64) -> EnrichedContact {
-    let crm = Crm::new(Secret::new(SECRET), NumberPlan::default());
+    let crm = Crm::new(Secret::new(SECRET), NumberPlan::default(), ServiceRegistry::default());
     crm.update_rules(vec![screen_pop(None, Some((mock_crm.url().as_str(), timeout_ms)))]);
     crm.enrich(caller("<b>Ann</b>\r\n")).await
 }
@@ -63,7 +64,7 @@ async fn crm_response_is_applied_to_contact() {
 #[tokio::test]
 async fn lookup_uses_normalised_number() {
     let played = MockServer::start(MockBehaviour::Respond(404, String::new())).await;
-    let crm = Crm::new(None, NumberPlan::default());
+    let crm = Crm::new(None, NumberPlan::default(), ServiceRegistry::default());
     crm.update_rules(vec![screen_pop(None, Some((played.url().as_str(), LONG_TIMEOUT_MS)))]);
     let dialled = [(None, "380"), (Some("berlin"), "49")].map(|(site, country)| {
         let plan = Some(number_plan_to_stored(&centre::NumberPlan::new(country)));
@@ -150,7 +151,7 @@ fn fingerprint_identifies_retries() {
 
 #[tokio::test(start_paused = true)]
 async fn only_queues_with_lookup_url_delay_contacts() {
-    let crm = Crm::new(None, NumberPlan::default());
+    let crm = Crm::new(None, NumberPlan::default(), ServiceRegistry::default());
     assert!(crm.may_need_lookup("support"), "the setting is not known yet");
     assert_eq!(crm.enrich(caller("Ann")).await.contact, caller("Ann"));
     crm.update_rules(vec![screen_pop(Some("https://crm.example:8443/?phone={from}"), None)]);
@@ -160,7 +161,7 @@ async fn only_queues_with_lookup_url_delay_contacts() {
 
 #[tokio::test]
 async fn screen_pop_opens_window_unless_framed_or_manual() {
-    let crm = Crm::new(None, NumberPlan::default());
+    let crm = Crm::new(None, NumberPlan::default(), ServiceRegistry::default());
     for (framed, by_hand, opens) in
         [(false, false, true), (true, false, false), (false, true, false)]
     {
@@ -172,4 +173,37 @@ async fn screen_pop_opens_window_unless_framed_or_manual() {
         }]);
         assert_eq!(crm.windowed_pop_queues().await.contains("support"), opens);
     }
+}
+
+#[tokio::test]
+async fn failure_is_reported_until_a_probe_succeeds() {
+    let services = ServiceRegistry::default();
+    let crm = Crm::new(None, NumberPlan::default(), services.clone());
+    let configure = |url: &str, ms| crm.update_rules(vec![screen_pop(None, Some((url, ms)))]);
+    let outcome = || services.last_outcome(ServiceKind::Crm, "support");
+    let respond =
+        |status, body: &str| MockServer::start(MockBehaviour::Respond(status, body.into()));
+    let repaired = respond(404, "").await;
+    let closed = tokio::net::TcpSocket::new_v4().expect("a socket");
+    closed.bind(([127, 0, 0, 1], 0).into()).expect("a port");
+    let closed_url = format!("http://{}/", closed.local_addr().expect("bound"));
+    for (url, timeout_ms, kind) in [
+        (closed_url, LONG_TIMEOUT_MS, FailureKind::Unreachable),
+        (MockServer::start(MockBehaviour::Stall).await.url(), 300, FailureKind::Timeout),
+        (respond(401, "").await.url(), LONG_TIMEOUT_MS, FailureKind::Credentials),
+        (respond(200, "<h1>Sign in</h1>").await.url(), LONG_TIMEOUT_MS, FailureKind::Rejected),
+    ] {
+        configure(&url, timeout_ms);
+        crm.enrich(caller("Ann")).await;
+        configure(&repaired.url(), LONG_TIMEOUT_MS);
+        assert_eq!(outcome(), Some(Err(kind)));
+        crm.probe_failing().await;
+        assert_eq!(outcome(), Some(Ok(())));
+    }
+    crm.probe_failing().await;
+    let probes = repaired.requests();
+    assert_eq!(probes.len(), 4, "a healthy CRM is not probed");
+    assert!(probes.iter().all(|(_, body)| body.contains(r#""attributes":{}"#)));
+    crm.update_rules(Vec::new());
+    assert_eq!(outcome(), None);
 }

@@ -45,8 +45,8 @@ const MISSED_RETENTION_MS: u64 = DAY_MS;
 /// been erased.
 const FRESH_AGE_MS_MAX: u64 = 1_000;
 /// Interval at which expired webhook events are dropped. The receiver is sent a notice about
-/// dropped events; a failed notice is retried at the same interval.
-const EXPIRY_INTERVAL: Duration = Duration::from_secs(60);
+/// dropped events; a failed notice or test event is retried at the same interval.
+const EXPIRY_INTERVAL: Duration = Duration::from_secs(30);
 
 /// A webhook message that has been sent and awaits the receiver's response.
 enum InFlightMessage {
@@ -56,8 +56,8 @@ enum InFlightMessage {
     /// A notice to the receiver that the events in this time range were dropped without being
     /// delivered.
     Missed(stored::MissedEvents),
-    /// A `webhook.test` event, which checks the receiver once after the webhook is registered or
-    /// changed.
+    /// A `webhook.test` event, which checks the receiver after the webhook is registered or
+    /// changed. It is repeated while the receiver fails and no other event is pending.
     Test,
 }
 
@@ -111,13 +111,16 @@ impl Delivery {
     /// nothing more after the receiver responds with 410 Gone.
     pub async fn run(mut self, mut entries: mpsc::Receiver<EntryEvents>) {
         if self.progress.tested != self.revision {
-            let id = format!("test-{}-{}", self.webhook, self.revision);
-            let (id, body) = self.meta_event(&id, &Payload::WebhookTest {});
-            self.send(InFlightMessage::Test, id, body);
+            self.send_test();
         }
         while !self.progress.gone {
             if self.next_check <= Instant::now() {
                 self.expire_events();
+                // Only a successful delivery clears the webhook's alarm.
+                let is_idle = self.in_flight.is_empty() && self.lanes.oldest().is_none();
+                if is_idle && matches!(self.receiver.health.last_outcome(), Some(Err(_))) {
+                    self.send_test();
+                }
             }
             while let Some(letter) = self.lanes.next(Instant::now()) {
                 self.send_event(letter);
@@ -135,6 +138,12 @@ impl Delivery {
         }
         self.publish_progress();
         pending().await
+    }
+
+    fn send_test(&self) {
+        let id = format!("test-{}-{}", self.webhook, self.revision);
+        let (id, body) = self.meta_event(&id, &Payload::WebhookTest {});
+        self.send(InFlightMessage::Test, id, body);
     }
 
     fn send_event(&self, letter: PendingEvent) {
@@ -288,6 +297,7 @@ impl Delivery {
         let oldest = self.lanes.oldest().map(|letter| (letter.after, letter.stamp_ms));
         let (api::Token { epoch, index }, upto_ms) = oldest.unwrap_or(self.read_position);
         let waiting = u32::try_from(self.lanes.undelivered_count()).unwrap_or(u32::MAX);
+        self.receiver.health.set_backlog(waiting.into());
         let before = std::mem::take(&mut self.progress);
         self.progress = stored::WebhookProgress { epoch, index, upto_ms, waiting, ..before };
         self.published.send_if_modified(|published| {

@@ -40,6 +40,8 @@ const DOWN_THRESHOLD: usize = 3;
 /// (`POISON_BACKOFF_PERIODS` times the maximum backoff).
 const POISON_REJECTIONS_MAX: u32 = 10;
 const POISON_BACKOFF_PERIODS: u32 = 6;
+/// The longest retry delay while the receiver accepts nothing, so that a repair is noticed soon.
+const OUTAGE_DELAY_MAX: Duration = Duration::from_secs(30);
 
 /// The exponential backoff between webhook delivery attempts.
 #[derive(Clone, Copy, Debug)]
@@ -255,9 +257,11 @@ impl Lanes {
         let lane = self.lanes.get_mut(subject)?;
         lane.is_in_flight = false;
         lane.attempts += 1;
-        lane.due = Some(now + self.backoff.delay(lane.attempts));
+        let is_isolated = lane.accepted_at_rejection < self.accepted;
+        let delay = self.backoff.delay(lane.attempts);
+        lane.due = Some(now + if is_isolated { delay } else { delay.min(OUTAGE_DELAY_MAX) });
         let before = lane.rejected_at.replace(now).unwrap_or(now);
-        if lane.accepted_at_rejection < self.accepted {
+        if is_isolated {
             (lane.isolated_failures, lane.accepted_at_rejection) =
                 (lane.isolated_failures + 1, self.accepted);
             // Cap the gap: anything longer was downtime, not backoff.
@@ -369,7 +373,9 @@ mod tests {
         for seconds in [5, 15, 45, 135, 405, 600, 600] {
             assert_eq!(lanes.next_due(), Some(now + Duration::from_secs(seconds)));
             now += Duration::from_secs(seconds);
-            assert_eq!(sent(&mut lanes, now), ["a1"]);
+            lanes.push(pending_event(9, "d1"));
+            assert_eq!(sent(&mut lanes, now), ["a1", "d1"]);
+            lanes.on_accepted("d");
             lanes.refused("a", now);
             assert!(!lanes.is_down() && lanes.has_rejected());
         }
@@ -378,6 +384,17 @@ mod tests {
         lanes.on_accepted("a");
         assert_eq!(sent(&mut lanes, now), ["a2"]);
         assert!(!lanes.has_rejected());
+    }
+
+    #[test]
+    fn only_pending_event_is_retried_often_during_an_outage() {
+        let (mut lanes, mut now) = (lanes(&["a1"]), Instant::now());
+        for seconds in [5, 15, 30, 30, 30] {
+            assert_eq!(sent(&mut lanes, now), ["a1"]);
+            lanes.refused("a", now);
+            now += Duration::from_secs(seconds);
+            assert_eq!(lanes.next_due(), Some(now));
+        }
     }
 
     #[test]

@@ -33,6 +33,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 use upstream::outbound::OutboundClient;
+use upstream::service_health::{FailureKind, ServiceKind, ServiceRegistry};
 
 use self::delivery::{Delivery, sanitise_label};
 use self::event_reader::Reader;
@@ -65,6 +66,7 @@ struct WebhookSender {
     /// start.
     name: String,
     outbound: Arc<OutboundClient>,
+    services: ServiceRegistry,
 }
 
 /// A webhook whose lease this gateway holds or is acquiring.
@@ -75,10 +77,10 @@ struct LeasedWebhook {
 
 /// Runs webhook delivery on this gateway; never returns. A webhook is skipped while another gateway
 /// holds its lease.
-pub(crate) async fn run_webhooks(nodes: Arc<Nodes>) {
+pub(crate) async fn run_webhooks(nodes: Arc<Nodes>, services: ServiceRegistry) {
     let name = format!("{} {:08x}", nodes.principal(), rand::random::<u32>());
     let outbound = Arc::new(OutboundClient::new());
-    let sender = Arc::new(WebhookSender { nodes, name, outbound });
+    let sender = Arc::new(WebhookSender { nodes, name, outbound, services });
     let (mut held, mut epoch) = (HashMap::new(), 0);
     // Dropping the set aborts the tasks.
     let mut tasks = JoinSet::new();
@@ -179,10 +181,12 @@ impl WebhookSender {
         published: watch::Sender<stored::WebhookProgress>,
     ) {
         let Some(config) = &webhook.config else { return };
-        let receiver = match WebhookReceiver::new(&webhook, self.outbound.clone()) {
+        let health = self.services.register(ServiceKind::Webhook, &config.id);
+        let receiver = match WebhookReceiver::new(&webhook, self.outbound.clone(), health.clone()) {
             Ok(receiver) => receiver,
             // Report the failure and idle until the webhook is changed.
             Err(why) => {
+                health.report_failure(FailureKind::Credentials, &why);
                 published.send_modify(|progress| {
                     progress.failure = Some(sanitise_label(&why));
                     progress.tested = webhook.revision;

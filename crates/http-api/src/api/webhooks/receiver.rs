@@ -11,6 +11,7 @@ use hyper::header::{CONTENT_TYPE, HeaderValue};
 use proto::stored::v1 as stored;
 use ring::digest::{SHA256, digest};
 use upstream::outbound::{OutboundClient, Post, Secret};
+use upstream::service_health::{FailureKind, ServiceHandle};
 
 use crate::metrics::count_webhook_delivery;
 
@@ -34,6 +35,7 @@ pub(super) struct WebhookReceiver {
     secret: Secret,
     /// The private IP addresses to which this webhook may connect.
     private_allowlist: Vec<IpAddr>,
+    pub health: ServiceHandle,
 }
 
 impl WebhookReceiver {
@@ -42,7 +44,11 @@ impl WebhookReceiver {
     /// # Errors
     ///
     /// Fails if the webhook has no configuration or an invalid secret.
-    pub fn new(webhook: &stored::Webhook, outbound: Arc<OutboundClient>) -> Result<Self, String> {
+    pub fn new(
+        webhook: &stored::Webhook,
+        outbound: Arc<OutboundClient>,
+        health: ServiceHandle,
+    ) -> Result<Self, String> {
         let stored::WebhookConfig { url, addresses, .. } =
             webhook.config.as_ref().ok_or("the webhook has no configuration")?;
         let private = addresses.iter().filter_map(|address| address.parse().ok());
@@ -51,6 +57,7 @@ impl WebhookReceiver {
             url: url.clone(),
             secret: Secret::new(&webhook.secret).ok_or("the webhook's secret is invalid")?,
             private_allowlist: private.collect(),
+            health,
         })
     }
 
@@ -69,13 +76,20 @@ impl WebhookReceiver {
         });
         let answer = answer.await;
         count_webhook_delivery(answer.as_ref().is_ok_and(|answer| answer.status.is_success()));
-        match answer.map_err(|error| DeliveryError::Failed(error.to_string()))?.status {
-            status if status.is_success() => Ok(()),
-            StatusCode::GONE => Err(DeliveryError::Gone),
-            status => {
-                Err(DeliveryError::Failed(format!("the receiver responded with status {status}")))
+        let (kind, why) = match answer.map(|answer| answer.status) {
+            Ok(status) if status.is_success() => {
+                self.health.report_success();
+                return Ok(());
             }
-        }
+            Ok(StatusCode::GONE) => return Err(DeliveryError::Gone),
+            Ok(status) => (
+                FailureKind::from_http_status(status.as_u16()),
+                format!("the receiver responded with status {status}"),
+            ),
+            Err(error) => (error.failure_kind(), error.to_string()),
+        };
+        self.health.report_failure(kind, &why);
+        Err(DeliveryError::Failed(why))
     }
 }
 

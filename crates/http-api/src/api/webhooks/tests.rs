@@ -104,6 +104,7 @@ async fn handle_post(
 struct Fixture {
     reads: mpsc::Sender<EntryEvents>,
     progress: watch::Receiver<stored::WebhookProgress>,
+    services: ServiceRegistry,
     _delivery: JoinSet<()>,
 }
 
@@ -145,12 +146,20 @@ impl Fixture {
             }),
             ..Default::default()
         };
-        let receiver = WebhookReceiver::new(&webhook, outbound).expect("a receiver");
+        let services = ServiceRegistry::default();
+        let health = services.register(ServiceKind::Webhook, "crm");
+        let receiver = WebhookReceiver::new(&webhook, outbound, health).expect("a receiver");
         let (reported, progress) = watch::channel(stored::WebhookProgress::default());
         let (reads, read) = mpsc::channel(READ_CHANNEL_CAPACITY);
         let mut tasks = JoinSet::new();
         tasks.spawn(Delivery::new(nodes, receiver, &webhook, BACKOFF, reported).run(read));
-        Self { reads, progress, _delivery: tasks }
+        Self { reads, progress, services, _delivery: tasks }
+    }
+
+    #[track_caller]
+    fn assert_health(&self, outcome: Result<(), FailureKind>, backlog: u64) {
+        assert_eq!(self.services.last_outcome(ServiceKind::Webhook, "crm"), Some(outcome));
+        assert_eq!(self.services.backlog(ServiceKind::Webhook, "crm"), Some(backlog));
     }
 
     /// Passes the delivery task a log entry at `index` that contains one event with the given `id`.
@@ -238,12 +247,14 @@ async fn receiver_gets_all_events_in_order_after_outage() {
         .wait_for_progress(|reported| reported.waiting == 8 && reported.failure.is_some())
         .await;
     assert_eq!(off.index, 0, "delivery resumes before the first event");
+    scene.assert_health(Err(FailureKind::Unreachable), 8);
 
     let mut crm = MockReceiver::start(socket.listen(16).expect("a listener"));
     let taken = crm.accept(8).await;
     assert!(are_in_order(&taken), "{taken:?}");
     let on = scene.wait_for_progress(|reported| reported.waiting == 0).await;
     assert_eq!((on.index, on.failure, on.missed), (8, None, None));
+    scene.assert_health(Ok(()), 0);
 }
 
 #[tokio::test]
@@ -474,4 +485,29 @@ async fn erased_events_are_notified_without_an_alarm() {
     assert_eq!(pending.index, 0, "another gateway would repeat the notice");
     post.respond(StatusCode::OK);
     assert_eq!(scene.wait_for_progress(|reported| reported.index == 9).await.missed, None);
+}
+
+#[tokio::test]
+async fn failed_test_event_is_repeated_until_the_receiver_is_repaired() {
+    async fn skip(seconds: u64) {
+        tokio::time::pause();
+        tokio::time::advance(Duration::from_secs(seconds)).await;
+        tokio::time::resume();
+    }
+    for kind in [FailureKind::Credentials, FailureKind::Timeout] {
+        let (socket, address) = reserved_port();
+        let mut crm = MockReceiver::start(socket.listen(16).expect("a listener"));
+        let mut scene = Fixture::start(address, &["127.0.0.1"], false);
+        let post = crm.next().await;
+        match kind {
+            FailureKind::Timeout => skip(15).await,
+            _ => drop(post.respond(StatusCode::UNAUTHORIZED)),
+        }
+        scene.wait_for_progress(|reported| reported.failure.is_some()).await;
+        scene.assert_health(Err(kind), 0);
+        skip(30).await;
+        assert_eq!(crm.accept(1).await, ["test-crm-1"]);
+        scene.wait_for_progress(|reported| reported.failure.is_none()).await;
+        scene.assert_health(Ok(()), 0);
+    }
 }

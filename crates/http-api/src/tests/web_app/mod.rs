@@ -130,7 +130,14 @@ impl Gateway {
         let nodes = Arc::new(nodes);
         let pages = WebAppConfig::of(OWN_ORIGIN, &[OTHER_ORIGIN]).expect("good");
         let numbers = kyiv_numbers();
-        let state = AppState::new(nodes, Some(pages), |_| Some("It means this."), None, numbers);
+        let state = AppState::new(
+            nodes,
+            Some(pages),
+            |_| Some("It means this."),
+            None,
+            numbers,
+            Default::default(),
+        );
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a port");
         let sip_server = softphone::bind_server().await;
         let sip_address = sip_server.address();
