@@ -1,4 +1,5 @@
-//! Parses the `verbose_json` response format into timed words.
+//! Parses the `verbose_json` and `json` response formats into timed words. The untimed text of
+//! `json` is spread evenly over the audio.
 
 use serde::Deserialize;
 

@@ -1,7 +1,9 @@
 //! The client of an OpenAI-compatible `/v1/audio/transcriptions` endpoint.
 
 use std::hash::{BuildHasher, RandomState};
+use std::pin::pin;
 use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::{AtomicBool, AtomicU64};
 use std::time::Duration;
 
 use acd::features::prompts::wav;
@@ -9,8 +11,9 @@ use audio::g711::BYTES_PER_MS;
 use hyper::StatusCode;
 use hyper::body::Bytes;
 use hyper::header::{AUTHORIZATION, CONTENT_TYPE, HeaderMap, HeaderValue};
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 use upstream::outbound::{OutboundClient, Post, PostError, PostResponse};
+use upstream::service_health::{FailureKind, ServiceHandle, ServiceKind, ServiceRegistry};
 
 use crate::response::{TimedWord, parse_words};
 use crate::{TranscriptionConfig, TranscriptionMetrics};
@@ -21,6 +24,9 @@ const ERROR_CHARS_MAX: usize = 200;
 const RETRY_PERIOD: Duration = Duration::from_secs(300);
 const RETRY_DELAY_MIN: Duration = Duration::from_millis(500);
 const RETRY_DELAY_MAX: Duration = Duration::from_secs(30);
+/// A pending request is reported as a failure after this time, or after twice the time of the
+/// last successful request. Its timeout can be minutes, which is too late for an alarm.
+const STALL_MS_MIN: u64 = 30_000;
 /// One cycle of the 1 kHz tone that probes the service.
 const PROBE_CYCLE: [i16; 8] = [0, 2_828, 4_000, 2_828, 0, -2_828, -4_000, -2_828];
 const PROBE_MS: usize = 1_500;
@@ -43,7 +49,7 @@ pub enum ServiceError {
         detail: String,
     },
     /// The response is not a transcription.
-    #[error("the response is not in the verbose_json format")]
+    #[error("the response is not in the json or verbose_json format")]
     Malformed,
 }
 
@@ -61,6 +67,28 @@ impl ServiceError {
     pub(crate) fn is_bad_request(&self) -> bool {
         matches!(self, Self::Status { status, .. } if matches!(status.as_u16(), 400 | 422))
     }
+
+    /// Returns whether the cause may be the requested response format. Services word that
+    /// rejection differently, and some report it as a server error.
+    fn may_concern_format(&self) -> bool {
+        let Self::Status { status, detail } = self else { return false };
+        matches!(status.as_u16(), 400 | 415 | 422 | 501)
+            || detail.contains("verbose_json")
+            || detail.contains("response_format")
+    }
+
+    /// Reports the error without the response's body, which could quote the call.
+    fn report_to(&self, health: &ServiceHandle) {
+        match self {
+            Self::ApiKey(_) => health.report_failure(FailureKind::Credentials, self),
+            Self::Transport(error) => health.report_failure(error.failure_kind(), self),
+            Self::Malformed => health.report_failure(FailureKind::Rejected, self),
+            Self::Status { status, .. } => health.report_failure(
+                FailureKind::from_http_status(status.as_u16()),
+                format!("the service responded with status {status}"),
+            ),
+        }
+    }
 }
 
 /// Checks the service's URL, API key and model by sending it a short tone.
@@ -69,18 +97,35 @@ impl ServiceError {
 ///
 /// Fails unless the service responds with a transcription.
 pub async fn check_service(config: &TranscriptionConfig) -> Result<(), ServiceError> {
-    SpeechService::new(config, &TranscriptionMetrics::default()).probe("").await
+    SpeechService::new(config, &TranscriptionMetrics::default(), &ServiceRegistry::default())
+        .probe("")
+        .await
 }
 
 pub(crate) struct SpeechService<'a> {
     config: &'a TranscriptionConfig,
     metrics: &'a TranscriptionMetrics,
     http: OutboundClient,
+    pub health: ServiceHandle,
+    /// Whether the model has rejected `verbose_json`, and accepted `json` for the same audio.
+    is_json_only: AtomicBool,
+    stall_ms: AtomicU64,
 }
 
 impl<'a> SpeechService<'a> {
-    pub fn new(config: &'a TranscriptionConfig, metrics: &'a TranscriptionMetrics) -> Self {
-        Self { config, metrics, http: OutboundClient::new() }
+    pub fn new(
+        config: &'a TranscriptionConfig,
+        metrics: &'a TranscriptionMetrics,
+        services: &ServiceRegistry,
+    ) -> Self {
+        Self {
+            config,
+            metrics,
+            http: OutboundClient::for_provider(),
+            health: services.register(ServiceKind::Transcription, "transcription"),
+            is_json_only: AtomicBool::new(false),
+            stall_ms: AtomicU64::new(STALL_MS_MIN),
+        }
     }
 
     /// Transcribes 8 kHz audio, retrying during an outage. `language` is empty if unknown.
@@ -113,17 +158,73 @@ impl<'a> SpeechService<'a> {
         self.request(&PROBE_CYCLE.repeat(PROBE_MS), language).await.map(drop)
     }
 
+    /// Probes the service until it works.
+    pub async fn wait_until_available(&self) {
+        let mut delay = RETRY_DELAY_MIN;
+        // One queue's invalid language must not block the other queues.
+        while let Err(error) = self.probe("").await {
+            self.metrics.request_failures.fetch_add(1, Relaxed);
+            self.metrics.deferred.fetch_add(1, Relaxed);
+            tracing::warn!(%error, ?delay, "transcription deferred until the service works");
+            sleep(delay).await;
+            delay = (delay * 2).min(RETRY_DELAY_MAX);
+        }
+    }
+
+    /// Transcribes the audio once, and reports the service's health.
     async fn request(
         &self,
         samples: &[i16],
         language: &str,
     ) -> Result<Vec<TimedWord>, ServiceError> {
+        let (started, stall) = (Instant::now(), Duration::from_millis(self.stall_ms.load(Relaxed)));
+        let mut response = pin!(self.negotiate_format(samples, language));
+        let result = match timeout(stall, &mut response).await {
+            Ok(result) => result,
+            Err(_) => {
+                self.health.report_failure(FailureKind::Timeout, "a request is still unanswered");
+                response.await
+            }
+        };
+        match &result {
+            Ok(_) => {
+                self.stall_ms
+                    .store(STALL_MS_MIN.max(2 * started.elapsed().as_millis() as u64), Relaxed);
+                self.health.report_success();
+            }
+            Err(error) => error.report_to(&self.health),
+        }
+        result
+    }
+
+    /// Requests `verbose_json`, which has timestamps, or `json` if the model has nothing else.
+    async fn negotiate_format(
+        &self,
+        samples: &[i16],
+        language: &str,
+    ) -> Result<Vec<TimedWord>, ServiceError> {
+        if !self.is_json_only.load(Relaxed) {
+            match self.post(samples, language, "verbose_json").await {
+                Err(error) if error.may_concern_format() => {}
+                result => return result,
+            }
+        }
+        let words = self.post(samples, language, "json").await?;
+        if !self.is_json_only.swap(true, Relaxed) {
+            tracing::info!("the transcription model rejects verbose_json; times are estimated");
+        }
+        Ok(words)
+    }
+
+    async fn post(
+        &self,
+        samples: &[i16],
+        language: &str,
+        format: &str,
+    ) -> Result<Vec<TimedWord>, ServiceError> {
         let config = self.config;
-        let fields = [
-            ("model", config.model.as_str()),
-            ("language", language),
-            ("response_format", "verbose_json"),
-        ];
+        let fields =
+            [("model", config.model.as_str()), ("language", language), ("response_format", format)];
         let (content_type, form) = encode_form(&fields, &wav::encode(samples));
         let mut headers = HeaderMap::from_iter([(CONTENT_TYPE, content_type)]);
         if let Some(authorization) = config.read_authorization().map_err(ServiceError::ApiKey)? {

@@ -1,7 +1,7 @@
 //! Claims parts from the cluster and stores their transcripts.
 //!
-//! A claim is a lease. A part whose attempt fails, or whose gateway stops, is claimed again when
-//! the lease expires, by any gateway.
+//! A claim is a lease. While the service is down, each worker keeps its part and claims no other.
+//! Any gateway can claim an unfinished part when its lease expires.
 
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
@@ -13,6 +13,7 @@ use proto::stored::v1::{RecordingPart, RecordingTranscript};
 use tokio::sync::{Mutex, watch};
 use tokio::time::sleep;
 use upstream::discovery::{discover, follow_membership};
+use upstream::service_health::ServiceRegistry;
 
 use crate::service::{ServiceError, SpeechService};
 use crate::transcript::{TranscriptError, transcribe};
@@ -21,6 +22,8 @@ use crate::{TranscriptionConfig, TranscriptionMetrics};
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// The pause after a deferred part, so that a misconfigured gateway does not lease the backlog.
 const FAILURE_DELAY: Duration = Duration::from_secs(10);
+/// Attempts to transcribe a part under one lease. The service passes a probe before each retry.
+const SERVICE_ATTEMPTS: usize = 2;
 /// Attempts to download a part or store its transcript, enough to outlast a failover.
 const CLUSTER_ATTEMPTS: usize = 5;
 
@@ -34,16 +37,21 @@ pub async fn run(
     identity: &Identity,
     site: &str,
     metrics: &TranscriptionMetrics,
+    services: &ServiceRegistry,
 ) -> Result<(), ClientError> {
     let transcriber = Transcriber {
         clients: watch::Sender::new(discover(identity, site).await?.0),
-        service: SpeechService::new(&config, metrics),
+        service: SpeechService::new(&config, metrics, services),
         metrics,
         polling: Mutex::default(),
     };
     tracing::info!(endpoint = config.endpoint(), "transcription started");
     let workers = join_all((0..config.concurrency).map(|_| transcriber.work()));
-    tokio::join!(workers, follow_membership(identity, site, &transcriber.clients));
+    tokio::join!(
+        workers,
+        transcriber.monitor_outage(),
+        follow_membership(identity, site, &transcriber.clients)
+    );
     Ok(())
 }
 
@@ -67,7 +75,7 @@ impl Transcriber<'_> {
     async fn work(&self) {
         loop {
             let (part, language) = self.claim().await;
-            match self.process(&part, language).await {
+            match self.process_with_retries(&part, language).await {
                 // A part that is not found was erased, or transcribed by another gateway.
                 Ok(()) | Err(AttemptError::Cluster(ClientError::NotFound { .. })) => {}
                 Err(error) => {
@@ -79,12 +87,46 @@ impl Transcriber<'_> {
         }
     }
 
+    /// Keeps the health report current while the service fails and the workers claim nothing.
+    async fn monitor_outage(&self) {
+        let health = &self.service.health;
+        loop {
+            sleep(FAILURE_DELAY).await;
+            // Only a claim returns the backlog, so take the shortest lease. Workers log its errors.
+            if matches!(health.last_outcome(), Some(Err(_)))
+                && let Ok(claim) =
+                    self.client().claim_transcription(Some(Duration::from_millis(1))).await
+            {
+                health.set_backlog(claim.backlog);
+                if claim.backlog == 0 {
+                    // No part is left whose success would clear the alarm. The probe reports itself.
+                    let _ = self.service.probe("").await;
+                }
+            }
+        }
+    }
+
+    async fn process_with_retries(
+        &self,
+        part: &RecordingPart,
+        language: String,
+    ) -> Result<(), AttemptError> {
+        for _ in 1..SERVICE_ATTEMPTS {
+            match self.process(part, language.clone()).await {
+                Err(AttemptError::Service(_)) => self.service.wait_until_available().await,
+                result => return result,
+            }
+        }
+        self.process(part, language).await
+    }
+
     /// Waits for a part to transcribe, and returns it with its language.
     async fn claim(&self) -> (RecordingPart, String) {
         let _polling = self.polling.lock().await;
         let mut was_failing = false;
         loop {
-            match self.client().claim_transcription(None).await {
+            let claimed = self.client().claim_transcription(None).await;
+            match claimed.inspect(|claim| self.service.health.set_backlog(claim.backlog)) {
                 Ok(ClaimTranscriptionResponse { part: Some(part), language, .. }) => {
                     return (part, language);
                 }

@@ -3,7 +3,8 @@
 //! `.ci/install` prepares the model and the caller's speech with the scripts in `tests/speech`.
 
 use std::fs;
-use std::net::TcpStream;
+use std::io::{self, BufReader, Read, Write};
+use std::net::{TcpListener, TcpStream};
 use std::process::{Child, Command, Output, Stdio};
 use std::time::{Duration, Instant};
 
@@ -92,6 +93,19 @@ async fn dictate_card(centre: &PhoneFixture, customer: &Phone, agent: &Phone) ->
     contact
 }
 
+/// Answers one request in the service's place, with status 401.
+fn reject_credentials_once() {
+    let listener = TcpListener::bind(("127.0.0.1", PORT)).expect("a free port");
+    let mut stream = BufReader::new(listener.accept().expect("a connection").0);
+    let (_, headers) = test_support::read_http_head(&mut stream).expect("a request");
+    let length = headers["content-length"].parse().expect("a number");
+    io::copy(&mut stream.by_ref().take(length), &mut io::sink()).expect("a body");
+    let response = b"HTTP/1.1 401 Unauthorized\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
+    stream.get_mut().write_all(response).expect("the gateway is waiting");
+    // The side that closes first keeps the port in TIME_WAIT.
+    io::copy(&mut stream, &mut io::sink()).expect("the gateway closes the connection");
+}
+
 /// Polls until `read` returns a value.
 async fn wait_for<T>(description: &str, read: impl AsyncFn() -> Option<T>) -> T {
     let started = Instant::now();
@@ -159,6 +173,13 @@ fn call_is_transcribed_without_card_number_after_service_outage() {
         assert_eq!(check_service(&centre), "failed");
         let mut contact = dictate_card(&centre, &ann, &anna).await;
         connector.wait_for_log("transcription request failed");
+        reject_credentials_once();
+        let wait_for_alarm = |is_raised| {
+            centre.cli().retry_until(&["alarm", "list", "-o", "json"], |output| {
+                sites::text(&output.stdout).contains("transcription") == is_raised
+            });
+        };
+        wait_for_alarm(true);
         let _whisper = WhisperServer::start();
         let mut garbled = Vec::new();
         let keyword = loop {
@@ -182,5 +203,6 @@ fn call_is_transcribed_without_card_number_after_service_outage() {
         });
         assert_eq!(review.await.phrase_list.as_deref(), Some("complaints"));
         assert_eq!(check_service(&centre), "ok");
+        wait_for_alarm(false);
     });
 }
