@@ -14,14 +14,16 @@ s3-ambiguous = the location holds backups of several clusters
 s3-credentials-missing = no credentials are set
 s3-downloading = downloading { $url }
 s3-erasures-remedy = pass the list of erased customers with --erased
+s3-expire-remedy = the new backup is stored. Grant s3:DeleteObject, or omit --keep and expire backups with a lifecycle rule
 s3-expired = deleted the old backup { $url }
 s3-failed = cannot use { $url }
 s3-invalid-setting = { $name } has an invalid value
 s3-keep-without-s3 = --keep applies only to S3
 s3-list-remedy = find a backup with `quorumcall snapshot list`, and pass its full URL
 s3-no-backups = no backups were found
+s3-not-deleted = the bucket keeps { $url }: { $why }
 s3-plain-http = the endpoint uses plain HTTP, which requires AWS_ALLOW_HTTP=true
-s3-remedy = check the bucket, AWS_ENDPOINT_URL, AWS_REGION, SSL_CERT_FILE, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
+s3-remedy = check the bucket, AWS_ENDPOINT_URL, AWS_REGION, HTTPS_PROXY, QUORUMCALL_EXTRA_CA_FILE, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY
 s3-uploading = uploading { $url }
 s3-url-invalid = the URL does not name a bucket and a prefix
 s3-url-remedy = use the form s3://BUCKET/PREFIX; backups are named automatically

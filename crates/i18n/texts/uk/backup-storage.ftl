@@ -14,14 +14,16 @@ s3-ambiguous = за цією адресою є копії кількох кла�
 s3-credentials-missing = облікові дані не задано
 s3-downloading = завантаження { $url }
 s3-erasures-remedy = передайте список стертих клієнтів через --erased
+s3-expire-remedy = нову копію збережено. Надайте дозвіл s3:DeleteObject або приберіть --keep і видаляйте копії правилом життєвого циклу
 s3-expired = видалено стару копію { $url }
 s3-failed = не вдалося використати { $url }
 s3-invalid-setting = { $name } має неприпустиме значення
 s3-keep-without-s3 = --keep діє лише для S3
 s3-list-remedy = знайдіть копію через `quorumcall snapshot list` і вкажіть її повну адресу
 s3-no-backups = резервних копій не знайдено
+s3-not-deleted = { $url } залишається в бакеті: { $why }
 s3-plain-http = сховище використовує незашифрований HTTP, для якого потрібно AWS_ALLOW_HTTP=true
-s3-remedy = перевірте бакет, AWS_ENDPOINT_URL, AWS_REGION, SSL_CERT_FILE, AWS_ACCESS_KEY_ID і AWS_SECRET_ACCESS_KEY
+s3-remedy = перевірте бакет, AWS_ENDPOINT_URL, AWS_REGION, HTTPS_PROXY, QUORUMCALL_EXTRA_CA_FILE, AWS_ACCESS_KEY_ID і AWS_SECRET_ACCESS_KEY
 s3-uploading = вивантаження { $url }
 s3-url-invalid = адреса не вказує на бакет і префікс
 s3-url-remedy = використайте форму s3://BUCKET/PREFIX; назви копій створюються автоматично

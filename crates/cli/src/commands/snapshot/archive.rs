@@ -3,6 +3,7 @@
 //! ```text
 //! PREFIX/20270104T010000.123Z-CLUSTER.qc   a backup; never overwritten
 //! PREFIX/CLUSTER.erased                    the latest list of erased customers
+//! PREFIX/CLUSTER.MILLISECONDS.erased       the same, while the bucket forbids overwriting
 //! ```
 //!
 //! Names contain the cluster id, so that a new or foreign cluster cannot expire good backups.
@@ -22,7 +23,7 @@ use proto::erased::ErasedList;
 use proto::passphrase::candidates;
 use serde::Serialize;
 
-use super::bucket::Bucket;
+use super::bucket::{Bucket, WriteOutcome};
 use super::file::{self, BackupSummary, temporary_failed};
 use super::passphrase_input::wrong_passphrase;
 use crate::failure::{ErrorCode, Failure};
@@ -131,25 +132,46 @@ impl Archive {
         self.bucket.upload(&key, &file::open(path)?)?;
         let stored =
             file::read(url.as_ref(), self.bucket.download(&key)?, || Ok(passphrase.into()));
-        if stored.is_err() {
-            self.bucket.delete(&key)?;
+        if stored.is_err()
+            && let Ok(WriteOutcome::Locked(failure)) | Err(failure) = self.bucket.delete(&key)
+        {
+            terminal.say(&tr!("s3-not-deleted", url, why = failure.why));
         }
         stored
     }
 
-    /// Deletes the cluster's backups except for `verified` and its `keep - 1` predecessors.
+    /// Deletes the cluster's backups except for the verified one of `taken_ms`, its `keep - 1`
+    /// predecessors, and locked ones. Also deletes superseded lists of erased customers.
     pub fn expire(
         &self,
-        verified: &BackupSummary,
+        cluster: &str,
+        taken_ms: u64,
         keep: NonZeroUsize,
         terminal: &mut dyn Terminal,
     ) -> Result<(), Failure> {
         // Later backups may come from a concurrent job, which must not lose its own.
-        let backups = self.list(Some(&verified.id))?;
-        let older = backups.iter().filter(|backup| backup.taken_ms < verified.taken_ms);
-        for StoredBackup { key, url, .. } in older.skip(keep.get() - 1) {
-            self.bucket.delete(key)?;
-            terminal.say(&tr!("s3-expired", url));
+        let backups = self.list(Some(cluster))?;
+        let older = backups.iter().filter(|backup| backup.taken_ms < taken_ms);
+        let delete = |key: &Key| {
+            let remedy = tr!("s3-expire-remedy").into();
+            self.bucket.delete(key).map_err(|failure| Failure { remedy, ..failure })
+        };
+        // Oldest first, because a service may report a lock as a missing permission.
+        for StoredBackup { key, url, .. } in
+            Vec::from_iter(older.skip(keep.get() - 1)).into_iter().rev()
+        {
+            terminal.say(&match delete(key)? {
+                WriteOutcome::Done => tr!("s3-expired", url),
+                WriteOutcome::Locked(Failure { why, .. }) => tr!("s3-not-deleted", url, why),
+            });
+        }
+        let mut superseded = self.list_erasures(cluster)?;
+        superseded.pop();
+        // A concurrent job may be overwriting the undated list.
+        for key in superseded.iter().filter(|key| **key != self.erasures_key(cluster)) {
+            if let WriteOutcome::Locked(_) = delete(key)? {
+                break;
+            }
         }
         Ok(())
     }
@@ -165,12 +187,35 @@ impl Archive {
             let (mut encrypter, header) = Encrypter::begin(passphrase.as_bytes())?;
             Ok([header, encrypter.push(list.to_string().as_bytes())?, encrypter.end()?].concat())
         };
-        self.bucket.put(&self.erasures_key(cluster), encrypt().map_err(temporary_failed)?)
+        let content: Vec<u8> = encrypt().map_err(temporary_failed)?;
+        if let WriteOutcome::Done = self.bucket.put(&self.erasures_key(cluster), content.clone())? {
+            return Ok(());
+        }
+        let dated = self.key(&format!("{cluster}.{}.erased", Timestamp::now().as_millisecond()));
+        match self.bucket.put(&dated, content)? {
+            WriteOutcome::Done => Ok(()),
+            WriteOutcome::Locked(failure) => Err(failure),
+        }
+    }
+
+    /// Returns the keys of the cluster's lists of erased customers, oldest first.
+    fn list_erasures(&self, cluster: &str) -> Result<Vec<Key>, Failure> {
+        let lists = self.bucket.list(&self.prefix)?.into_iter().filter_map(|object| {
+            let name = object.location.filename()?;
+            let written_ms: u64 = match name.strip_prefix(cluster)?.strip_suffix(".erased")? {
+                "" => 0,
+                dated => dated.strip_prefix('.')?.parse().ok()?,
+            };
+            Some((object.last_modified, written_ms, object.location))
+        });
+        let mut lists: Vec<_> = lists.collect();
+        lists.sort();
+        Ok(lists.into_iter().map(|(.., key)| key).collect())
     }
 
     /// Returns the cluster's decrypted list of erased customers as an unnamed temporary file.
     pub fn fetch_erasures(&self, cluster: &str, passphrase: &str) -> Result<File, Failure> {
-        let key = self.erasures_key(cluster);
+        let key = self.list_erasures(cluster)?.pop().unwrap_or_else(|| self.erasures_key(cluster));
         let url = self.bucket.url(&key);
         let fetched = self.bucket.download(&key).and_then(|stored| {
             let mut list = encrypted::open_with_any(stored, &candidates(passphrase))
@@ -210,6 +255,9 @@ fn parse_name(name: &str) -> Option<(u64, String)> {
     let is_id = u128::from_str_radix(cluster, 16).is_ok();
     (is_id && format_name(taken_ms, cluster) == name).then(|| (taken_ms, cluster.into()))
 }
+
+#[cfg(test)]
+mod locked_bucket_tests;
 
 #[cfg(test)]
 mod tests {

@@ -5,11 +5,15 @@ use std::fs::File;
 use std::io::{Read, Seek, Write};
 use std::time::Duration;
 
+use data_encoding::BASE64;
 use i18n::tr;
+use md5::{Digest, Md5};
 use object_store::aws::{AmazonS3, AmazonS3Builder, AmazonS3ConfigKey as Setting};
+use object_store::multipart::MultipartStore;
 use object_store::path::Path as Key;
 use object_store::{
-    BackoffConfig, ClientConfigKey, ObjectMeta, ObjectStore, ObjectStoreExt, RetryConfig,
+    BackoffConfig, Certificate, ClientConfigKey, ClientOptions, HeaderMap, HeaderValue, ObjectMeta,
+    ObjectStore, ObjectStoreExt, RetryConfig,
 };
 use tokio::runtime::{Builder, Runtime};
 
@@ -23,17 +27,37 @@ const PART_BYTES: u64 = 8 << 20;
 const PARTS_MAX: u64 = 10_000;
 /// The default timeout of a request, in which a part passes a link of 250 kbit/s.
 const REQUEST_TIMEOUT: &str = "5m";
+/// How services describe an object that cannot be replaced or deleted yet. They share no error code.
+const LOCK_PHRASES: [&str; 7] =
+    ["objectlock", "object lock", " locked", "retention", "worm protected", " hold", "immutable"];
+
+/// The result of replacing or deleting an object.
+#[must_use]
+pub(super) enum WriteOutcome {
+    Done,
+    /// A retention rule or a legal hold protects the object.
+    Locked(Failure),
+}
 
 /// A client for one bucket.
 pub(super) struct Bucket {
     name: String,
     store: AmazonS3,
+    /// The configuration of `store`, from which the client of each upload is derived.
+    builder: AmazonS3Builder,
+    options: ClientOptions,
     runtime: Runtime,
 }
 
 impl Bucket {
     /// Configures a client from the `AWS_*` environment variables, without sending a request.
     pub fn open(name: &str) -> Result<Self, Failure> {
+        let variables = std::env::vars_os()
+            .filter_map(|(name, value)| name.into_string().ok().zip(value.into_string().ok()));
+        Self::with_variables(name, variables.filter(|(name, _)| name.starts_with("AWS_")).collect())
+    }
+
+    pub fn with_variables(name: &str, variables: Vec<(String, String)>) -> Result<Self, Failure> {
         let failed = |why: String| storage_failed(&format!("s3://{name}"), &why);
         let backoff = BackoffConfig {
             init_backoff: Duration::from_secs(1),
@@ -42,18 +66,31 @@ impl Bucket {
         };
         let retry =
             RetryConfig { backoff, retry_timeout: Duration::from_secs(600), ..Default::default() };
-        let timeout = std::env::var("AWS_TIMEOUT").unwrap_or_else(|_| REQUEST_TIMEOUT.into());
-        let builder = AmazonS3Builder::from_env()
-            .with_bucket_name(name)
-            .with_retry(retry)
-            .with_config(Setting::Client(ClientConfigKey::Timeout), timeout);
+        // Several services lack `DeleteObjects`, which the library uses even for one object.
+        let mut builder = AmazonS3Builder::new().with_retry(retry).with_disable_bulk_delete(true);
+        let mut options =
+            ClientOptions::new().with_config(ClientConfigKey::Timeout, REQUEST_TIMEOUT);
+        for (variable, value) in variables {
+            match variable.to_ascii_lowercase().parse::<Setting>() {
+                Ok(Setting::Client(key)) => options = options.with_config(key, value),
+                Ok(key) => builder = builder.with_config(key, value),
+                // The variable is meant for another AWS tool.
+                Err(_) => {}
+            }
+        }
+        for authority in settings::extra_ca::read_certificates().map_err(failed)? {
+            let root =
+                Certificate::from_der(&authority).map_err(|error| failed(describe(&error)))?;
+            options = options.with_root_certificate(root);
+        }
+        let builder = builder.with_bucket_name(name).with_client_options(options.clone());
         check_settings(&builder).map_err(failed)?;
         // This fails only if a provider is already installed.
         let _ = rustls::crypto::ring::default_provider().install_default();
-        let store = builder.build().map_err(|error| failed(describe(&error)))?;
+        let store = builder.clone().build().map_err(|error| failed(describe(&error)))?;
         let runtime = Builder::new_current_thread().enable_all().build();
         let runtime = runtime.map_err(|error| failed(error.to_string()))?;
-        Ok(Self { name: name.into(), store, runtime })
+        Ok(Self { name: name.into(), store, builder, options, runtime })
     }
 
     pub fn url(&self, key: &Key) -> String {
@@ -66,24 +103,47 @@ impl Bucket {
     }
 
     /// Creates or replaces a small object atomically.
-    pub fn put(&self, key: &Key, content: Vec<u8>) -> Result<(), Failure> {
-        self.request(key, self.store.put(key, content.into())).map(drop)
+    pub fn put(&self, key: &Key, content: Vec<u8>) -> Result<WriteOutcome, Failure> {
+        self.write(key, async { self.uploader(&content)?.put(key, content.into()).await.map(drop) })
+    }
+
+    /// Returns a client that sends the checksum of `content`, which Object Lock requires.
+    ///
+    /// The library offers only `x-amz-checksum-*`, which several services reject. `Content-MD5` is
+    /// portable, but must be signed, and the library signs only a client's default headers.
+    fn uploader(&self, content: &[u8]) -> object_store::Result<AmazonS3> {
+        let value = |setting| self.builder.get_config_value(&setting);
+        // Directory buckets reject MD5.
+        if value(Setting::Checksum).is_some()
+            || value(Setting::S3Express).as_deref() == Some("true")
+        {
+            return Ok(self.store.clone());
+        }
+        let digest = HeaderValue::try_from(BASE64.encode(&Md5::digest(content)));
+        let mut headers = HeaderMap::new();
+        headers.insert("content-md5", digest.expect("base64 is ASCII"));
+        let builder = self.builder.clone().with_credentials(self.store.credentials().clone());
+        builder.with_client_options(self.options.clone().with_default_headers(headers)).build()
     }
 
     /// Uploads a file in parts. The object appears only when it is complete.
     pub fn upload(&self, key: &Key, file: &File) -> Result<(), Failure> {
         let bytes = file.metadata().map_err(temporary_failed)?.len();
         let part_bytes = PART_BYTES.max(bytes.div_ceil(PARTS_MAX));
-        let mut upload = self.request(key, self.store.put_multipart(key))?;
-        let sent = (0..bytes.div_ceil(part_bytes)).try_for_each(|_| {
+        let id = self.request(key, self.store.create_multipart(key))?;
+        let parts = (0..bytes.div_ceil(part_bytes) as usize).map(|index| {
             let mut part = Vec::new();
             file.take(part_bytes).read_to_end(&mut part).map_err(temporary_failed)?;
-            self.request(key, upload.put_part(part.into()))
+            self.request(key, async {
+                self.uploader(&part)?.put_part(key, &id, index, part.into()).await
+            })
         });
-        let completed = sent.and_then(|()| self.request(key, upload.complete()));
+        let completed = parts
+            .collect::<Result<Vec<_>, Failure>>()
+            .and_then(|parts| self.request(key, self.store.complete_multipart(key, &id, parts)));
         if completed.is_err() {
             // If this fails too, the parts remain for the bucket's lifecycle rule.
-            let _ = self.request(key, upload.abort());
+            let _ = self.request(key, self.store.abort_multipart(key, &id));
         }
         completed.map(drop)
     }
@@ -101,8 +161,28 @@ impl Bucket {
         Ok(file)
     }
 
-    pub fn delete(&self, key: &Key) -> Result<(), Failure> {
-        self.request(key, self.store.delete(key))
+    pub fn delete(&self, key: &Key) -> Result<WriteOutcome, Failure> {
+        self.write(key, async {
+            match self.store.delete(key).await {
+                // Unlike AWS, some services report that a retried deletion found nothing.
+                Err(object_store::Error::NotFound { .. }) => Ok(()),
+                result => result,
+            }
+        })
+    }
+
+    fn write(
+        &self,
+        key: &Key,
+        request: impl Future<Output = object_store::Result<()>>,
+    ) -> Result<WriteOutcome, Failure> {
+        let Err(error) = self.runtime.block_on(request) else { return Ok(WriteOutcome::Done) };
+        let failure = storage_failed(&self.url(key), &describe(&error));
+        // The message may quote the object's name, which could contain one of the phrases.
+        let message = server_message(&error).unwrap_or_default();
+        let message = message.replace(&format!("{}/{key}", self.name), "").to_lowercase();
+        let is_locked = LOCK_PHRASES.iter().any(|phrase| message.contains(phrase));
+        if is_locked { Ok(WriteOutcome::Locked(failure)) } else { Err(failure) }
     }
 
     fn request<T>(
@@ -129,12 +209,20 @@ fn check_settings(builder: &AmazonS3Builder) -> Result<(), String> {
     if !sources.iter().any(is_set) && !pairs.iter().any(|pair| pair.iter().all(is_set)) {
         return Err(tr!("s3-credentials-missing").into());
     }
-    for setting in [Setting::AccessKeyId, Setting::Token, Setting::Region, Setting::Endpoint] {
+    for setting in [
+        Setting::AccessKeyId,
+        Setting::Token,
+        Setting::Region,
+        Setting::Endpoint,
+        Setting::S3Endpoint,
+    ] {
         if value(setting).is_some_and(|text| !text.bytes().all(|byte| byte.is_ascii_graphic())) {
             return Err(tr!("s3-invalid-setting", name = setting.as_ref().to_uppercase()));
         }
     }
-    let Some(endpoint) = value(Setting::Endpoint) else { return Ok(()) };
+    let Some(endpoint) = value(Setting::S3Endpoint).or(value(Setting::Endpoint)) else {
+        return Ok(());
+    };
     let allows_http = value(Setting::Client(ClientConfigKey::AllowHttp));
     match reqwest::Url::parse(&endpoint).as_ref().map(reqwest::Url::scheme) {
         Ok("http") if allows_http.as_deref() == Some("false") => Err(tr!("s3-plain-http").into()),
@@ -148,14 +236,20 @@ fn check_settings(builder: &AmazonS3Builder) -> Result<(), String> {
 fn describe(error: &object_store::Error) -> String {
     let root = std::iter::successors(error.source(), |&cause| cause.source()).last();
     let text = error.to_string().replace('\n', " ");
-    let element = |tag: &str| text.split_once(tag)?.1.split('<').next();
-    if let (Some(code), Some(message)) = (element("<Code>"), element("<Message>")) {
-        return format!("{code}: {message}");
+    if let Some(message) = server_message(error) {
+        return message;
     }
     match root.map(ToString::to_string).filter(|root| !text.contains(root)) {
         Some(root) => format!("{text}: {root}"),
         None => text,
     }
+}
+
+/// Returns the code and message of the server's XML error document.
+fn server_message(error: &object_store::Error) -> Option<String> {
+    let text = error.to_string().replace('\n', " ");
+    let element = |tag: &str| text.split_once(tag)?.1.split('<').next();
+    Some(format!("{}: {}", element("<Code>")?, element("<Message>").unwrap_or_default()))
 }
 
 fn storage_failed(url: &str, why: &str) -> Failure {

@@ -155,7 +155,7 @@ pub(super) fn run(
     }
     summary.warn_of_missing_assets(terminal);
     if let Some((archive, keep)) = archive.zip(*keep) {
-        archive.expire(&summary, keep, terminal)?;
+        archive.expire(&summary.id, summary.taken_ms, keep, terminal)?;
     }
     Ok(keep_stdout_for_data(path, print(&summary, options.output)?.into(), terminal))
 }
