@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 use upstream::originals::OriginalError;
 use upstream::outbound::{OutboundClient, Post, PostError};
 
+use super::json::parse_lossy;
 use super::{TelegramConfig, hex_digest};
 use crate::InboxError;
 
@@ -25,12 +26,23 @@ pub(super) struct BotApi {
 
 impl BotApi {
     pub fn new(config: TelegramConfig) -> Self {
-        Self { config, http: OutboundClient::new() }
+        Self { config, http: OutboundClient::for_provider() }
     }
 
     /// Calls a method and returns its result.
     pub async fn call(&self, method: &str, parameters: Value) -> Result<Value, InboxError> {
         self.post(method, &HeaderMap::new(), &parameters.to_string().into(), CALL_TIMEOUT).await
+    }
+
+    /// Calls `getUpdates`. No error is final, and a batch without ids could never be confirmed.
+    pub async fn get_updates(&self, parameters: Value) -> Result<Vec<Value>, InboxError> {
+        let has_id = |update: &Value| update["update_id"].is_i64();
+        match self.call("getUpdates", parameters).await {
+            Ok(Value::Array(all)) if all.is_empty() || all.iter().any(has_id) => Ok(all),
+            Ok(_) => Err(InboxError::Rejected("Telegram: unexpected response".to_owned())),
+            Err(InboxError::Undeliverable(why)) => Err(InboxError::Rejected(why)),
+            Err(error) => Err(error),
+        }
     }
 
     /// Sends plain text: without a `parse_mode`, Telegram interprets no markup.
@@ -68,10 +80,16 @@ impl BotApi {
         })?;
         let path = file["file_path"].as_str().ok_or(OriginalError::Gone)?;
         let token = self.config.read_token().map_err(OriginalError::Unavailable)?;
+        // A server in `--local` mode returns an absolute path, below a directory named by the token.
+        let path = path.split_once(&format!("/{token}/")).map_or(path, |(_, relative)| relative);
         let url = format!("{}/file/bot{token}/{path}", self.config.api_url);
         let allowlist = self.config.api_address.as_slice();
         match self.http.get(&url, allowlist, TRANSFER_TIMEOUT, RESPONSE_BYTES_MAX).await {
             Ok(response) if response.status.is_success() => Ok(response.body.into()),
+            Ok(response) if response.status == 404 => Err(OriginalError::Unavailable(
+                "Telegram: file not found; a self-hosted Bot API server needs a proxy for /file/"
+                    .into(),
+            )),
             Ok(response) => {
                 Err(OriginalError::Unavailable(format!("Telegram: {}", response.status)))
             }
@@ -87,7 +105,7 @@ impl BotApi {
         body: &Bytes,
         timeout: Duration,
     ) -> Result<Value, InboxError> {
-        let token = self.config.read_token().map_err(InboxError::Temporary)?;
+        let token = self.config.read_token().map_err(InboxError::Credentials)?;
         let post = Post {
             url: &format!("{}/bot{token}/{method}", self.config.api_url),
             private_allowlist: self.config.api_address.as_slice(),
@@ -98,6 +116,9 @@ impl BotApi {
         };
         match self.http.post(post).await {
             Ok(response) => parse_response(response.status.as_u16(), &response.body, &token),
+            Err(error @ PostError::TimedOut) => {
+                Err(InboxError::TimedOut(format!("Telegram: {error}")))
+            }
             Err(error) => Err(InboxError::Temporary(format!("Telegram: {error}"))),
         }
     }
@@ -105,30 +126,60 @@ impl BotApi {
 
 fn parse_response(status: u16, body: &[u8], token: &str) -> Result<Value, InboxError> {
     // A proxy's error page is not JSON, and may quote the URL.
-    let mut response: Value = serde_json::from_slice(body).unwrap_or_default();
+    let mut response = parse_lossy(body);
     if response["ok"] == true {
         return Ok(response["result"].take());
     }
-    if let Some(seconds) = response["parameters"]["retry_after"].as_u64() {
-        return Err(InboxError::RateLimited(Duration::from_secs(seconds)));
+    let status = response["error_code"].as_u64().unwrap_or(status.into());
+    let retry_after = response["parameters"]["retry_after"].as_u64().map(Duration::from_secs);
+    if status == 429 || retry_after.is_some() {
+        let reason = "Telegram: too many requests".to_owned();
+        return Err(InboxError::Throttled { reason, retry_after });
+    }
+    if status == 413 {
+        return Err(InboxError::Undeliverable("Telegram: the file is too large".to_owned()));
     }
     let Some(description) = response["description"].as_str() else {
-        return Err(InboxError::Temporary(format!(
-            "Telegram: unexpected response (HTTP {status})"
-        )));
+        return Err(InboxError::Rejected(format!("Telegram: unexpected response (HTTP {status})")));
     };
     let secret = token.rsplit(':').next().unwrap_or(token);
     let reason = format!("Telegram: {}", description.replace(secret, "[redacted]"));
+    let mentions =
+        |phrases: &[&str]| phrases.iter().any(|it| description.to_lowercase().contains(it));
     Err(match status {
-        400 | 403 | 413 => InboxError::Undeliverable(reason),
-        401 | 404 => InboxError::Temporary(format!("{reason}; check the token in `token_file`")),
-        _ => InboxError::Temporary(reason),
+        // These rejections concern the bot or the server, not the recipient.
+        400 | 403 if mentions(&["flood"]) => InboxError::Throttled { reason, retry_after },
+        400 | 403 if mentions(&["logged out", "frozen"]) => InboxError::Credentials(reason),
+        400 if mentions(&["temporarily", "internal"]) => InboxError::Rejected(reason),
+        400 | 403 => InboxError::Undeliverable(reason),
+        401 | 404 => InboxError::Credentials(format!("{reason}; check the token in `token_file`")),
+        _ => InboxError::Rejected(reason),
     })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_rejections_of_the_recipient_or_content_are_final() {
+        for (code, description, expected) in [
+            (400, "Bad Request: chat not found", "Undeliverable"),
+            (403, "Forbidden: user is deactivated", "Undeliverable"),
+            (413, "Request Entity Too Large", "Undeliverable"),
+            (400, "Logged out", "Credentials"),
+            (401, "Unauthorized", "Credentials"),
+            (400, "Bad Request: PEER_FLOOD", "Throttled"),
+            (429, "Too Many Requests", "Throttled"),
+            (400, "Bad Request: wrong file_id or the file is temporarily unavailable", "Rejected"),
+            (409, "Conflict", "Rejected"),
+            (500, "Internal Server Error: restart", "Rejected"),
+        ] {
+            let body = json!({ "ok": false, "error_code": code, "description": description });
+            let error = parse_response(code, body.to_string().as_bytes(), "1:s3cret").unwrap_err();
+            assert!(format!("{error:?}").starts_with(expected), "{error:?}");
+        }
+    }
 
     #[test]
     fn proxy_errors_are_temporary_and_hide_the_token() {
@@ -139,7 +190,7 @@ mod tests {
         ] {
             let error = parse_response(status, body.as_bytes(), "1:s3cret").unwrap_err();
             assert!(
-                matches!(&error, InboxError::Temporary(why) if !why.contains("s3cret")),
+                matches!(&error, InboxError::Rejected(why) if !why.contains("s3cret")),
                 "{error}"
             );
         }

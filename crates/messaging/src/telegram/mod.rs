@@ -2,7 +2,11 @@
 
 mod api;
 mod config;
+mod content;
+mod json;
 mod split;
+#[cfg(test)]
+mod tests;
 mod update;
 
 use std::collections::VecDeque;
@@ -40,18 +44,22 @@ impl TelegramBot {
 
     async fn on_update(&self, update: &Value, sink: &InboxSink) -> Result<(), InboxError> {
         let TelegramConfig { name, greeting, acknowledgement, .. } = &self.api.config;
-        let Some((chat, mut message)) = update::parse(name, update) else { return Ok(()) };
         if let Some(greeting) = greeting
-            && message.content.text.split(' ').next() == Some("/start")
+            && let Some(chat) = update::started_chat(update)
         {
-            // Retrying a greeting would delay other customers' messages.
-            if let Err(error) = self.api.send_message(chat, greeting).await {
-                tracing::warn!(inbox = %name, %error, "Telegram greeting failed");
+            match self.api.send_message(chat, greeting).await {
+                // A customer who has blocked the bot again expects no answer.
+                Ok(()) | Err(InboxError::Undeliverable(_)) => return Ok(()),
+                // Retrying would delay other customers' messages, so an agent greets instead.
+                Err(error) => tracing::warn!(inbox = %name, %error, "Telegram greeting failed"),
             }
-            return Ok(());
         }
-        message.acknowledgement.clone_from(acknowledgement);
-        sink.deliver(message, &update["update_id"].to_string()).await
+        let cursor = update["update_id"].as_i64().unwrap_or_default().to_string();
+        for mut message in update::parse(name, update) {
+            message.acknowledgement.clone_from(acknowledgement);
+            sink.deliver(message, &cursor).await?;
+        }
+        Ok(())
     }
 }
 
@@ -79,12 +87,11 @@ impl InboxSource for TelegramBot {
             if let Some(offset) = offset.take() {
                 request["offset"] = Value::from(offset);
             }
-            let Value::Array(updates) = self.api.call("getUpdates", request).await? else {
-                return Err(InboxError::Temporary("Telegram: unexpected response".to_owned()));
-            };
-            for update in updates {
-                self.on_update(&update, sink).await?;
-                offset = update["update_id"].as_i64().map(|id| id.saturating_add(1));
+            let updates = self.api.get_updates(request).await?;
+            for (index, update) in updates.iter().enumerate() {
+                sink.report_backlog(updates.len() - index);
+                self.on_update(update, sink).await?;
+                offset = update["update_id"].as_i64().map(|id| id.saturating_add(1)).or(offset);
             }
             sink.report_caught_up();
             timeout = LONG_POLL_SECS;
@@ -122,7 +129,9 @@ impl InboxSource for TelegramBot {
         part: OriginalPart,
     ) -> Result<Vec<u8>, OriginalError> {
         match part {
-            OriginalPart::Attachment(0) => self.api.download(locator).await,
+            OriginalPart::Attachment(index) => {
+                self.api.download(locator.split(' ').nth(index).ok_or(OriginalError::Gone)?).await
+            }
             _ => Err(OriginalError::Gone),
         }
     }

@@ -1,154 +1,118 @@
-//! Converts Telegram's updates to messages. Updates are read as untyped JSON, so that a new or
-//! malformed kind cannot block the bot.
+//! Decides what becomes of each update. Updates are read as untyped JSON, so that a new or malformed
+//! kind cannot block the bot. Only the kinds listed here are ignored.
 
+use acd::features::conversations::limits::TEXT_BYTES_MAX;
 use acd::features::conversations::{InboxId, ThreadKey};
-use proto::stored::v1::{MessageAttachment, MessageContent};
 use serde_json::Value;
 
+use super::content::{self, join};
 use super::hex_digest;
-use crate::IncomingMessage;
+use super::split::split_text;
+use crate::{IncomingMessage, MessageHandling, SetAsideReason};
 
-/// The fields that can hold a file, with its default name. An animation also sets `document`.
-const FILE_FIELDS: [(&str, &str); 6] = [
-    ("document", "document"),
-    ("photo", "photo.jpg"),
-    ("voice", "voice.ogg"),
-    ("audio", "audio.mp3"),
-    ("video", "video.mp4"),
-    ("video_note", "video.mp4"),
-];
+/// The updates of Bot API 10.1 that are not a user's message. The bot does not subscribe to them,
+/// but receives those that predate its first poll.
+const IGNORED_UPDATES: &str = "business_connection callback_query channel_post chat_boost \
+    chat_join_request chat_member chosen_inline_result deleted_business_messages \
+    edited_channel_post inline_query managed_bot message_reaction message_reaction_count \
+    my_chat_member poll poll_answer pre_checkout_query purchased_paid_media removed_chat_boost \
+    shipping_query";
+/// The prefixes of the service messages about a chat's members and settings.
+const IGNORED_SERVICE_MESSAGES: &str = "boost_added channel_chat_created chat_background_set \
+    chat_owner_ connected_website delete_chat_photo direct_message_price_changed forum_topic_ \
+    general_forum_topic_ group_chat_created left_chat_ managed_bot_created \
+    message_auto_delete_timer_changed migrate_ new_chat_ paid_message_price_changed \
+    pinned_message proximity_alert_triggered supergroup_chat_created video_chat_ \
+    write_access_allowed";
+const START_PARAMETER_BYTES_MAX: usize = 64;
 
-/// Returns the chat and the message of an update. Ignores groups, channels and service messages.
-pub(super) fn parse(inbox: &InboxId, update: &Value) -> Option<(i64, IncomingMessage)> {
-    let edited = update.get("edited_message");
-    let message = edited.unwrap_or(&update["message"]);
-    let chat = message["chat"]["id"].as_i64().filter(|_| message["chat"]["type"] == "private")?;
-    let sender = &message["from"];
-    let name = join(sender, &["first_name", "last_name"]);
-    let mut content = MessageContent {
-        reply_to: chat.to_string(),
-        sender_name: name.clone(),
-        ..Default::default()
+/// Returns the chat in which the customer has pressed **Start**, possibly through a deep link.
+pub(super) fn started_chat(update: &Value) -> Option<i64> {
+    let message = &update["message"];
+    let text = message["text"].as_str()?;
+    let (command, parameter) = text.split_once(' ').unwrap_or((text, ""));
+    // Anything else after the command was typed by the customer.
+    let is_link = parameter.len() <= START_PARAMETER_BYTES_MAX
+        && parameter.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
+    private_chat(message).filter(|_| command == "/start" && is_link)
+}
+
+fn private_chat(message: &Value) -> Option<i64> {
+    message["chat"]["id"].as_i64().filter(|_| message["chat"]["type"] == "private")
+}
+
+fn is_ignored(kind: &str, message: &Value) -> bool {
+    let mut fields = message.as_object().into_iter().flatten().map(|(field, _)| field);
+    IGNORED_UPDATES.split(' ').any(|ignored| ignored == kind)
+        || fields.any(|field| IGNORED_SERVICE_MESSAGES.split(' ').any(|it| field.starts_with(it)))
+        // A live location is a stream of edits.
+        || (kind.starts_with("edited_") && message.get("location").is_some())
+}
+
+/// Returns an update's message, in several parts if its text exceeds the cluster's limit.
+pub(super) fn parse(inbox: &InboxId, update: &Value) -> Vec<IncomingMessage> {
+    let payloads =
+        update.as_object().into_iter().flatten().filter(|(kind, _)| *kind != "update_id");
+    let payload = payloads.max_by_key(|(kind, _)| kind.ends_with("message"));
+    let Some((kind, message)) = payload.filter(|(kind, message)| !is_ignored(kind, message)) else {
+        return Vec::new();
     };
+    let (sender, is_edit) = (&message["from"], kind.starts_with("edited_"));
+    let chat = private_chat(message).filter(|_| kind == "message" || kind == "edited_message");
+    // A user's id is also that of their private chat, so no reply ever goes to a group.
+    let user = chat.or(sender["id"].as_i64()).unwrap_or_default();
+    let thread = match chat {
+        Some(chat) => format!("{inbox}/{chat}"),
+        None => format!("{inbox}/{}/{user}", message["chat"]["id"]),
+    };
+    let name = join(sender, &["first_name", "last_name"]);
+    let mut content = content::render(message);
+    (content.reply_to, content.sender_name) = (user.to_string(), name.clone());
     // The date distinguishes equal message ids after the inbox has moved to another bot.
-    let mut id = format!("{}.{}", message["message_id"], message["date"]);
-    if edited.is_some() {
-        // A live location is a stream of edits without text.
-        content.text = format!("✎ {}", written_text(message)?);
-        id = format!(
-            "{id}.{}",
-            hex_digest(format!("{}{}", message["edit_date"], content.text).as_bytes())
-        );
-    } else {
-        content.text = written_text(message).or_else(|| describe(message)).unwrap_or_default();
+    let mut id = match message["message_id"].as_i64() {
+        Some(id @ 1..) => format!("{id}.{}", message["date"]),
+        _ => format!("update.{}", update["update_id"]),
+    };
+    if is_edit {
+        content.text.insert_str(0, "✎ ");
+        let version = format!("{}{}", message["edit_date"], content.text);
+        id = format!("{id}.{}", hex_digest(version.as_bytes()));
     }
-    match attachment(message) {
-        Some((file_id, file)) => (content.locator, content.attachments) = (file_id, vec![file]),
-        None if content.text.is_empty() => return None,
-        None => {}
-    }
-    let message = IncomingMessage {
-        thread: ThreadKey::new(&hex_digest(format!("{inbox}/{chat}").as_bytes())).ok()?,
+    let date = message[if is_edit { "edit_date" } else { "date" }].as_u64();
+    split_long_message(IncomingMessage {
+        thread: ThreadKey::new(&hex_digest(thread.as_bytes())).expect("a digest is a thread key"),
         id,
         content,
-        is_notice: edited.is_some(),
+        handling: match chat {
+            Some(_) if !is_edit => MessageHandling::Route,
+            _ => MessageHandling::Notice(SetAsideReason::Other),
+        },
+        arrived_at_ms: date.filter(|date| *date > 0).and_then(|date| date.checked_mul(1_000)),
         attributes: vec![
-            ("customer", format!("telegram-{chat}")),
+            ("customer", format!("telegram-{user}")),
             ("name", name),
             ("username", join(sender, &["username"])),
             ("language", join(sender, &["language_code"])),
         ],
         acknowledgement: None,
-    };
-    Some((chat, message))
-}
-
-/// Joins the string fields that `object` has.
-fn join(object: &Value, fields: &[&str]) -> String {
-    fields.iter().filter_map(|field| object[field].as_str()).collect::<Vec<_>>().join(" ")
-}
-
-/// Returns the text or caption, followed by the targets of its links.
-fn written_text(message: &Value) -> Option<String> {
-    let mut lines = vec![message["text"].as_str().or(message["caption"].as_str())?];
-    let entities = message["entities"].as_array().or(message["caption_entities"].as_array());
-    lines.extend(entities.into_iter().flatten().filter_map(|entity| entity["url"].as_str()));
-    Some(lines.join("\n"))
-}
-
-/// Describes content other than text and files, with symbols that need no translation.
-fn describe(message: &Value) -> Option<String> {
-    if let Some(place) = message.get("location") {
-        let venue = join(&message["venue"], &["title", "address"]);
-        let text = format!("📍 {}, {} {venue}", place["latitude"], place["longitude"]);
-        return Some(text.trim_end().to_owned());
-    }
-    let kinds: [(&str, &str, &[&str]); 5] = [
-        ("contact", "👤", &["first_name", "last_name", "phone_number"]),
-        ("sticker", "🏷", &["emoji"]),
-        ("poll", "📊", &["question"]),
-        ("checklist", "☑", &["title"]),
-        ("dice", "🎲", &["emoji"]),
-    ];
-    kinds.iter().find_map(|(kind, symbol, fields)| {
-        Some(format!("{symbol} {}", join(message.get(kind)?, fields)))
     })
 }
 
-/// Returns the id and description of the message's file. For a photo, that is its largest size.
-fn attachment(message: &Value) -> Option<(String, MessageAttachment)> {
-    let (file, name) =
-        FILE_FIELDS.iter().find_map(|(field, name)| Some((message.get(field)?, name)))?;
-    let file = match file.as_array() {
-        Some(sizes) => sizes.iter().max_by_key(|size| size["width"].as_u64())?,
-        None => file,
-    };
-    let attachment = MessageAttachment {
-        name: file["file_name"].as_str().unwrap_or(name).to_owned(),
-        media_type: join(file, &["mime_type"]),
-        bytes: file["file_size"].as_u64().unwrap_or_default(),
-        asset: None,
-    };
-    Some((file["file_id"].as_str()?.to_owned(), attachment))
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    fn convert(kind: &str, mut message: Value) -> Option<IncomingMessage> {
-        message["chat"] = json!({ "id": 7, "type": "private" });
-        Some(parse(&InboxId::new("bot").unwrap(), &json!({ kind: message }))?.1)
+/// Splits instead of truncating, because a bot cannot fetch a message's text again.
+fn split_long_message(mut message: IncomingMessage) -> Vec<IncomingMessage> {
+    if message.content.text.len() <= TEXT_BYTES_MAX {
+        return vec![message];
     }
-
-    #[test]
-    fn content_becomes_plain_text() {
-        for (message, expected) in [
-            (
-                json!({ "text": "This", "entities": [{ "url": "https://a.test" }] }),
-                Some("This\nhttps://a.test"),
-            ),
-            (
-                json!({ "location": { "latitude": 50.45, "longitude": 30.52 } }),
-                Some("📍 50.45, 30.52"),
-            ),
-            (json!({ "contact": { "phone_number": "+380441234567" } }), Some("👤 +380441234567")),
-            (json!({ "voice": { "file_id": "v" } }), Some("")),
-            (json!({ "pinned_message": {} }), None),
-            (json!({ "text": 5, "photo": [], "from": [] }), None),
-        ] {
-            assert_eq!(convert("message", message).map(|it| it.content.text).as_deref(), expected);
+    let text = std::mem::take(&mut message.content.text);
+    let parts = split_text(&text).into_iter().enumerate().map(|(index, text)| {
+        let mut part = message.clone();
+        part.content.text = text.to_owned();
+        if index > 0 {
+            part.id = format!("{}+{index}", message.id);
+            part.content.attachments.clear();
+            part.content.locator.clear();
         }
-    }
-
-    #[test]
-    fn edits_are_notices_with_their_own_ids() {
-        let edit = |text| convert("edited_message", json!({ "text": text })).unwrap();
-        assert!(edit("a").is_notice);
-        assert_eq!(edit("a").id, edit("a").id);
-        assert_ne!(edit("a").id, edit("b").id);
-        assert!(convert("edited_message", json!({ "location": {} })).is_none());
-    }
+        part
+    });
+    parts.collect()
 }
