@@ -9,7 +9,7 @@ use symphonia::core::codecs::audio::well_known::CODEC_ID_MP3;
 use symphonia::core::errors::Error;
 use symphonia::core::formats::probe::Hint;
 use symphonia::core::formats::{FormatOptions, TrackType};
-use symphonia::core::io::{MediaSourceStream, MediaSourceStreamOptions};
+use symphonia::core::io::{MediaSource, MediaSourceStream, MediaSourceStreamOptions};
 use symphonia::core::meta::MetadataOptions;
 
 use crate::AudioError;
@@ -26,7 +26,10 @@ pub(crate) fn decode(
     file: impl AsRef<[u8]> + Send + Sync + 'static,
 ) -> Result<Vec<i16>, AudioError> {
     let is_known = SIGNATURES.iter().any(|signature| file.as_ref().starts_with(signature));
-    let source = Box::new(Cursor::new(file));
+    let source: Box<dyn MediaSource> = match crate::wav_header::normalise(file.as_ref()) {
+        Some(rewritten) => Box::new(Cursor::new(rewritten)),
+        None => Box::new(Cursor::new(file)),
+    };
     let source = MediaSourceStream::new(source, MediaSourceStreamOptions::default());
     let (format, metadata) = (FormatOptions::default(), MetadataOptions::default());
     let reader = symphonia::default::get_probe().probe(&Hint::new(), source, format, metadata);

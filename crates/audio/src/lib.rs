@@ -12,6 +12,7 @@
 mod decode;
 pub mod g711;
 mod resample;
+mod wav_header;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 

@@ -140,7 +140,10 @@ fn unusable_files_are_rejected_with_the_reason() {
 fn corrupt_files_give_an_error_or_a_valid_prompt() {
     let mut rng = SmallRng::seed_from_u64(1);
     let uncompressed = tone_file(1_000.0, 8_000);
-    for original in COMPRESSED.map(|(_, file)| file).into_iter().chain([&uncompressed[..]]) {
+    let mulaw = wav_file(7, 8, 1, 8_000, &[0x40; 4_000]);
+    for original in
+        COMPRESSED.map(|(_, file)| file).into_iter().chain([&uncompressed[..], &mulaw[..]])
+    {
         for round in 0..40 {
             let mut file = original.to_vec();
             // Every other round hits the headers.
@@ -161,10 +164,7 @@ fn g711_files_agree_with_an_independent_decoder() {
     for (sample, restored) in samples.iter().zip(&restored) {
         assert!(sample.abs_diff(*restored) <= sample.unsigned_abs() / 32 + 8, "{sample}");
     }
-    // Symphonia also requires an extension size in the format chunk.
-    let mut file = g711::encode(&[&samples]);
-    file.splice(36..36, [0, 0]);
-    (file[4], file[16]) = (file[4] + 2, file[16] + 2);
+    let file = g711::encode(&[&samples]);
     let linear = wav::encode(&restored);
     assert!(convert(file).expect("a valid file") == linear);
 }
@@ -173,4 +173,19 @@ fn g711_files_agree_with_an_independent_decoder() {
 fn g711_channels_are_interleaved_and_padded() {
     let file = g711::interleave(&[vec![1, 2], vec![3]]);
     assert_eq!(file, wav_file(7, 8, 2, 8_000, &[1, 3, 2, g711::SILENCE]));
+}
+
+#[test]
+fn format_chunk_may_have_any_size_and_position() {
+    for codec in [PCM, 6, 7] {
+        for extension in [0_u8, 2, 4, 24] {
+            let mut file = wav_file(codec, 8, 2, 8_000, &[0x40; 8_000]);
+            file.splice(36..36, vec![0; extension.into()]);
+            file[16] += extension;
+            file.splice(12..12, *b"JUNK\x01\0\0\0\0\0");
+            let length = file.len() as u32 - 8;
+            file[4..8].copy_from_slice(&length.to_le_bytes());
+            assert_eq!(convert(file).map(|it| duration_ms(&it)), Ok(500), "{codec} {extension}");
+        }
+    }
 }
