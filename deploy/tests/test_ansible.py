@@ -13,7 +13,7 @@ from support import BINARY, CENTRE, DEPLOY, SITES, Hosts, Operator, Traffic, att
 
 
 def build_packages(directory: Path) -> None:
-    """Packages the tested binary twice: as quorumcall.deb, and with a higher version as next.deb."""
+    """Packages the tested binary as quorumcall.deb, with a higher version as next.deb, and again as rebuilt.deb."""
     package = os.environ.get("QUORUMCALL_PACKAGE")
     if package is None:
         package = str(directory / "built.deb")
@@ -23,6 +23,9 @@ def build_packages(directory: Path) -> None:
     for version, name in [("1.0", "quorumcall.deb"), ("1.1", "next.deb")]:
         run(f"sed -i 's/^Version: .*/Version: {version}/'", directory / "package/DEBIAN/control")
         run("dpkg-deb -Zzstd -z1 --build", directory / "package", directory / name)
+    (directory / "package/usr/share/rebuilt").touch()
+    run("sh -c", f"cd {directory}/package && md5sum usr/share/rebuilt >>DEBIAN/md5sums")
+    run("dpkg-deb -Zzstd -z1 --build", directory / "package", directory / "rebuilt.deb")
 
 
 class PlaybookTest(unittest.TestCase):
@@ -111,11 +114,12 @@ class PlaybookTest(unittest.TestCase):
         self.assertIn(f"TEXT={text}", lviv.run(f"cat /proc/{lviv.pid('node')}/environ").split("\0"))
         self.assertEqual(lviv.pid("gateway"), gateway)
 
-        step("the bootstrap host loses its disk")
+        step("the bootstrap host loses its disk, and gets a rebuilt package of the same version")
         kyiv.run("systemctl stop quorumcall-node; find /var/lib/quorumcall -mindepth 1 -delete")
         self.play(f"--limit {kyiv.name}", identity=str(self.directory / "missing"), error="the cluster exists")
         self.play(error="Mount the disk")
-        self.play(f"--limit {kyiv.name}", replace_host=kyiv.name)
+        self.play(f"--limit {kyiv.name}", replace_host=kyiv.name, package=str(self.directory / "rebuilt.deb"))
+        kyiv.run("test -e /usr/share/rebuilt")
         self.assertEqual(operator.voters(), voters | {"kyiv-1.example:7400": 4})
         traffic.wait_for_progress()
 

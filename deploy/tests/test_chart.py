@@ -92,6 +92,16 @@ class ChartTest(unittest.TestCase):
                 self.assertIn(message, helm("template kyiv", REQUIRED, f"--set {settings}").stderr)
         self.assertIn("at most 38", helm("template " + "x" * 39, REQUIRED).stderr)
 
+    def test_ipv6_applies_to_every_listener(self) -> None:
+        manifests = helm("template kyiv", EVERYTHING, "--set ipv6=true").stdout
+        self.assertEqual(set(re.findall(r"\[::]:(\d+)", manifests)), {"7400", "8443", "8444", "9464", "9465"})
+
+    def test_rollout_can_be_staged(self) -> None:
+        self.assertIn("partition: 2", helm("template kyiv", REQUIRED, "--set node.updatePartition=2").stdout)
+
+    def test_ingress_accepts_large_uploads(self) -> None:
+        self.assertIn('proxy-body-size: "0"', helm("template kyiv", EVERYTHING).stdout)
+
     def test_lint_passes(self) -> None:
         result = helm("lint --strict", EVERYTHING)
         self.assertEqual(result.returncode, 0, result.stdout)

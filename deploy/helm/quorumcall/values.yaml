@@ -25,6 +25,8 @@ log:
   filter: info,openraft=warn
 
 clusterDomain: cluster.local
+# Listen on [::], for IPv6 and dual-stack Kubernetes clusters.
+ipv6: false
 
 # An existing service account for all pods. Its token is not mounted.
 serviceAccountName: default
@@ -64,7 +66,9 @@ node:
     scope: site
     # 0 blocks evictions.
     maxUnavailable: 1
-  # Time that a restarted node must stay ready before the site's next node restarts.
+  # An update restarts only the nodes with at least this number. With several replicas, lower it step by step.
+  updatePartition: 0
+  # Time after which a ready node counts as available. Depending on the Kubernetes version, rollouts ignore it.
   minReadySeconds: 10
   # Container environment variables. QUORUMCALL_NODE__SECTION__KEY overrides node.toml.
   env: []

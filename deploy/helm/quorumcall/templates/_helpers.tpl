@@ -16,6 +16,10 @@
 {{ .Release.Name }}-node-0.{{ include "quorumcall.domain" . }}:7400
 {{- end }}
 
+{{- define "quorumcall.wildcard" -}}
+{{ if .Values.ipv6 }}[::]{{ else }}0.0.0.0{{ end }}
+{{- end }}
+
 {{/* The following templates take (list $ COMPONENT), where COMPONENT is a key of the values. */}}
 
 {{- define "quorumcall.labels" -}}

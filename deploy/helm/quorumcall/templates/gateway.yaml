@@ -41,9 +41,9 @@ spec:
             - name: QUORUMCALL_GATEWAY__IDENTITY
               value: /etc/quorumcall/gateway/identity
             - name: QUORUMCALL_GATEWAY__HTTP__LISTEN
-              value: 0.0.0.0:8443
+              value: '{{ include "quorumcall.wildcard" . }}:8443'
             - name: QUORUMCALL_GATEWAY__METRICS__LISTEN
-              value: 0.0.0.0:9465
+              value: '{{ include "quorumcall.wildcard" . }}:9465'
             - name: STATE_DIRECTORY
               value: /var/lib/quorumcall-gateway
             {{- if $gateway.tlsSecret }}
@@ -64,7 +64,7 @@ spec:
             {{- end }}
             {{- if $chat.enabled }}
             - name: QUORUMCALL_GATEWAY__CHAT__LISTEN
-              value: 0.0.0.0:8444
+              value: '{{ include "quorumcall.wildcard" . }}:8444'
             - name: QUORUMCALL_GATEWAY__CHAT__QUEUE
               value: {{ quote $chat.queue }}
             - name: QUORUMCALL_GATEWAY__CHAT__ORIGINS

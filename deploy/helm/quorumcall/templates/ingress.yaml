@@ -4,6 +4,12 @@
 {{- fail "gateway.ingress needs gateway.url and gateway.trustedProxies" }}
 {{- end }}
 {{- $host := (urlParse $gateway.url).hostname }}
+{{- /* The settings of deploy/proxy/nginx.conf for ingress-nginx. Other controllers ignore them. */}}
+{{- $defaults := dict
+  "nginx.ingress.kubernetes.io/proxy-body-size" "0"
+  "nginx.ingress.kubernetes.io/proxy-buffer-size" "16k"
+  "nginx.ingress.kubernetes.io/proxy-read-timeout" "300"
+  "nginx.ingress.kubernetes.io/proxy-request-buffering" "off" }}
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
@@ -11,7 +17,7 @@ metadata:
   labels:
     {{- include "quorumcall.labels" (list . "gateway") | nindent 4 }}
   annotations:
-    {{- toYaml $gateway.ingress.annotations | nindent 4 }}
+    {{- mergeOverwrite $defaults ($gateway.ingress.annotations | default dict) | toYaml | nindent 4 }}
 spec:
   {{- with $gateway.ingress.className }}
   ingressClassName: {{ quote . }}

@@ -13,8 +13,13 @@ metadata:
 spec:
   serviceName: {{ .Release.Name }}-node
   replicas: {{ if .Values.restore.url }}0{{ else }}{{ .Values.node.replicas }}{{ end }}
-  # Readiness needs a quorum, which may need the later pods. Updates still replace one pod at a time.
+  # Readiness needs a quorum, which may need the later pods.
   podManagementPolicy: Parallel
+  # A rolling update replaces one pod at a time, but may not wait for an unready pod with a lower number.
+  updateStrategy:
+    type: RollingUpdate
+    rollingUpdate:
+      partition: {{ .Values.node.updatePartition | default 0 }}
   minReadySeconds: {{ .Values.node.minReadySeconds }}
   selector:
     matchLabels:
@@ -34,6 +39,10 @@ spec:
                 fieldRef: {fieldPath: metadata.name}
             - name: QUORUMCALL_NODE_ADDRESS
               value: $(POD_NAME).{{ include "quorumcall.domain" . }}:7400
+            {{- if .Values.ipv6 }}
+            - name: QUORUMCALL_NODE_LISTEN
+              value: "[::]:7400"
+            {{- end }}
             - name: QUORUMCALL_NODE_SITE
               value: {{ include "quorumcall.site" . | quote }}
             # The node can make a subdirectory private, whereas some provisioners leave the volume world-writable.
@@ -44,7 +53,7 @@ spec:
             - name: QUORUMCALL_NODE_TOKEN_FILE
               value: /etc/quorumcall/join/token
             - name: QUORUMCALL_NODE__METRICS__LISTEN
-              value: 0.0.0.0:9464
+              value: '{{ include "quorumcall.wildcard" . }}:9464'
             {{- if $recordings.size }}
             - name: QUORUMCALL_NODE__RECORDINGS_DIR
               value: /var/lib/quorumcall-recordings

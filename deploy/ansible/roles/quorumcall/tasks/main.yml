@@ -19,5 +19,14 @@
     allow_downgrade: true
   when: not (ansible_check_mode and quorumcall_package_copy is changed)
 
+# The apt module compares only versions.
+- name: Reinstall a package that was rebuilt with the same version
+  ansible.builtin.shell: |
+    wanted=$(dpkg-deb --info /var/cache/quorumcall.deb md5sums) || exit
+    [ "$wanted" = "$(dpkg-query --control-show quorumcall md5sums)" ] ||
+      dpkg --force-confold --install /var/cache/quorumcall.deb
+  register: quorumcall_reinstall
+  changed_when: quorumcall_reinstall.stdout | length > 0
+
 - name: Deploy the {{ quorumcall_component }}
   ansible.builtin.include_tasks: "{{ quorumcall_component }}.yml"
