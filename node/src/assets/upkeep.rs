@@ -4,15 +4,23 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use acd::asset::Asset;
+use acd::time::Millis;
 use openraft_rt::{AsyncRuntime, Instant as _};
+use storage::assets::DISCARDED_GRACE_PERIOD;
 
 use super::Assets;
 use crate::replica::ReplicaState;
 
 /// Interval between comparisons of the store with the state.
 const BACKFILL_INTERVAL: Duration = Duration::from_secs(2);
-/// Interval between garbage collections, and between warnings about missing assets.
-const COLLECTION_INTERVAL: Duration = Duration::from_secs(60);
+/// Interval between garbage collections.
+const COLLECTION_INTERVAL: Millis = Millis::seconds(10);
+/// Interval between warnings about missing assets.
+const WARNING_INTERVAL: Duration = Duration::from_secs(60);
+
+// Erased assets must be gone within five minutes. One collection starts the grace period and another
+// ends it, which must leave a minute for rewriting lists and for the lag of log time.
+const _: () = assert!(DISCARDED_GRACE_PERIOD.0 + 2 * COLLECTION_INTERVAL.0 <= Millis::minutes(4).0);
 
 impl<RT: AsyncRuntime> Assets<RT> {
     /// Keeps the store in line with the state. Never returns.
@@ -20,36 +28,42 @@ impl<RT: AsyncRuntime> Assets<RT> {
     /// Assets are deleted only while `is_current` holds, because a stale replica may not know of a
     /// newer reference.
     pub(crate) async fn run_upkeep(self, state: ReplicaState, is_current: impl Fn() -> bool) {
-        let mut next_collection = RT::Instant::now() + COLLECTION_INTERVAL;
-        loop {
-            RT::sleep(BACKFILL_INTERVAL).await;
-            let is_due = RT::Instant::now() >= next_collection;
-            if is_due {
-                next_collection = RT::Instant::now() + COLLECTION_INTERVAL;
-            }
-            let collects = is_due && self.store().usage().0 > 0 && is_current();
-            let (referenced, now) = {
-                let view = state.view();
-                (view.centre().assets(), view.centre().now())
-            };
-            if collects {
-                let referenced = referenced.clone();
-                let discarded = {
-                    let view = state.view();
-                    let (audio, lists) =
-                        (view.centre().discarded_voicemails(), view.centre().discarded_lists());
-                    audio.chain(lists).map(|it| it.id).collect()
-                };
-                match self
-                    .with_store(move |store| store.collect(&referenced, &discarded, now))
-                    .await
-                {
-                    Ok(0) => {}
-                    Ok(count) => tracing::info!(count, "deleted unreferenced assets"),
-                    Err(status) => tracing::warn!(why = status.message(), "asset deletion failed"),
+        let collection = async {
+            loop {
+                RT::sleep(Duration::from_millis(COLLECTION_INTERVAL.0)).await;
+                if self.store().usage().0 > 0 && is_current() {
+                    self.collect_garbage(&state).await;
                 }
             }
-            self.backfill(&referenced, is_due).await;
+        };
+        // A slow backfill must not delay an erasure.
+        futures::future::join(collection, self.run_backfill(&state)).await;
+    }
+
+    async fn collect_garbage(&self, state: &ReplicaState) {
+        let (referenced, discarded, now) = {
+            let view = state.view();
+            let centre = view.centre();
+            let discarded = centre.discarded_voicemails().chain(centre.discarded_lists());
+            (centre.assets(), discarded.map(|it| it.id).collect::<BTreeSet<_>>(), centre.now())
+        };
+        match self.with_store(move |store| store.collect(&referenced, &discarded, now)).await {
+            Ok(0) => {}
+            Ok(count) => tracing::info!(count, "deleted unreferenced assets"),
+            Err(status) => tracing::warn!(why = status.message(), "asset deletion failed"),
+        }
+    }
+
+    async fn run_backfill(&self, state: &ReplicaState) {
+        let mut next_warning = RT::Instant::now() + WARNING_INTERVAL;
+        loop {
+            RT::sleep(BACKFILL_INTERVAL).await;
+            let warns = RT::Instant::now() >= next_warning;
+            if warns {
+                next_warning = RT::Instant::now() + WARNING_INTERVAL;
+            }
+            let referenced = state.view().centre().assets();
+            self.backfill(&referenced, warns).await;
         }
     }
 
