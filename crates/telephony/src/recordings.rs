@@ -17,6 +17,8 @@ use std::{fmt, io};
 use tokio::sync::mpsc;
 
 use crate::config::RecordingsConfig;
+use crate::recording_retention::with_former_queues;
+use crate::redaction::{Passage, silence_file};
 
 /// How long a call recording's file must be unmodified to count as finished. The retention sweep
 /// copies a finished recording to the archive directory, unless a complete copy is already there.
@@ -83,12 +85,14 @@ pub fn is_sampled(contact: &str, percent: u32) -> bool {
 
 enum ArchiveJob {
     Copy(String),
+    Silence(String, Vec<Passage>),
     Review(RetentionPeriods),
     Delete(Vec<String>),
 }
 
 /// A background worker that copies call recordings to the archive directory and deletes them. It
 /// runs one job at a time, in the background because a network mount may hang.
+#[derive(Clone)]
 pub struct Archive {
     jobs: mpsc::UnboundedSender<ArchiveJob>,
 }
@@ -111,6 +115,10 @@ impl Archive {
                         recordings.copy(&name);
                         None
                     }
+                    ArchiveJob::Silence(name, passages) => {
+                        recordings.silence_copy(&name, &passages);
+                        None
+                    }
                     ArchiveJob::Review(keep) => Some(recordings.sweep(&keep)),
                     ArchiveJob::Delete(places) => Some(recordings.delete_copies(&places)),
                 });
@@ -126,6 +134,12 @@ impl Archive {
     pub fn copy(&self, name: String) {
         // The task runs until the connector stops.
         let _ = self.jobs.send(ArchiveJob::Copy(name));
+    }
+
+    /// Queues `passages` of the copy of the recording `name` to be silenced.
+    pub fn silence(&self, name: String, passages: Vec<Passage>) {
+        // The task runs until the connector stops.
+        let _ = self.jobs.send(ArchiveJob::Silence(name, passages));
     }
 
     /// Queues call recordings for deletion, both originals and copies. `names` are the recording
@@ -160,7 +174,19 @@ impl RecordingsConfig {
             }
         }
         let find = |dir: &Path| find_segments(dir, stored_names.iter().map(String::as_str));
-        [find(&self.folder), self.find_sides(find)].concat()
+        let originals = find(&self.folder);
+        originals.iter().for_each(|name| self.delete_partial_copy(name));
+        [originals, self.find_sides(find)].concat()
+    }
+
+    /// Deletes the file that an interrupted copy of the recording `name` has left, if any.
+    fn delete_partial_copy(&self, name: &str) {
+        if let Some(copies) = &self.copy_to
+            && let Err(error) = fs::remove_file(copies.join(format!("{name}.{PARTIAL_EXTENSION}")))
+            && error.kind() != io::ErrorKind::NotFound
+        {
+            tracing::error!(name, %error, "failed to delete a partial recording copy");
+        }
     }
 
     /// Applies `find` to each side's directory, and returns the full names of the recordings found.
@@ -183,10 +209,25 @@ impl RecordingsConfig {
         }
     }
 
+    /// Silences `passages` in the copy of the recording `name`, if there is a copy.
+    fn silence_copy(&self, name: &str, passages: &[Passage]) {
+        if let Some(copies) = &self.copy_to
+            && let Err(error) = silence_file(copies, name, passages)
+            && error.kind() != io::ErrorKind::NotFound
+        {
+            tracing::error!(name, %error, "failed to discard paused audio from a recording copy");
+        }
+    }
+
     /// Runs a retention sweep of the call recordings. Archives recordings that have no copy yet,
     /// and deletes expired copies. Returns the names of the expired originals, for Asterisk to
     /// delete.
     fn sweep(&self, retention: &RetentionPeriods) -> Vec<String> {
+        let remembered = self.upload_journal.as_ref().map(|dir| with_former_queues(dir, retention));
+        let retention = remembered.as_ref().unwrap_or(retention);
+        if retention.is_empty() {
+            return Vec::new();
+        }
         let now = SystemTime::now();
         let mut over = self.find_sides(|dir| {
             let files = scan_recordings(dir).into_iter();
@@ -194,6 +235,7 @@ impl RecordingsConfig {
         });
         for file in scan_recordings(&self.folder) {
             if file.is_expired(retention, now) {
+                self.delete_partial_copy(&file.name);
                 over.push(file.name);
             } else if let Some(copies) = &self.copy_to
                 && file.age(now) > FINISHED_IDLE_TIME
@@ -385,6 +427,20 @@ mod tests {
     }
 
     #[test]
+    fn recordings_of_a_deleted_queue_expire_by_its_last_period() {
+        let dir = tempfile::tempdir().expect("a folder");
+        let (folder, upload_journal) = (dir.path().into(), Some(dir.path().join("uploads")));
+        let recordings = RecordingsConfig { folder, upload_journal, ..Default::default() };
+        let hour = Duration::from_secs(3_600);
+        for period in [hour, 3 * hour] {
+            recordings.sweep(&RetentionPeriods::from([("sales".to_owned(), period)]));
+        }
+        write(dir.path(), "2026-12-21/a-1@sales", 4 * hour);
+        write(dir.path(), "2026-12-21/b-1@sales", 2 * hour);
+        assert_eq!(recordings.sweep(&RetentionPeriods::new()), ["2026-12-21/a-1@sales"]);
+    }
+
+    #[test]
     fn recording_parts_are_listed_in_order() {
         let dir = tempfile::tempdir().expect("a folder");
         let recordings = RecordingsConfig { folder: dir.path().into(), ..Default::default() };
@@ -414,7 +470,10 @@ mod tests {
         }
         let erased = ["2026-12-21/a-*".to_owned(), "2026-12-20/gone-*".to_owned()];
         let gone = ["2026-12-21/a-1@support", "2026-12-21/a-2@sales"];
+        let partial = copies.join("2026-12-21/a-2@sales.part");
+        fs::write(&partial, "audio").expect("writable");
         assert_eq!(recordings.delete_copies(&erased), gone);
+        assert!(!partial.exists());
         let left: Vec<_> = scan_recordings(&copies).into_iter().map(|file| file.name).collect();
         assert_eq!(left, ["2026-12-21/ab-1@support"]);
     }

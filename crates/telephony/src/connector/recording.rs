@@ -75,8 +75,7 @@ impl Connector {
         self.timeline.schedule(Instant::now() + REVIEW_INTERVAL, Scheduled::ReviewRecordings);
         self.spawn_lookup(|directory| async move {
             // Without the rules nothing is deleted until the next review.
-            let keep = directory.retention().await.ok()?;
-            (!keep.is_empty()).then_some(BackgroundResult::Retention(keep))
+            directory.retention().await.ok().map(BackgroundResult::Retention)
         });
         let site = self.context.config.site.to_string();
         self.spawn_lookup(|directory| async move {

@@ -1,12 +1,12 @@
 //! Keeps pending parts across restarts, as one small JSON file each. The files hold no customer data.
 
-use std::fs::{self, File};
-use std::io::{self, Write};
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 use tokio::task::spawn_blocking;
 
 use super::part::PendingPart;
+use crate::durable_file::write_durably;
 
 /// The directory of pending parts. Failures are only logged, because uploads continue from memory.
 pub(super) struct UploadJournal(pub Option<PathBuf>);
@@ -33,15 +33,10 @@ impl UploadJournal {
         .await
     }
 
-    /// Creates or replaces a part's file atomically.
+    /// Creates or replaces a part's file durably.
     pub async fn save(&self, part: PendingPart) {
         self.access("save", move |dir| {
-            fs::create_dir_all(dir)?;
-            let unfinished = dir.join("entry.tmp");
-            let mut file = File::create(&unfinished)?;
-            file.write_all(&serde_json::to_vec(&part)?)?;
-            file.sync_all()?;
-            fs::rename(unfinished, entry_path(dir, &part.name))
+            write_durably(&entry_path(dir, &part.name), &serde_json::to_vec(&part)?)
         })
         .await
     }
