@@ -10,6 +10,7 @@
 mod error;
 mod islands;
 mod log_erasure;
+mod number_metadata;
 mod old_index;
 mod open;
 mod secret_store;
@@ -165,6 +166,7 @@ impl Daemon {
             TokioRuntime::spawn(upkeep::log_leader_changes(node.clone(), leader_changes.clone())),
             TokioRuntime::spawn(upkeep::save_durable_position(node.clone(), log.clone())),
             TokioRuntime::spawn(log_erasure::purge_after_erasures(node.clone(), log.clone())),
+            TokioRuntime::spawn(number_metadata::preload(node.clone())),
             TokioRuntime::spawn(upkeep::log_process_stalls()),
             TokioRuntime::spawn(upkeep::warn_if_unreachable(node.clone())),
             TokioRuntime::spawn(old_index::remove_when_obsolete(node.clone(), data)),

@@ -125,16 +125,18 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         // Fork the state before reading the records, so that a contact closed in between appears in
         // at least one of them.
         let board = self.state.view().centre().board();
-        let names = customer_id_variants(&board, &customer);
         // Earlier releases in a mixed-version cluster match the name as typed or in its plain form.
         let typed = [customer.clone(), plain(&customer).into_owned()];
-        let mut spellings: BTreeSet<_> = names.iter().cloned().chain(typed).collect();
+        let wanted = customer.clone();
         let (records, recent) = (self.records.clone(), self.state.recent_records());
         let found = RT::spawn_blocking(move || {
-            collect_customer_references(&board, &records, &recent, &names)
+            // The first conversion of a number loads libphonenumber's metadata.
+            let names = customer_id_variants(&board, &wanted);
+            (collect_customer_references(&board, &records, &recent, &names), names)
         })
         .await;
-        let found = found.map_err(|error| Status::internal(error.to_string()))?;
+        let (found, names) = found.map_err(|error| Status::internal(error.to_string()))?;
+        let mut spellings: BTreeSet<_> = names.into_iter().chain(typed).collect();
         let found = match found {
             Ok(found) => found,
             Err(error) => return Ok(unreadable_response(NOT_EXECUTED_PREFIX, &error)),
@@ -222,7 +224,8 @@ fn missing_records_redirect(
     })
 }
 
-fn erase(
+/// Builds an `Erase` command.
+pub(crate) fn erase(
     key: u128,
     customers: &[u128],
     recordings: &[Label],
