@@ -1,7 +1,7 @@
 //! What probes and metrics report about a node that holds recordings.
 
 use std::path::PathBuf;
-use std::sync::atomic::AtomicU64;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 /// A holder's directory and gauges. The holder's tasks update the gauges, so that a scrape never
 /// waits for the recordings' volume.
@@ -15,4 +15,20 @@ pub struct HolderStatus {
     /// The number of parts whose audio or transcript has yet to be copied from other holders.
     pub missing_parts: AtomicU64,
     pub transcription_backlog: AtomicU64,
+    pub quarantined_parts: AtomicU64,
+    /// The number of parts whose customer or expiry is unknown.
+    pub unattributed_parts: AtomicU64,
+    /// Whether the directory or one of its subdirectories cannot be listed.
+    pub is_unreadable: AtomicBool,
+    /// Whether the last sweep failed to delete an expired or erased part.
+    pub has_failed_deletion: AtomicBool,
+}
+
+impl HolderStatus {
+    /// Returns whether the volume needs an operator's attention.
+    pub fn is_damaged(&self) -> bool {
+        self.quarantined_parts.load(Ordering::Relaxed) > 0
+            || self.is_unreadable.load(Ordering::Relaxed)
+            || self.has_failed_deletion.load(Ordering::Relaxed)
+    }
 }

@@ -16,6 +16,7 @@ use tonic::transport::Channel;
 use tonic::{Code, Response, Status};
 
 use super::features;
+use super::older_node::explain_unknown_command;
 use crate::connection::clock::REQUEST_TOO_OLD;
 use crate::connection::error::ClientError;
 use crate::connection::outcome::{Committed, Outcome, outcome};
@@ -190,7 +191,7 @@ impl Client {
 
     /// Looks up the outcome of request `id` once if `result` says that it was still unknown at the
     /// deadline. Otherwise returns `result` unchanged.
-    async fn look_up_outcome(
+    pub(crate) async fn look_up_outcome(
         &self,
         id: Bytes,
         result: Result<Committed, ClientError>,
@@ -297,14 +298,17 @@ fn administer_boxed(
         };
     }
     Box::pin(async move {
-        by_group!(
+        let sent = stored::AnyCommand { command: Some(command.clone()) };
+        let mut response = by_group!(
             Config: configure(ConfigureRequest),
             Site: steer_site(SteerSiteRequest),
             Agent: steer_agent(SteerAgentRequest),
             Contact: steer_contact(SteerContactRequest),
             Identity: steer_identity(SteerIdentityRequest),
             Duty: steer_duty(SteerDutyRequest)
-        )
+        )?;
+        explain_unknown_command(response.get_mut(), sent);
+        Ok(response)
     })
 }
 

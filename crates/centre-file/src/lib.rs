@@ -201,6 +201,11 @@ impl CentreFile {
             let code = &numbers.as_ref()?.country;
             (!is_country_code(code)).then(|| tr!("centre-unknown-country-code", entry, code))
         });
+        let records = self.settings.as_ref().and_then(|it| it.keep.as_ref()?.contacts);
+        let warnings = warnings.chain(self.queues.iter().filter_map(|entry| {
+            let outlives_records = entry.recording?.keep.0 > records?.0;
+            outlives_records.then(|| tr!("centre-recordings-outlive-records", queue = entry.id.0))
+        }));
         warnings.chain(self.flows.iter().flat_map(FlowEntry::warnings)).collect()
     }
 

@@ -33,6 +33,16 @@ pub(super) fn write(page: &mut MetricsWriter<'_>, holder: Option<&HolderStatus>)
             &status.missing_parts,
         ),
         (
+            "quorumcall_recordings_quarantined_parts",
+            "Number of recording parts on this node with a corrupt, missing or unreadable file.",
+            &status.quarantined_parts,
+        ),
+        (
+            "quorumcall_recordings_unattributed_parts",
+            "Number of recording parts on this node whose customer or expiry is not stored.",
+            &status.unattributed_parts,
+        ),
+        (
             "quorumcall_transcription_backlog",
             "Number of recording parts on this node that await transcription.",
             &status.transcription_backlog,

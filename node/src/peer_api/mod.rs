@@ -325,6 +325,18 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         Ok(Response::new(v1::StoreAssetResponse {}))
     }
 
+    async fn relay_service_report(
+        &self,
+        request: Request<v1::RelayServiceReportRequest>,
+    ) -> Result<Response<v1::RelayServiceReportResponse>, Status> {
+        self.authenticate_peer(&request)?;
+        let v1::RelayServiceReportRequest { principal, report } = request.into_inner();
+        let principal = acd::ids::PrincipalId::new(&principal).map_err(refused)?;
+        let (report, now) = (report.unwrap_or_default(), self.clock.estimate());
+        self.vitals.service_reports.record::<RT>(principal, &report, now).map_err(refused)?;
+        Ok(Response::new(v1::RelayServiceReportResponse {}))
+    }
+
     async fn read_index(
         &self,
         request: Request<v1::ReadIndexRequest>,
@@ -490,8 +502,13 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             }
             false => None,
         };
-        let Vitals { disk, certificate_expiry_ms, records_missing, rollback } =
-            self.vitals.read::<RT>();
+        let Vitals {
+            disk,
+            certificate_expiry_ms,
+            records_missing,
+            rollback,
+            has_damaged_recordings,
+        } = self.vitals.read::<RT>();
         let lacks_records = self.records.is_index_incomplete();
         let confirmed = self.clock.last_quorum().map(|at| self.clock.time_at(at));
         let merge = match &self.islands {
@@ -520,6 +537,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             has_unmerged_island: merge.has_island,
             lacks_assets: self.vitals.lacks_assets(view.centre()),
             holds_recordings: self.vitals.holder.is_some(),
+            has_damaged_recordings,
             records_missing_from_ms: records_missing.map(|missing| missing.from.0),
             records_missing_to_ms: records_missing.map(|missing| missing.to.0),
             records_lacking: convert::ranges_to_wire(&self.records.unavailable()),

@@ -11,6 +11,7 @@ use storage::records::{Period, RecordStore};
 
 use super::disk_space::DiskSpaceCache;
 use super::rollback::{RollbackState, RollbackTracker};
+use super::service_reports::ServiceReports;
 use crate::environment::{Disk, DiskSpace};
 use crate::holder_status::HolderStatus;
 use crate::identity::{Credentials, HttpsReports};
@@ -26,6 +27,7 @@ pub struct Vitals {
     pub records_missing: Option<Period>,
     /// The state of a recent disk rollback, if any.
     pub rollback: Option<RollbackState>,
+    pub has_damaged_recordings: bool,
 }
 
 impl Vitals {
@@ -46,6 +48,7 @@ impl Vitals {
             records_missing: missing
                 .map(|(from, to)| Period { from: LogTime(from), to: LogTime(to) }),
             rollback: answer.went_back.then_some(lacks),
+            has_damaged_recordings: answer.has_damaged_recordings,
         }
     }
 }
@@ -59,6 +62,8 @@ pub struct OwnVitals {
     pub credentials: Credentials,
     /// The HTTPS certificates that gateways have reported to this node.
     pub https_reports: HttpsReports,
+    /// The heartbeats that gateways have sent to this node.
+    pub service_reports: ServiceReports,
     pub records: Arc<RecordStore>,
     pub assets: Arc<AssetStore>,
     /// Present if this node holds call recordings.
@@ -82,6 +87,7 @@ impl OwnVitals {
             disk_space,
             credentials,
             https_reports: HttpsReports::default(),
+            service_reports: ServiceReports::default(),
             records,
             assets,
             holder,
@@ -103,6 +109,7 @@ impl OwnVitals {
             certificate_expiry_ms: expires_s.map(|s| s.saturating_mul(1_000)),
             records_missing: self.records.missing_period(),
             rollback: self.rollback.state(),
+            has_damaged_recordings: self.holder.as_ref().is_some_and(|holder| holder.is_damaged()),
         }
     }
 }

@@ -29,6 +29,7 @@ mod level_4;
 mod level_5;
 mod normalise;
 mod provider;
+mod recordings;
 mod rollback;
 
 pub use self::columns::has_columns;

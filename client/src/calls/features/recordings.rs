@@ -2,17 +2,19 @@
 
 use std::time::Duration;
 
+use acd::rejection::Rejection;
 use bytes::{Bytes, BytesMut};
 use futures::stream;
 use proto::api::v1 as api;
 use proto::api::v1::recordings_client::RecordingsClient;
 use proto::stored::v1 as stored;
-use tonic::Code;
+use tonic::transport::Channel;
+use tonic::{Code, Response, Status};
 
 use super::level_5::{explain_upgrade, unary_calls};
 use crate::calls::query::Question;
 use crate::secrets::bearer::{Bearer, on_behalf_of};
-use crate::{Client, ClientError};
+use crate::{Client, ClientError, Committed};
 
 const CHUNK_BYTES: usize = 64 << 10;
 /// The largest range that a node returns.
@@ -27,9 +29,46 @@ unary_calls! {
     read get_transcript(api::GetRecordingTranscriptRequest, METADATA_BYTES) -> stored::RecordingTranscript;
     read search_transcripts(api::SearchTranscriptsRequest, METADATA_BYTES) -> api::SearchTranscriptsResponse;
     read put_transcript(api::PutTranscriptRequest, METADATA_BYTES) -> api::PutTranscriptResponse;
+    read_attributions find_by_customer(api::FindRecordingsRequest, METADATA_BYTES) -> api::FindRecordingsResponse;
+    read_attributions list_problems(api::ListRecordingProblemsRequest, METADATA_BYTES) -> api::ListRecordingProblemsResponse;
+}
+
+/// Converts the error of a node that lacks a method of feature level 6 into `needs-upgrade`.
+fn explain_missing_method(error: ClientError) -> ClientError {
+    let ClientError::Failed { code: Code::Unimplemented, .. } = error else { return error };
+    let rejection = Rejection::NeedsUpgrade { now: 5, needs: 6 };
+    ClientError::Refused { code: rejection.code().to_owned(), message: rejection.to_string() }
 }
 
 impl Client {
+    async fn read_attributions<T, F>(&self, call: impl Fn(Channel) -> F) -> Result<T, ClientError>
+    where
+        F: Future<Output = Result<Response<T>, Status>>,
+    {
+        self.read(call).await.map_err(explain_missing_method)
+    }
+
+    /// Erases every copy of up to 250 parts, by their ids from
+    /// [`ListRecordingProblemsRequest`](api::ListRecordingProblemsRequest).
+    pub async fn erase_recordings(
+        &self,
+        ids: &[String],
+        request: stored::Request,
+        reason: Option<&str>,
+    ) -> Result<Committed, ClientError> {
+        let id = request.id.clone();
+        let message = api::EraseRecordingsRequest {
+            request: Some(self.attach_elevation(request)),
+            reason: reason.map(str::to_owned),
+            ids: ids.to_vec(),
+        };
+        let sent = self.command(|channel| {
+            let message = message.clone();
+            async move { RecordingsClient::new(channel).erase(message).await }
+        });
+        self.look_up_outcome(id, sent.await).await.map_err(explain_missing_method)
+    }
+
     /// Returns whether the cluster stores recordings: it is at feature level 5, and a node has a
     /// recordings directory.
     pub async fn is_recording_store_enabled(&self) -> Result<bool, ClientError> {

@@ -60,3 +60,16 @@ fn file_without_cards_keeps_and_can_use_running_ones() {
     let policy = &rest[rest.find("[[quality_policy]]").unwrap()..];
     assert!(centre.plan(&format!("{queues}{policy}"), true).changes.is_empty());
 }
+
+#[test]
+fn recordings_that_outlive_their_records_cause_a_warning() {
+    let warnings = |contacts: &str| {
+        let text = format!(
+            "[settings]\nkeep = {{ contacts = '{contacts}' }}\n\
+             [[queue]]\nid = 'sales'\nname = 'Sales'\nrecording = {{ share = 100, keep = '365d' }}\n"
+        );
+        CentreFile::parse(&text).unwrap().warnings()
+    };
+    assert_eq!(warnings("365d"), [""; 0]);
+    assert!(warnings("30d")[0].contains("queue sales keeps recordings longer"));
+}

@@ -14,3 +14,5 @@ setup-softphone-pages-missing = softphones need the web app; add [http] and [pag
 setup-softphone-source = Asterisk sends SIP from { $address }; add `asterisk = "{ $address }"` under [softphone] in { $path }
 setup-softphone-srtp-missing = softphones need res_srtp.so, which Asterisk is not running; enable it in modules.conf, and run `asterisk -rx "module load res_srtp.so"`
 setup-softphone-transport-missing = Asterisk has no UDP transport that reaches the gateway at { $address }; add one to pjsip.conf (docs/softphone.md)
+setup-rtp-filter = The gateway's service loads a packet filter that drops crashed calls' audio on UDP ports { $ports }.
+setup-rtp-filter-needs-nft = install nftables; without it, a new call can receive the audio of a call that was lost in a crash of Asterisk

@@ -5,3 +5,5 @@ recording-store-not-open = каталог записей не открыт
 recording-store-search-cursor = курсор не относится к поиску по расшифровкам
 recording-store-search-limit = страница может содержать не более 200 расшифровок
 recording-store-search-words = введите от 1 до 8 слов, не более 200 байт
+recording-store-invalid-ids = укажите от 1 до 250 идентификаторов из `recording check`
+recording-store-not-listed = стереть можно только части из списка `recording check`

@@ -12,3 +12,5 @@ setup-softphone-pages-missing = софтфонам нужно веб-прило�
 setup-softphone-source = Asterisk отправляет SIP с адреса { $address }; добавьте `asterisk = "{ $address }"` в [softphone] в { $path }
 setup-softphone-srtp-missing = софтфонам нужен res_srtp.so, который не запущен в Asterisk; включите его в modules.conf и выполните `asterisk -rx "module load res_srtp.so"`
 setup-softphone-transport-missing = у Asterisk нет UDP-транспорта, с которого доступен шлюз { $address }; добавьте его в pjsip.conf (docs/softphone.md)
+setup-rtp-filter = Служба шлюза загружает пакетный фильтр, который отбрасывает звук аварийно прерванных звонков на UDP-портах { $ports }.
+setup-rtp-filter-needs-nft = установите nftables; иначе новый звонок может получить звук звонка, потерянного при сбое Asterisk

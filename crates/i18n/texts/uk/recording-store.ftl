@@ -5,3 +5,5 @@ recording-store-not-open = каталог записів не відкрито
 recording-store-search-cursor = курсор не належить до пошуку в розшифровках
 recording-store-search-limit = сторінка може містити не більше ніж 200 розшифровок
 recording-store-search-words = введіть від 1 до 8 слів, не більше ніж 200 байтів
+recording-store-invalid-ids = вкажіть від 1 до 250 ідентифікаторів із `recording check`
+recording-store-not-listed = стерти можна лише частини зі списку `recording check`

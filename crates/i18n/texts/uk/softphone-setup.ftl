@@ -12,3 +12,5 @@ setup-softphone-pages-missing = софтфонам потрібен вебзас
 setup-softphone-source = Asterisk надсилає SIP з адреси { $address }; додайте `asterisk = "{ $address }"` до [softphone] у { $path }
 setup-softphone-srtp-missing = софтфонам потрібен res_srtp.so, який не запущено в Asterisk; увімкніть його в modules.conf і виконайте `asterisk -rx "module load res_srtp.so"`
 setup-softphone-transport-missing = Asterisk не має UDP-транспорту, з якого доступний шлюз { $address }; додайте його до pjsip.conf (docs/softphone.md)
+setup-rtp-filter = Служба шлюзу завантажує пакетний фільтр, який відкидає звук аварійно перерваних дзвінків на UDP-портах { $ports }.
+setup-rtp-filter-needs-nft = встановіть nftables; інакше новий дзвінок може отримати звук дзвінка, втраченого під час збою Asterisk

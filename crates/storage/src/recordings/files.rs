@@ -1,6 +1,6 @@
 //! The files of recording parts: names, atomic writes and checksums.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::fs::{self, DirBuilder, File};
 use std::io::{self, ErrorKind, Write};
 use std::ops::Range;
@@ -11,15 +11,14 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use bytes::Bytes;
 use prost::Message;
 use proto::stored::v1::RecordingMetadata;
-use xxhash_rust::xxh3::{xxh3_64, xxh3_128};
+use xxhash_rust::xxh3::xxh3_64;
 
-use super::PartKey;
+use super::PartName;
 use crate::disk::DiskSpace;
 
 pub(super) const FORMAT_VERSION: u32 = 1;
 /// The amount of audio that one checksum covers.
 const BLOCK_BYTES: usize = 64 << 10;
-const DAY_MS: u64 = 86_400_000;
 const DAY_PREFIX: &str = "day-";
 const INCOMING_DIR: &str = "incoming";
 const AUDIO: &str = "wav";
@@ -79,7 +78,10 @@ impl PartFiles {
         let incoming = root.join(INCOMING_DIR);
         create_private_dir(&incoming)?;
         for path in list(&incoming)?.iter().filter(|path| has_extension(path, TEMPORARY)) {
-            remove_if_present(path)?;
+            // Never acknowledged, so the sender still has the content.
+            if let Err(error) = remove_if_present(path) {
+                tracing::error!(%error, path = %path.display(), "cannot delete an unfinished upload");
+            }
         }
         Ok(Self { root: root.to_owned(), temporary_count: AtomicU64::new(0) })
     }
@@ -88,39 +90,35 @@ impl PartFiles {
         Ok(rustix::fs::statvfs(&self.root)?.into())
     }
 
-    /// Passes the metadata of each complete part to `add`, and deletes the other parts.
-    pub fn load(
-        &self,
-        mut add: impl FnMut(&RecordingMetadata) -> io::Result<()>,
-    ) -> io::Result<()> {
-        for day in list(&self.root)?.iter().filter(|path| is_day_dir(path)) {
-            let paths = list(day)?;
-            for path in paths.iter().filter(|path| is_part_file(path)) {
-                let pair = [METADATA, AUDIO].map(|extension| path.with_extension(extension));
-                if !pair.iter().all(|path| paths.contains(path)) {
-                    remove_if_present(path)?;
-                } else if has_extension(path, METADATA) {
-                    match read_metadata(path) {
-                        Err(error) if error.kind() == ErrorKind::InvalidData => {
-                            tracing::error!(%error, "deleting a recording with corrupt metadata");
-                            pair.iter().try_for_each(|path| remove_if_present(path))?;
-                        }
-                        metadata => add(&metadata?)?,
-                    }
-                }
+    /// Returns the days that have a directory.
+    pub fn days(&self) -> io::Result<Vec<u64>> {
+        let day_of = |path: &PathBuf| -> Option<u64> {
+            path.file_name()?.to_str()?.strip_prefix(DAY_PREFIX)?.parse().ok()
+        };
+        Ok(list(&self.root)?.iter().filter_map(day_of).collect())
+    }
+
+    /// Returns a day's parts, each with whether its audio file exists.
+    pub fn list_day(&self, day: u64) -> io::Result<BTreeMap<PartName, bool>> {
+        let mut parts = BTreeMap::new();
+        for path in list(&self.day_dir(day))? {
+            let is_audio = has_extension(&path, AUDIO);
+            if let Some(name) = path.file_stem().and_then(|stem| PartName::parse(stem.to_str()?))
+                && name.day() == day
+                && (is_audio || has_extension(&path, METADATA))
+            {
+                *parts.entry(name).or_insert(false) |= is_audio;
             }
         }
-        Ok(())
+        Ok(parts)
     }
 
-    fn day_dir(&self, key: &PartKey) -> PathBuf {
-        self.root.join(format!("{DAY_PREFIX}{}", key.started_ms / DAY_MS))
+    fn day_dir(&self, day: u64) -> PathBuf {
+        self.root.join(format!("{DAY_PREFIX}{day}"))
     }
 
-    /// Returns the path of a part's file. The contact id is hashed, since it may contain slashes.
-    fn path(&self, key: &PartKey, extension: &str) -> PathBuf {
-        let contact = xxh3_128(key.contact.as_str().as_bytes());
-        self.day_dir(key).join(format!("{}-{contact:032x}.{extension}", key.started_ms))
+    fn path(&self, name: PartName, extension: &str) -> PathBuf {
+        self.day_dir(name.day()).join(format!("{name}.{extension}"))
     }
 
     fn create_temporary(&self) -> io::Result<TemporaryFile> {
@@ -135,32 +133,45 @@ impl PartFiles {
     }
 
     /// Moves synced audio into place. Its name becomes durable with the metadata's.
-    pub fn commit_audio(&self, key: &PartKey, audio: TemporaryFile) -> io::Result<()> {
-        let day = self.day_dir(key);
+    pub fn commit_audio(&self, name: PartName, audio: TemporaryFile) -> io::Result<()> {
+        let day = self.day_dir(name.day());
         if !day.exists() {
             create_private_dir(&day)?;
             File::open(&self.root)?.sync_all()?;
         }
-        fs::rename(&audio.path, self.path(key, AUDIO))
+        fs::rename(&audio.path, self.path(name, AUDIO))
     }
 
-    pub fn write_metadata(&self, key: &PartKey, metadata: &RecordingMetadata) -> io::Result<()> {
+    pub fn write_metadata(&self, name: PartName, metadata: &RecordingMetadata) -> io::Result<()> {
         let (mut temporary, body) = (self.create_temporary()?, metadata.encode_to_vec());
         temporary.file.write_all(&xxh3_64(&body).to_le_bytes())?;
         temporary.file.write_all(&body)?;
         temporary.file.sync_all()?;
-        fs::rename(&temporary.path, self.path(key, METADATA))?;
-        File::open(self.day_dir(key))?.sync_all()
+        fs::rename(&temporary.path, self.path(name, METADATA))?;
+        File::open(self.day_dir(name.day()))?.sync_all()
     }
 
-    pub fn read_metadata(&self, key: &PartKey) -> io::Result<RecordingMetadata> {
-        read_metadata(&self.path(key, METADATA))
+    pub fn read_metadata(&self, name: PartName) -> io::Result<RecordingMetadata> {
+        read_metadata(&self.path(name, METADATA))
+    }
+
+    /// Decodes the fields that precede any damage in a metadata file, ignoring its checksum.
+    pub fn salvage_metadata(&self, name: PartName) -> Option<RecordingMetadata> {
+        let content = fs::read(self.path(name, METADATA)).ok()?;
+        let mut metadata = RecordingMetadata::default();
+        // An error leaves the earlier fields in place.
+        let _ = metadata.merge(content.get(size_of::<u64>()..)?);
+        Some(metadata)
+    }
+
+    pub fn audio_size(&self, name: PartName) -> io::Result<u64> {
+        Ok(fs::metadata(self.path(name, AUDIO))?.len())
     }
 
     /// Reads `range` of a file of `size` bytes, verifying every block that the range touches.
     pub fn read_audio(
         &self,
-        key: &PartKey,
+        name: PartName,
         size: u64,
         checksums: &[u64],
         range: Range<u64>,
@@ -168,7 +179,7 @@ impl PartFiles {
         if range.is_empty() {
             return Ok(Bytes::new());
         }
-        let (path, block) = (self.path(key, AUDIO), BLOCK_BYTES as u64);
+        let (path, block) = (self.path(name, AUDIO), BLOCK_BYTES as u64);
         let start = range.start / block * block;
         let mut blocks = vec![0; (range.end.next_multiple_of(block).min(size) - start) as usize];
         File::open(&path)?.read_exact_at(&mut blocks, start)?;
@@ -179,11 +190,12 @@ impl PartFiles {
         Ok(Bytes::from(blocks).slice((range.start - start) as usize..(range.end - start) as usize))
     }
 
-    pub fn remove(&self, key: &PartKey) -> io::Result<()> {
-        remove_if_present(&self.path(key, METADATA))?;
-        remove_if_present(&self.path(key, AUDIO))?;
+    /// Deletes the audio first, so that a crash leaves the metadata by which to repeat the deletion.
+    pub fn remove(&self, name: PartName) -> io::Result<()> {
+        remove_if_present(&self.path(name, AUDIO))?;
+        remove_if_present(&self.path(name, METADATA))?;
         // Fails until the day's last part is gone.
-        let _ = fs::remove_dir(self.day_dir(key));
+        let _ = fs::remove_dir(self.day_dir(name.day()));
         Ok(())
     }
 }
@@ -208,7 +220,7 @@ fn create_private_dir(path: &Path) -> io::Result<()> {
     DirBuilder::new().recursive(true).mode(0o700).create(path)
 }
 
-fn list(dir: &Path) -> io::Result<BTreeSet<PathBuf>> {
+fn list(dir: &Path) -> io::Result<Vec<PathBuf>> {
     fs::read_dir(dir)?.map(|entry| Ok(entry?.path())).collect()
 }
 
@@ -221,15 +233,4 @@ fn remove_if_present(path: &Path) -> io::Result<()> {
 
 fn has_extension(path: &Path, extension: &str) -> bool {
     path.extension().is_some_and(|actual| actual == extension)
-}
-
-fn is_day_dir(path: &Path) -> bool {
-    let day = path.file_name().and_then(|name| name.to_str()?.strip_prefix(DAY_PREFIX));
-    day.is_some_and(|day| day.parse::<u64>().is_ok()) && path.is_dir()
-}
-
-fn is_part_file(path: &Path) -> bool {
-    let fields = path.file_stem().and_then(|stem| stem.to_str()?.split_once('-'));
-    fields.is_some_and(|(start, contact)| start.parse::<u64>().is_ok() && contact.len() == 32)
-        && (has_extension(path, AUDIO) || has_extension(path, METADATA))
 }

@@ -8,9 +8,10 @@ use std::sync::Arc;
 use acd::ids::{AgentId, ContactId, QueueId, SiteId};
 use acd::rejection::Rejection;
 use acd::text::Label;
-use proto::stored::v1::{RecordingMetadata, RecordingPart};
+use proto::stored::v1::{RecordingAttribution, RecordingMetadata, RecordingPart};
 use xxhash_rust::xxh3::xxh3_128;
 
+use super::name::{PartName, contact_hash};
 use super::word_filter::WordFilter;
 
 /// The identity of a recording part. Keys are ordered by time.
@@ -18,6 +19,22 @@ use super::word_filter::WordFilter;
 pub struct PartKey {
     pub started_ms: u64,
     pub contact: ContactId,
+}
+
+impl PartKey {
+    pub fn name(&self) -> PartName {
+        PartName { started_ms: self.started_ms, contact_hash: contact_hash(self.contact.as_str()) }
+    }
+}
+
+/// Where a [`PartEntry`] comes from, which determines how far retention can trust it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum EntrySource {
+    Metadata,
+    /// The readable fields of corrupt metadata.
+    Salvage,
+    /// The contact's record, whose queue may differ from the part's.
+    ContactRecord,
 }
 
 /// What retention, erasure, scopes and searches need to know about a part without reading a file.
@@ -32,7 +49,9 @@ pub struct PartEntry {
     pub reference: u128,
     /// The size of the audio.
     pub bytes: u64,
-    /// Whether a read found a corrupt or missing file. Another holder's copy may replace the part.
+    pub attribution: RecordingAttribution,
+    pub source: EntrySource,
+    /// Whether the part is quarantined, because a file is corrupt, missing or unreadable.
     pub is_damaged: bool,
     /// The number of the part's latest change, counted from 1 since the store was opened.
     pub sequence: u64,
@@ -55,6 +74,8 @@ impl PartEntry {
             site: SiteId::new(part.reference.split(':').next().unwrap_or_default())?,
             reference: reference_hash(&Label::new(&part.reference)?),
             bytes: part.bytes,
+            attribution: RecordingAttribution::default(),
+            source: EntrySource::Metadata,
             is_damaged: false,
             sequence: 0,
             words: None,
@@ -65,7 +86,21 @@ impl PartEntry {
         let part = metadata.part.as_ref().ok_or(io::ErrorKind::InvalidInput)?;
         let entry = Self::new(part).map_err(|why| io::Error::other(why.to_string()))?;
         let words = metadata.transcript.as_ref().map(|_| WordFilter::new(&metadata.word_filter));
-        Ok(Self { words, ..entry })
+        let attribution = metadata.attribution.clone().unwrap_or_default();
+        Ok(Self { words, attribution, is_damaged: metadata.is_damaged, ..entry })
+    }
+
+    /// Describes the part without reading its metadata. The reference is only the site.
+    pub fn outline(&self) -> RecordingPart {
+        RecordingPart {
+            contact: self.key.contact.to_string(),
+            started_ms: self.key.started_ms,
+            queue: self.queue.to_string(),
+            agent: self.agent.as_ref().map(ToString::to_string).unwrap_or_default(),
+            reference: self.site.to_string(),
+            bytes: self.bytes,
+            ..RecordingPart::default()
+        }
     }
 
     /// Returns whether the part has a transcript, even a failed one.
@@ -81,12 +116,22 @@ pub(super) struct PartIndex {
     by_sequence: BTreeMap<u64, Arc<PartEntry>>,
     last_sequence: u64,
     audio_bytes: u64,
+    /// The entries that are [damaged](PartEntry::is_damaged).
+    pub damaged: BTreeSet<PartName>,
+    /// The parts that have files, but no entry.
+    pub orphans: BTreeSet<PartName>,
+    /// The days whose directories could not be listed.
+    pub unlisted_days: BTreeSet<u64>,
 }
 
 impl PartIndex {
     /// Adds or replaces an entry, and gives it the next sequence number.
     pub fn insert(&mut self, entry: PartEntry) {
         self.remove(&entry.key);
+        self.orphans.remove(&entry.key.name());
+        if entry.is_damaged {
+            self.damaged.insert(entry.key.name());
+        }
         self.last_sequence += 1;
         self.audio_bytes += entry.bytes;
         let entry = Arc::new(PartEntry { sequence: self.last_sequence, ..entry });
@@ -100,6 +145,7 @@ impl PartIndex {
         self.by_contact.remove(&(key.contact.clone(), key.started_ms));
         self.by_sequence.remove(&entry.sequence);
         self.audio_bytes -= entry.bytes;
+        self.damaged.remove(&key.name());
         Some(entry)
     }
 

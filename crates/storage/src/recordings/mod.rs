@@ -5,16 +5,18 @@
 //! ├ incoming/….tmp              files that are being written
 //! └ day-20816/                  days since 1970-01-01 (UTC)
 //!   ├ START-CONTACT_HASH.wav    the audio, as uploaded
-//!   └ START-CONTACT_HASH.meta   the part, the audio's checksums, and the transcript
+//!   └ START-CONTACT_HASH.meta   the part, its attribution and transcript, and the audio's checksums
 //! ```
 //!
-//! A part exists once its metadata file does: that file is written last and deleted first. The
-//! index is in memory, and is rebuilt from the metadata files when the store is opened. Files with
-//! other names are never touched.
+//! The index is in memory, and is rebuilt from the metadata files when the store is opened. The store
+//! deletes a part only on request, and quarantines damaged ones. Files with other names are never
+//! touched.
 
 mod files;
 mod index;
+mod name;
 mod phrase;
+mod quarantine;
 mod search;
 mod word_filter;
 
@@ -26,12 +28,15 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use acd::ids::ContactId;
 use bytes::Bytes;
-use proto::stored::v1::{RecordingMetadata, RecordingPart, RecordingTranscript};
+use proto::stored::v1::{
+    RecordingAttribution, RecordingMetadata, RecordingPart, RecordingTranscript,
+};
 
 pub use self::files::AudioWriter;
 use self::files::PartFiles;
 use self::index::PartIndex;
-pub use self::index::{PartEntry, PartKey, reference_hash};
+pub use self::index::{EntrySource, PartEntry, PartKey, reference_hash};
+pub use self::name::{PartName, contact_hash};
 pub use self::phrase::Phrase;
 pub use self::search::{SearchPage, TranscriptQuery};
 use self::word_filter::WordFilter;
@@ -50,13 +55,15 @@ pub struct RecordingStore {
 }
 
 impl RecordingStore {
-    /// Opens or creates the store, reading every metadata file. Deletes the leftovers of a crash,
-    /// and parts with corrupt metadata, to which neither retention nor erasure could be applied.
+    /// Opens or creates the store, reading every metadata file. Fails only if `dir` itself is
+    /// inaccessible.
     pub fn open(dir: &Path) -> io::Result<Self> {
-        let (files, mut index) = (PartFiles::open(dir)?, PartIndex::default());
-        files.load(|metadata| PartEntry::of_metadata(metadata).map(|entry| index.insert(entry)))?;
-        let (writing, damage_count) = Default::default();
-        Ok(Self { files, index: Mutex::new(index), writing, damage_count })
+        let (index, writing, damage_count) = Default::default();
+        let store = Self { files: PartFiles::open(dir)?, index, writing, damage_count };
+        let mut days = store.files.days()?;
+        days.sort_unstable();
+        days.into_iter().for_each(|day| store.load_day(day));
+        Ok(store)
     }
 
     fn index(&self) -> MutexGuard<'_, PartIndex> {
@@ -113,43 +120,94 @@ impl RecordingStore {
         self.files.create_audio()
     }
 
-    /// Stores a part durably, unless an undamaged copy exists.
+    /// Stores a part without an attribution, in the format of feature level 5.
     pub fn insert(
         &self,
         part: RecordingPart,
         audio: AudioWriter,
         transcript: Option<RecordingTranscript>,
     ) -> io::Result<()> {
+        self.insert_attributed(part, audio, transcript, RecordingAttribution::default())
+    }
+
+    /// Stores a part durably, unless an undamaged copy exists. A repair keeps the transcript and
+    /// the attribution that only the damaged copy has.
+    pub fn insert_attributed(
+        &self,
+        part: RecordingPart,
+        audio: AudioWriter,
+        transcript: Option<RecordingTranscript>,
+        attribution: RecordingAttribution,
+    ) -> io::Result<()> {
         let (audio, checksums) = audio.finish(part.bytes)?;
+        let key = PartEntry::new(&part).map_err(|why| io::Error::other(why.to_string()))?.key;
+        let _writing = self.lock_writing();
+        let existing = self.get(&key);
+        if existing.as_ref().is_some_and(|existing| !existing.is_damaged) {
+            return Ok(());
+        }
+        let previous = self.read_own_metadata(&key).unwrap_or_default();
+        let transcript = transcript.or(previous.transcript);
+        let previous = previous.attribution.unwrap_or_default();
+        let attribution = RecordingAttribution {
+            expires_ms: attribution.expires_ms.or(previous.expires_ms),
+            customer: attribution.customer.or(previous.customer),
+        };
         let metadata = RecordingMetadata {
             format_version: files::FORMAT_VERSION,
             part: Some(part),
             checksums,
             word_filter: transcript.as_ref().map(WordFilter::build).unwrap_or_default(),
             transcript,
+            attribution: (attribution != RecordingAttribution::default()).then_some(attribution),
+            is_damaged: false,
         };
         let entry = PartEntry::of_metadata(&metadata)?;
-        let _writing = self.lock_writing();
-        if self.get(&entry.key).is_none_or(|existing| existing.is_damaged) {
-            self.files.commit_audio(&entry.key, audio)?;
-            self.files.write_metadata(&entry.key, &metadata)?;
-            self.index().insert(entry);
-        }
-        Ok(())
+        self.files.commit_audio(key.name(), audio)?;
+        let written = self.files.write_metadata(key.name(), &metadata);
+        // Retention and erasure must reach the audio even if its metadata was not written.
+        self.index().insert(PartEntry { is_damaged: written.is_err(), ..entry });
+        written
     }
 
     /// Stores a part's transcript durably, unless the part has one.
     pub fn put_transcript(&self, key: &PartKey, transcript: RecordingTranscript) -> io::Result<()> {
         let word_filter = WordFilter::build(&transcript);
+        self.update_metadata(key, |metadata| {
+            if metadata.transcript.is_none() {
+                (metadata.transcript, metadata.word_filter) = (Some(transcript), word_filter);
+            }
+        })
+    }
+
+    /// Stores a part's attribution durably, and whether the part is quarantined. Both are fields of
+    /// feature level 6.
+    pub fn put_attribution(
+        &self,
+        key: &PartKey,
+        attribution: RecordingAttribution,
+    ) -> io::Result<()> {
+        self.update_metadata(key, |metadata| {
+            metadata.attribution = Some(attribution);
+            metadata.is_damaged = self.get(key).is_some_and(|entry| entry.is_damaged);
+        })
+    }
+
+    /// Replaces a part's metadata atomically, if `update` changes it.
+    fn update_metadata(
+        &self,
+        key: &PartKey,
+        update: impl FnOnce(&mut RecordingMetadata),
+    ) -> io::Result<()> {
         let _writing = self.lock_writing();
-        let metadata = self.metadata(key)?;
-        if metadata.transcript.is_none() {
-            let metadata =
-                RecordingMetadata { transcript: Some(transcript), word_filter, ..metadata };
-            self.files.write_metadata(key, &metadata)?;
-            let entry = PartEntry::of_metadata(&metadata)?;
-            let is_damaged = self.get(key).is_some_and(|existing| existing.is_damaged);
-            self.index().insert(PartEntry { is_damaged, ..entry });
+        let previous = self.metadata(key)?;
+        let mut metadata = previous.clone();
+        update(&mut metadata);
+        if metadata != previous {
+            self.files.write_metadata(key.name(), &metadata)?;
+            let (entry, mut index) = (PartEntry::of_metadata(&metadata)?, self.index());
+            let is_damaged = index.damaged.contains(&key.name());
+            index.insert(PartEntry { is_damaged, ..entry });
         }
         Ok(())
     }
@@ -160,12 +218,12 @@ impl RecordingStore {
         let _writing = self.lock_writing();
         // The entry goes first, so that a concurrent read does not report missing files as damage.
         let Some(entry) = self.index().remove(key) else { return Ok(()) };
-        self.files.remove(key).inspect_err(|_| self.index().insert(PartEntry::clone(&entry)))
+        self.files.remove(key.name()).inspect_err(|_| self.index().insert(PartEntry::clone(&entry)))
     }
 
     /// Reads a part's metadata and transcript.
     pub fn metadata(&self, key: &PartKey) -> io::Result<RecordingMetadata> {
-        self.read_checked(key, || self.files.read_metadata(key))
+        self.read_checked(key, || self.read_own_metadata(key))
     }
 
     /// Reads and verifies up to `length` bytes of a part's audio.
@@ -176,34 +234,11 @@ impl RecordingStore {
         length: u64,
     ) -> io::Result<(RecordingPart, Bytes)> {
         self.read_checked(key, || {
-            let RecordingMetadata { part, checksums, .. } = self.files.read_metadata(key)?;
+            let RecordingMetadata { part, checksums, .. } = self.read_own_metadata(key)?;
             let part = part.unwrap_or_default();
             let range = offset..offset.saturating_add(length).min(part.bytes);
-            let data = self.files.read_audio(key, part.bytes, &checksums, range)?;
+            let data = self.files.read_audio(key.name(), part.bytes, &checksums, range)?;
             Ok((part, data))
         })
-    }
-
-    /// Runs `read`, and marks the part as damaged if a file is corrupt or missing. Only a part that
-    /// is not in the index fails with `NotFound`.
-    fn read_checked<T>(
-        &self,
-        key: &PartKey,
-        read: impl FnOnce() -> io::Result<T>,
-    ) -> io::Result<T> {
-        use io::ErrorKind::{InvalidData, NotFound, UnexpectedEof};
-        self.get(key).ok_or(NotFound)?;
-        let error = match read() {
-            Err(error) if matches!(error.kind(), InvalidData | NotFound | UnexpectedEof) => error,
-            result => return result,
-        };
-        let mut index = self.index();
-        let entry = index.get(key).ok_or(NotFound)?;
-        if !entry.is_damaged {
-            tracing::error!(%error, contact = %key.contact, key.started_ms, "recording is damaged");
-            index.insert(PartEntry { is_damaged: true, ..PartEntry::clone(&entry) });
-            self.damage_count.fetch_add(1, Ordering::Relaxed);
-        }
-        Err(io::Error::new(InvalidData, error))
     }
 }

@@ -5,8 +5,10 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use proto::stored::v1::Speaker::{self, Agent, Customer, Unspecified};
-use proto::stored::v1::{RecordingPart, RecordingTranscript, TranscriptSegment};
-use storage::recordings::{PartEntry, PartKey, Phrase, RecordingStore, TranscriptQuery};
+use proto::stored::v1::{
+    RecordingAttribution, RecordingPart, RecordingTranscript, TranscriptSegment,
+};
+use storage::recordings::{PartEntry, PartKey, PartName, Phrase, RecordingStore, TranscriptQuery};
 
 fn audio() -> Vec<u8> {
     (0..150_000_u32).map(|at| (at % 251) as u8).collect()
@@ -102,12 +104,10 @@ fn corrupt_audio_is_withheld_until_replaced() {
 }
 
 #[test]
-fn opening_deletes_incomplete_parts_but_not_foreign_files() {
+fn opening_quarantines_damaged_parts_until_repaired_or_removed() {
     let dir = tempfile::tempdir().unwrap();
     let store = RecordingStore::open(dir.path()).unwrap();
-    for started_ms in 1..=4 {
-        insert(&store, started_ms, b"audio", None);
-    }
+    let keys = [1, 2, 3, 4, 5, 6].map(|started_ms| insert(&store, started_ms, b"audio", None));
     let foreign = dir.path().join("day-0/greeting.wav");
     fs::write(&foreign, "").unwrap();
     // Each part's metadata sorts before its audio.
@@ -115,11 +115,88 @@ fn opening_deletes_incomplete_parts_but_not_foreign_files() {
     fs::remove_file(&paths[0]).unwrap();
     fs::remove_file(&paths[3]).unwrap();
     flip_last_bit(&paths[4]);
+    fs::copy(&paths[10], &paths[6]).unwrap();
+    fs::write(&paths[9], "au").unwrap();
+    let damaged = files(dir.path());
     let _interrupted = store.create_audio().unwrap();
 
-    assert_eq!(RecordingStore::open(dir.path()).unwrap().usage(), (1, 5));
-    assert_eq!(files(dir.path()), paths[6..]);
-    assert!(foreign.exists());
+    let store = RecordingStore::open(dir.path()).unwrap();
+    store.scan(None).for_each(|entry| store.check_size(&entry));
+    store.recheck();
+    assert_eq!((store.quarantined_count(), files(dir.path())), (5, damaged));
+    assert_eq!(store.orphans(), [keys[0].name(), keys[3].name()]);
+    assert_eq!(store.reference(&keys[2]).unwrap().as_str(), "kyiv:1");
+
+    for key in &keys[..3] {
+        insert(&store, key.started_ms, b"audio", None);
+        store.remove_orphan(key.name()).unwrap();
+        assert_eq!(store.read_audio(key, 0, 5).unwrap().1, b"audio"[..]);
+    }
+    store.remove_orphan(keys[3].name()).unwrap();
+    keys.iter().for_each(|key| store.remove(key).unwrap());
+    assert_eq!((store.quarantined_count(), files(dir.path())), (0, vec![foreign]));
+}
+
+#[test]
+fn no_flipped_bit_or_truncation_of_metadata_loses_the_audio() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = RecordingStore::open(dir.path()).unwrap();
+    let name = insert(&store, 1, b"audio", Some(transcript(&[(Agent, "Hello")]))).name();
+    assert_eq!(PartName::parse(&name.to_string()), Some(name));
+    assert_eq!(PartName::parse(&format!("+{name}")), None);
+    let paths = files(dir.path());
+    let intact = fs::read(&paths[0]).unwrap();
+    let flipped = (0..8 * intact.len()).map(|bit| {
+        let mut content = intact.clone();
+        content[bit / 8] ^= 1 << (bit % 8);
+        content
+    });
+    for content in flipped.chain((0..intact.len()).map(|length| intact[..length].to_vec())) {
+        fs::write(&paths[0], content).unwrap();
+        assert_eq!(RecordingStore::open(dir.path()).unwrap().quarantined_count(), 1);
+        assert_eq!(files(dir.path()), paths);
+    }
+}
+
+#[test]
+fn io_error_affects_only_its_parts_and_only_while_it_lasts() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = RecordingStore::open(dir.path()).unwrap();
+    let keys = [1, 2, 86_400_000].map(|started_ms| insert(&store, started_ms, b"audio", None));
+    let unreadable = [files(dir.path()).remove(0), dir.path().join("day-1")];
+    for path in &unreadable {
+        fs::rename(path, path.with_extension("aside")).unwrap();
+        std::os::unix::fs::symlink(path, path).unwrap();
+    }
+    let store = RecordingStore::open(dir.path()).unwrap();
+    let status = || (store.usage().0, store.quarantined_count(), store.has_unlisted_days());
+    assert_eq!(status(), (1, 1, true));
+
+    for path in &unreadable {
+        fs::remove_file(path).unwrap();
+        fs::rename(path.with_extension("aside"), path).unwrap();
+    }
+    store.recheck();
+    assert_eq!(status(), (3, 0, false));
+    assert!(keys.iter().all(|key| store.read_audio(key, 0, 5).is_ok()));
+}
+
+#[test]
+fn quarantine_survives_reopening_and_repair_keeps_transcript_and_attribution() {
+    let (dir, text) = (tempfile::tempdir().unwrap(), transcript(&[(Agent, "Hello")]));
+    let store = RecordingStore::open(dir.path()).unwrap();
+    let key = insert(&store, 1, b"audio", Some(text.clone()));
+    flip_last_bit(&files(dir.path())[1]);
+    store.read_audio(&key, 0, 5).unwrap_err();
+    let attribution = RecordingAttribution { expires_ms: Some(9), customer: None };
+    store.put_attribution(&key, attribution.clone()).unwrap();
+
+    let store = RecordingStore::open(dir.path()).unwrap();
+    assert_eq!(store.quarantined_count(), 1);
+    insert(&store, 1, b"audio", None);
+    let repaired = store.metadata(&key).unwrap();
+    assert_eq!((repaired.transcript, repaired.attribution), (Some(text), Some(attribution)));
+    assert_eq!(RecordingStore::open(dir.path()).unwrap().quarantined_count(), 0);
 }
 
 #[test]

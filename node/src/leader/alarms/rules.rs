@@ -264,6 +264,9 @@ pub(super) fn evaluate_rules(facts: &AlarmFacts) -> BTreeMap<AlarmId, WantedAlar
             let text = alarm::disk_full(node, site, 100 - DISK_FREE_PERCENT_MIN);
             want(true, "disk-full", node, text);
         }
+        if vitals.has_damaged_recordings {
+            want(false, "recordings-damaged", node, alarm::recordings_damaged(node, site));
+        }
         let left = vitals.certificate_expiry_ms.map(|at| Millis(at.saturating_sub(facts.now_ms)));
         if let Some(left) = left.filter(|left| *left < CERTIFICATE_LEFT_MIN) {
             let text = match left {

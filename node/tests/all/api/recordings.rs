@@ -1,5 +1,7 @@
 //! The recording store: uploads, mirroring, access, retention, erasure and transcripts.
 
+mod lifecycle;
+
 use std::fs;
 use std::path::PathBuf;
 

@@ -56,6 +56,21 @@ impl Customer {
         });
     }
 
+    /// Waits until the holders have migrated their stores, and asserts that they find the customer's
+    /// recording by its hashes.
+    pub fn wait_until_attributed(&self, cluster: &ReleasedCluster) {
+        wait_for(TEST_TIMEOUT, || {
+            let check = json(&cluster.run_ok("recording check -o json"));
+            let lists = ["problems", "unreachable_sites", "migrating_sites"];
+            let is_done = lists.iter().all(|list| check[list] == serde_json::json!([]));
+            is_done.then_some(()).ok_or(format!("the recordings are not migrated: {check}"))
+        });
+        let found = cluster.with_client("operator", 1, async |client| {
+            client.ask(api::FindRecordingsRequest { customer: self.number.into() }).await.unwrap()
+        });
+        assert!(found.parts.iter().map(|part| &part.contact).eq([self.id]), "{found:?}");
+    }
+
     /// Returns CLI commands whose output contains the marker unless the customer is erased.
     fn reads(&self) -> Vec<String> {
         let Self { id, number, marker } = self;

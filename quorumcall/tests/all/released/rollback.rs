@@ -20,9 +20,8 @@ use super::level_5::FIXTURE;
 use crate::sites::text;
 
 const RELEASED_VERSION: &str = "quorumcall 0.1.5 (feature level 5)\n";
-/// The time that the release may take to erase. Assets take the longest: with their grace period of
-/// three minutes, up to five garbage collections, which are slightly more than a minute apart.
-const ERASURE_DEADLINE: Duration = Duration::from_secs(330);
+/// The time within which the manual promises an erasure. Assets take the longest.
+const ERASURE_DEADLINE: Duration = Duration::from_secs(300);
 
 /// Written by the release. The upgrade may migrate or index this data before it is erased.
 const OLD: Customer = Customer { id: "old", number: "+380673330001", marker: "quetzalcoatl" };
@@ -104,6 +103,7 @@ fn release_reads_and_erases_everything_written_before_finalisation() {
         assert_only_erased_data_is_gone(&cluster);
 
         cluster.finalise_upgrade();
+        [KEPT, LATE].iter().for_each(|customer| customer.wait_until_attributed(&cluster));
         cluster.take_snapshots();
         assert_only_erased_data_is_gone(&cluster);
         cluster.stop(&NODES);

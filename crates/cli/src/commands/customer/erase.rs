@@ -1,5 +1,6 @@
 //! `quorumcall customer erase`.
 
+use std::collections::BTreeSet;
 use std::io::Write;
 use std::path::PathBuf;
 
@@ -11,6 +12,7 @@ use proto::stored::v1::Channel;
 use serde::Serialize;
 
 use super::erased::read_erasures;
+use super::quality::find_recordings;
 use crate::change::consent::{Confirmation, Consent};
 use crate::change::flow::{ChangeFlow, Proposal, SentCommand};
 use crate::change::outcome::Outcome;
@@ -48,7 +50,7 @@ struct ErasePlan {
     customer: String,
     /// The number of closed contacts.
     contacts: usize,
-    /// The number of closed contacts with a recording.
+    /// The number of closed contacts with a recording, including those whose record is gone.
     recordings: usize,
     /// The ids of live contacts.
     live: Vec<String>,
@@ -109,7 +111,13 @@ pub(super) fn run(
     let records = super::records(&conversation, customer, usize::MAX, read, wanted)?;
     let recorded = records.contacts.iter().filter(|contact| contact.is_recorded());
     let live: Vec<_> = records.live.iter().map(|contact| contact.id.clone()).collect();
-    let is_unknown = records.contacts.is_empty() && records.live.is_empty();
+    let stored = find_recordings(&conversation, customer)?;
+    let mut without_record: BTreeSet<_> =
+        stored.parts.iter().map(|it| it.contact.as_str()).collect();
+    for id in recorded.clone().map(|contact| contact.id()).chain(live.iter().map(String::as_str)) {
+        without_record.remove(id);
+    }
+    let is_unknown = records.contacts.is_empty() && live.is_empty() && stored.parts.is_empty();
     let alike = match is_unknown {
         true => super::similar_numbers(&conversation, customer, read)?,
         false => Vec::new(),
@@ -136,6 +144,7 @@ pub(super) fn run(
     // If another node has the records, the erasure finds them there.
     let incomplete_note = records.incomplete.then(|| tr!("customer-erase-damaged-records"));
     consequences.extend(incomplete_note.map(str::to_owned));
+    consequences.extend(stored.incomplete.then(|| tr!("customer-erase-holder-down").to_owned()));
     let (callbacks, others): (Vec<_>, Vec<_>) =
         records.live.iter().partition(|it| is_pending_callback(it));
     consequences.extend(
@@ -147,7 +156,7 @@ pub(super) fn run(
     let plan = ErasePlan {
         customer: customer.clone(),
         contacts: records.contacts.len(),
-        recordings: recorded.count(),
+        recordings: recorded.count() + without_record.len(),
         live,
         incomplete: records.incomplete,
         consequences,

@@ -57,7 +57,8 @@ impl CustomerExport {
         }
 
         let mut quality = QualityExport::default();
-        match add_quality(&mut quality, connection, &records, &live, read) {
+        let added = add_quality(&mut quality, connection, &records, &live, read);
+        match added.and_then(|()| quality.add_remaining_transcripts(connection, customer)) {
             // The records are still worth exporting during an outage.
             Err(failure) if failure.code == ErrorCode::Unavailable => records.incomplete = true,
             result => result?,

@@ -1,5 +1,6 @@
 //! The call transcripts and review comments in `quorumcall customer export`.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use acd::time::Millis;
@@ -49,6 +50,9 @@ pub(super) struct QualityExport {
     omitted_transcripts: Vec<String>,
     /// The calibrations whose comments are still hidden from the caller.
     omitted_reviews: Vec<u64>,
+    /// The contact and the start of each part in `call_transcripts`.
+    #[serde(skip)]
+    exported: BTreeSet<(String, u64)>,
     /// Whether a holder was unreachable, or a node lacked records.
     #[serde(skip)]
     pub incomplete: bool,
@@ -77,12 +81,35 @@ impl QualityExport {
         for listed in list.parts {
             let state = listed.transcript();
             if let Some(part) = listed.part.filter(|it| call.period_ms.contains(&it.started_ms)) {
+                // Every copy is quarantined.
+                self.incomplete |= listed.sites.is_empty();
+                self.exported.insert((part.contact.clone(), part.started_ms));
                 self.call_transcripts.push(TranscriptRow::read(connection, part.into(), state)?);
             }
         }
         // Nodes do not reveal whether a recording is hidden or absent.
         if is_recorded && self.call_transcripts.len() == before {
             self.omitted_transcripts.push(call.id.to_owned());
+        }
+        Ok(())
+    }
+
+    /// Adds the transcripts of the customer's other recordings, whose contacts have no record.
+    pub fn add_remaining_transcripts(
+        &mut self,
+        connection: &ClusterConnection,
+        customer: &str,
+    ) -> Result<(), Failure> {
+        let found = find_recordings(connection, customer)?;
+        self.incomplete |= found.incomplete;
+        for part in found.parts {
+            let (id, started_ms) = (&part.contact, part.started_ms);
+            if !self.exported.contains(&(id.clone(), started_ms))
+                && !self.omitted_transcripts.contains(id)
+            {
+                let call = ExportedContact { id, period_ms: started_ms..started_ms + 1 };
+                self.add_transcripts(connection, &call, true)?;
+            }
         }
         Ok(())
     }
@@ -136,6 +163,18 @@ impl QualityExport {
             lines.push(tr!("customer-export-omits-comments", reviews = ids.join(", ")));
         }
         lines
+    }
+}
+
+/// Finds a customer's parts in the recording store, independently of the contact records.
+pub(super) fn find_recordings(
+    connection: &ClusterConnection,
+    customer: &str,
+) -> Result<api::FindRecordingsResponse, Failure> {
+    match connection.read(api::FindRecordingsRequest { customer: customer.to_owned() }) {
+        // The only rejection is `needs-upgrade`: no part has been attributed yet.
+        Err(Failure { code: ErrorCode::Refused, .. }) => Ok(api::FindRecordingsResponse::default()),
+        found => found,
     }
 }
 

@@ -2,6 +2,7 @@
 
 mod parts;
 mod play;
+mod problems;
 mod transcripts;
 
 use std::io::Write;
@@ -11,6 +12,7 @@ use proto::api::v1::GetClusterRequest;
 
 use self::parts::{RecordingArgs, RecordingDownloadArgs};
 use self::play::RecordingPlayArgs;
+use self::problems::{RecordingCheckArgs, RecordingEraseArgs};
 use self::transcripts::RecordingSearchArgs;
 pub(super) use self::transcripts::TranscriptRow;
 use crate::connection::ClusterConnection;
@@ -33,11 +35,19 @@ pub enum RecordingVerb {
     Transcript(RecordingArgs),
     /// Find calls by their transcripts, newest first.
     Search(RecordingSearchArgs),
+    /// List the parts that are damaged, or whose customer or expiry is unknown.
+    Check(RecordingCheckArgs),
+    /// Erase parts that `recording check` lists.
+    Erase(RecordingEraseArgs),
 }
 
 impl Noun for RecordingVerb {
     fn effect(&self) -> Effect {
-        if matches!(self, Self::Play(_)) { Effect::Change } else { Effect::Read }
+        match self {
+            Self::Play(_) => Effect::Change,
+            Self::Erase(args) => Effect::for_dry_run(args.consent.dry_run),
+            _ => Effect::Read,
+        }
     }
 
     fn touches_files(&self) -> bool {
@@ -48,15 +58,19 @@ impl Noun for RecordingVerb {
         &self,
         options: &Options,
         terminal: &mut dyn Terminal,
-        _out: &mut dyn Write,
+        out: &mut dyn Write,
     ) -> Result<CommandOutput, Failure> {
         let connection = &ClusterConnection::open(options)?;
         match self {
             Self::Play(args) => play::run(options, connection, args),
             Self::Download(args) => parts::download(options, connection, args, terminal),
-            Self::List(args) => show(options, connection, &parts::list(connection, &args.contact)?),
+            Self::List(args) => {
+                show(options, connection, &parts::list(connection, &args.contact, terminal)?)
+            }
+            Self::Check(args) => show(options, connection, &problems::check(connection, args)?),
+            Self::Erase(args) => problems::erase(options, connection, args, terminal, out),
             Self::Transcript(args) => {
-                show(options, connection, &transcripts::read(connection, &args.contact)?)
+                show(options, connection, &transcripts::read(connection, &args.contact, terminal)?)
             }
             Self::Search(args) => {
                 show(options, connection, &transcripts::search(connection, args)?)

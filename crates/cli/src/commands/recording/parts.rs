@@ -126,11 +126,13 @@ pub(super) fn unreachable_warning(sites: &[String]) -> String {
 pub(super) fn list(
     connection: &ClusterConnection,
     contact: &ContactId,
+    terminal: &mut dyn Terminal,
 ) -> Result<RecordingList, Failure> {
     let response = connection.read(api::ListRecordingsRequest { contact: contact.to_string() })?;
     if response.parts.is_empty() && response.unreachable_sites.is_empty() {
         let contact = contact.to_string();
-        connection.check_exists(api::GetContactRequest { linearizable: false, contact })?;
+        connection
+            .check_exists(api::GetContactRequest { linearizable: false, contact }, terminal)?;
     }
     let rows = response.parts.into_iter().map(|listed| RecordingRow {
         transcript: transcript_state(listed.transcript()),
@@ -162,7 +164,7 @@ pub(super) fn download(
     RecordingDownloadArgs { contact, file, part }: &RecordingDownloadArgs,
     terminal: &mut dyn Terminal,
 ) -> Result<CommandOutput, Failure> {
-    let RecordingList { recordings, unreachable_sites } = list(connection, contact)?;
+    let RecordingList { recordings, unreachable_sites } = list(connection, contact, terminal)?;
     let Some(row) = recordings.get(usize::from(*part) - 1) else {
         let what = tr!("recording-part-not-found", part, contact);
         let command = format!("quorumcall recording list {contact}");

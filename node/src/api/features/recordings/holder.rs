@@ -1,7 +1,7 @@
 //! Operations on this node's own recordings, subject to retention and erasure.
 
 use std::io;
-use std::sync::atomic::Ordering;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Duration;
 
@@ -14,14 +14,17 @@ use futures::stream::BoxStream;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::api::v1::{self as api, TranscriptState, UploadOutcome};
 use proto::peer::v1 as peer;
-use proto::stored::v1::{RecordingMetadata, RecordingPart, RecordingTranscript};
+use proto::stored::v1::{
+    RecordingAttribution, RecordingMetadata, RecordingPart, RecordingTranscript,
+};
 use rand::RngExt;
 use storage::recordings::{PartEntry, PartKey, RecordingStore};
 use tokio::sync::Semaphore;
 use tonic::Status;
 
+use super::attribution;
 use super::backlog::TranscriptionBacklog;
-use super::rules::{PartRules, RulesSource};
+use super::rules::{PartRules, PartVerdict, RulesSource};
 use super::search::{ParsedSearch, format_page};
 use super::validation::{RANGE_BYTES_MAX, parse_key, parse_part, part_not_found, require};
 use crate::api::reads::service::malformed;
@@ -50,6 +53,8 @@ pub(super) struct Holder<RT: AsyncRuntime> {
     pub status: Arc<HolderStatus>,
     /// Opened in the background, so that a large or broken volume cannot delay the node's start.
     pub store: OnceLock<RecordingStore>,
+    /// Whether every part that can be attributed has been.
+    pub is_migrated: AtomicBool,
     /// Distinguishes this run's sequence numbers from those of earlier runs.
     feed: u64,
     backlog: Mutex<TranscriptionBacklog>,
@@ -79,6 +84,7 @@ impl<RT: AsyncRuntime> Holder<RT> {
             rules,
             status,
             store: OnceLock::new(),
+            is_migrated: AtomicBool::new(false),
             feed: RT::thread_rng().random(),
             backlog: Mutex::default(),
             disk_permits: Arc::new(Semaphore::new(DISK_OPERATIONS_MAX)),
@@ -146,14 +152,18 @@ impl<RT: AsyncRuntime> Holder<RT> {
         Ok(api::UploadRecordingResponse { outcome: outcome.await?.into() })
     }
 
-    /// Stores a part whose [offer](Self::offer) was accepted.
+    /// Stores a part whose [offer](Self::offer) was accepted. A copy brings its `attribution`,
+    /// since the contact's record may be gone.
     pub async fn receive(
         self: &Arc<Self>,
         part: RecordingPart,
         mut audio: AudioStream,
         transcript: Option<RecordingTranscript>,
+        attribution: Option<RecordingAttribution>,
     ) -> Result<api::UploadRecordingResponse, Status> {
-        let (entry, mut received) = (parse_part(Some(&part))?, 0);
+        let mut entry = parse_part(Some(&part))?;
+        entry.attribution = attribution.unwrap_or_default();
+        let (key, mut received) = (entry.key.clone(), 0);
         let created = self.with_store(|_, store, _| store.create_audio().map_err(storage_status));
         let mut writer = created.await?;
         while let Some(data) = audio.next().await.transpose()? {
@@ -168,17 +178,25 @@ impl<RT: AsyncRuntime> Holder<RT> {
             // A forwarded upload also ends early if its client disconnects.
             return Err(Status::unavailable("the audio ended before its declared size"));
         }
-        self.with_store(|_, store, _| {
-            store.insert(part, writer, transcript).map_err(storage_status)
+        self.with_store(move |holder, store, rules| {
+            // If the records cannot be read, the inspection retries and reports the error.
+            let resolve = || attribution::resolve(&holder.node, rules, &entry).ok();
+            let resolved = rules.stores_attributions().then(resolve).flatten();
+            let attribution = resolved.unwrap_or(entry.attribution);
+            store.insert_attributed(part, writer, transcript, attribution).map_err(storage_status)
         })
         .await?;
         // The sweep for an erasure during the transfer has not seen this part.
         let outcome = self.with_store(move |holder, store, rules| {
-            if !rules.is_kept(&entry) {
-                store.remove(&entry.key).map_err(storage_status)?;
-                return Ok(UploadOutcome::Discarded);
+            match store.get(&key).map(|entry| rules.verdict(&entry)) {
+                Some(PartVerdict::Keep { .. }) => holder.update_backlog(store, rules, &key),
+                // The part is withheld until the next sweep has reported it.
+                Some(PartVerdict::ReportAndDelete) => return Ok(UploadOutcome::Discarded),
+                Some(PartVerdict::Delete) | None => {
+                    store.remove(&key).map_err(storage_status)?;
+                    return Ok(UploadOutcome::Discarded);
+                }
             }
-            holder.update_backlog(store, rules, &entry.key);
             Ok(UploadOutcome::Stored)
         });
         Ok(api::UploadRecordingResponse { outcome: outcome.await?.into() })
@@ -194,7 +212,13 @@ impl<RT: AsyncRuntime> Holder<RT> {
             for entry in store.parts_of(&contact).iter().filter(|entry| rules.is_kept(entry)) {
                 let RecordingMetadata { part, transcript, .. } = match store.metadata(&entry.key) {
                     Err(error) if error.kind() == io::ErrorKind::NotFound => continue,
-                    metadata => metadata.map_err(storage_status)?,
+                    // A quarantined part keeps its place in the list, without a site.
+                    Err(_) => {
+                        let part = Some(entry.outline());
+                        response.parts.push(api::ListedRecording { part, ..Default::default() });
+                        continue;
+                    }
+                    Ok(metadata) => metadata,
                 };
                 let state = match transcript {
                     Some(transcript) if transcript.failed => TranscriptState::Failed,
@@ -218,8 +242,9 @@ impl<RT: AsyncRuntime> Holder<RT> {
         let key = parse_key(&request.contact, request.started_ms)?;
         self.with_store(move |_, store, rules| {
             let is_pending = rules.transcription_reason(&*kept_part(store, rules, &key)?).is_some();
-            let metadata = store.metadata(&key).map_err(storage_status)?;
-            Ok(peer::HeldPart { part: metadata.part, transcript: metadata.transcript, is_pending })
+            let RecordingMetadata { part, transcript, attribution, .. } =
+                store.metadata(&key).map_err(storage_status)?;
+            Ok(peer::HeldPart { part, transcript, is_pending, attribution })
         })
         .await
     }

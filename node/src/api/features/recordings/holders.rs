@@ -73,6 +73,8 @@ holder_calls! {
     search(peer::ScopedSearch) -> api::SearchTranscriptsResponse;
     claim(api::ClaimTranscriptionRequest) -> api::ClaimTranscriptionResponse;
     put_transcript(api::PutTranscriptRequest) -> api::PutTranscriptResponse;
+    find_by_customer(peer::CustomerHashes) -> api::FindRecordingsResponse;
+    list_problems(api::ListRecordingProblemsRequest) -> api::ListRecordingProblemsResponse;
 }
 
 pub(super) struct Holders<RT: AsyncRuntime> {

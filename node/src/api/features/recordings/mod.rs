@@ -7,16 +7,23 @@
 //!
 //! every holder:  replication  copies new parts and transcripts from the other holders
 //!                upkeep       deletes expired and erased parts, and derives the backlog
+//!                inspection   checks files, and stores each part's customer and expiry
 //! ```
 //!
 //! Nothing here is replicated state, and deletions are never sent. Each holder applies the same
 //! `rules` from its own replica before it serves, stores or copies a part, so a holder that was
 //! down can neither serve nor restore erased data.
 
+mod attribution;
 mod backlog;
+mod customer_hashes;
+mod customer_search;
+mod erasure;
 mod holder;
 mod holders;
+mod inspection;
 mod peer_service;
+mod problems;
 mod replication;
 mod rules;
 mod search;
@@ -27,7 +34,7 @@ mod validation;
 
 use std::sync::Arc;
 
-use acd::roles::Role::{Agent, Gateway, Listener};
+use acd::roles::Role::{Admin, Agent, Gateway, Listener, Operator};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1::recordings_server::RecordingsServer;
 use proto::peer::v1::recording_holder_server::RecordingHolderServer;
@@ -39,8 +46,8 @@ use self::rules::RulesSource;
 use self::service::RecordingService;
 use super::StateGauge;
 use crate::api::auth::permissions::AccessRule::{self, AnyOf, Nodes};
-use crate::api::auth::permissions::ScopePolicy::{Filtered, Irrelevant};
-use crate::api::auth::permissions::{ApiKeyUse, INGRESSES, Method};
+use crate::api::auth::permissions::ScopePolicy::{Denied, Filtered, Irrelevant};
+use crate::api::auth::permissions::{ApiKeyUse, INGRESSES, Method, READERS};
 use crate::api::context::ServiceContext;
 use crate::rpc::Routes;
 use crate::streams::SessionSection;
@@ -61,6 +68,10 @@ pub(super) const METHODS: &[Method] = &[
     user_read("/quorumcall.api.v1.Recordings/ReadAudio", LISTENERS_AND_AGENTS),
     user_read("/quorumcall.api.v1.Recordings/GetTranscript", LISTENERS_AND_AGENTS),
     user_read("/quorumcall.api.v1.Recordings/SearchTranscripts", AnyOf(&[Listener])),
+    user_read("/quorumcall.api.v1.Recordings/FindByCustomer", READERS),
+    Method::new("/quorumcall.api.v1.Recordings/ListProblems", AnyOf(&[Operator, Admin]), Denied)
+        .read_only(),
+    Method::new("/quorumcall.api.v1.Recordings/Erase", AnyOf(&[Admin]), Denied).administrative(),
     Method::new("/quorumcall.api.v1.Recordings/ClaimTranscription", TRANSCRIBERS, Irrelevant),
     Method::new("/quorumcall.api.v1.Recordings/ReadClaimedAudio", TRANSCRIBERS, Irrelevant),
     Method::new("/quorumcall.api.v1.Recordings/PutTranscript", TRANSCRIBERS, Irrelevant),
@@ -74,6 +85,8 @@ pub(super) const METHODS: &[Method] = &[
     Method::new("/quorumcall.peer.v1.RecordingHolder/Search", Nodes, Irrelevant),
     Method::new("/quorumcall.peer.v1.RecordingHolder/Claim", Nodes, Irrelevant),
     Method::new("/quorumcall.peer.v1.RecordingHolder/PutTranscript", Nodes, Irrelevant),
+    Method::new("/quorumcall.peer.v1.RecordingHolder/FindByCustomer", Nodes, Irrelevant),
+    Method::new("/quorumcall.peer.v1.RecordingHolder/ListProblems", Nodes, Irrelevant),
 ];
 pub(super) const SECTIONS: &[SessionSection] = &[];
 pub(super) const GAUGES: &[StateGauge] = &[];
@@ -86,6 +99,7 @@ pub(super) fn add_to<RT: AsyncRuntime>(routes: Routes, context: &ServiceContext<
     if let Some(holder) = &local {
         drop(RT::spawn(node.shutdown().cancel_on_shutdown::<RT>(upkeep::run(holder.clone()))));
         drop(RT::spawn(node.shutdown().cancel_on_shutdown::<RT>(replication::run(holder.clone()))));
+        drop(RT::spawn(node.shutdown().cancel_on_shutdown::<RT>(inspection::run(holder.clone()))));
     }
     let peers = HolderService { node: node.clone(), local: local.clone() };
     let holders = Holders { node: node.clone(), local };

@@ -60,7 +60,7 @@ impl<RT: AsyncRuntime> RecordingHolder for HolderService<RT> {
     ) -> Reply<api::UploadRecordingResponse> {
         let holder = self.holder_for(&request)?;
         let incoming = IncomingPart::start::<RT>(request.into_inner(), self.node.now()).await?;
-        holder.receive(incoming.part, incoming.audio, None).await.map(Response::new)
+        holder.receive(incoming.part, incoming.audio, None, None).await.map(Response::new)
     }
 
     async fn list(
@@ -105,6 +105,20 @@ impl<RT: AsyncRuntime> RecordingHolder for HolderService<RT> {
         request: Request<peer::ScopedSearch>,
     ) -> Reply<api::SearchTranscriptsResponse> {
         self.holder_for(&request)?.search(request.into_inner()).await.map(Response::new)
+    }
+
+    async fn find_by_customer(
+        &self,
+        request: Request<peer::CustomerHashes>,
+    ) -> Reply<api::FindRecordingsResponse> {
+        self.holder_for(&request)?.find_by_customer(request.into_inner()).await.map(Response::new)
+    }
+
+    async fn list_problems(
+        &self,
+        request: Request<api::ListRecordingProblemsRequest>,
+    ) -> Reply<api::ListRecordingProblemsResponse> {
+        self.holder_for(&request)?.list_problems(request.into_inner()).await.map(Response::new)
     }
 
     async fn claim(

@@ -28,6 +28,8 @@ use crate::rpc::Channel;
 /// The pause between polls when idle, and the length of each peer's turn when busy.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 const CALL_TIMEOUT: Duration = Duration::from_secs(20);
+/// The most polls between retries, since a part that is damaged on every holder never succeeds.
+const RETRY_POLLS_MAX: u64 = 64;
 const WARNING_INTERVAL: Duration = Duration::from_secs(60);
 
 type HolderClient<RT> = RecordingHolderClient<Channel<RT>>;
@@ -39,6 +41,8 @@ struct PeerProgress {
     missing: BTreeMap<PartKey, bool>,
     /// Parts that are retried after all others, so that an unreadable part blocks nothing.
     failed: BTreeMap<PartKey, bool>,
+    /// The number of consecutive polls that found only failed parts.
+    failed_polls: u64,
 }
 
 pub(super) async fn run<RT: AsyncRuntime>(holder: Arc<Holder<RT>>) {
@@ -104,7 +108,11 @@ impl PeerProgress {
             return Ok(true);
         }
         if self.missing.is_empty() {
-            self.missing = std::mem::take(&mut self.failed);
+            self.failed_polls = if self.failed.is_empty() { 0 } else { self.failed_polls + 1 };
+            let polls = self.failed_polls;
+            if polls.is_power_of_two() || polls.is_multiple_of(RETRY_POLLS_MAX) {
+                self.missing = std::mem::take(&mut self.failed);
+            }
         }
         let turn_end = RT::Instant::now() + POLL_INTERVAL;
         while RT::Instant::now() < turn_end
@@ -131,12 +139,13 @@ async fn copy<RT: AsyncRuntime>(
 ) -> Result<(), Status> {
     let (contact, started_ms) = (key.contact.to_string(), key.started_ms);
     let held = client.get_part(GetPartRequest { contact: contact.clone(), started_ms });
-    let HeldPart { part, transcript, .. } = within::<RT, _>(CALL_TIMEOUT, held).await?.into_inner();
+    let HeldPart { part, transcript, attribution, .. } =
+        within::<RT, _>(CALL_TIMEOUT, held).await?.into_inner();
     let part = part.ok_or_else(part_not_found)?;
     match holder.offer(part.clone()).await?.outcome() {
         UploadOutcome::Unspecified => {
             let audio = fetch_audio(client, &part);
-            holder.receive(part, audio, transcript).await.map(drop)
+            holder.receive(part, audio, transcript, attribution).await.map(drop)
         }
         UploadOutcome::Stored if transcript.is_some() => {
             let request = PutTranscriptRequest { contact, started_ms, transcript };

@@ -1,17 +1,19 @@
 //! Decides from the replicated state which parts are kept, transcribed and visible.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 
 use acd::erasure::Erasures;
 use acd::ids::{ContactId, QueueId};
 use acd::scope::Scope;
 use acd::time::{LogTime, Millis};
+use acd::{Centre, level};
 use openraft_rt::AsyncRuntime;
-use storage::recordings::{PartEntry, reference_hash};
+use storage::recordings::{EntrySource, PartEntry, PartName, contact_hash, reference_hash};
 use tonic::Status;
 use xxhash_rust::xxh3::xxh3_64;
 
+use super::customer_hashes::{EpochErasures, key_id};
 use crate::api::common::catch_up::ensure_erasures_applied;
 use crate::node::Node;
 use crate::replica::ReplicaState;
@@ -19,20 +21,45 @@ use crate::replica::ReplicaState;
 /// How long an open review keeps a recording beyond its retention period.
 const REVIEW_HOLD: Millis = Millis::days(30);
 
-/// The hashes of the recording references that erasures list.
-type ErasedReferences = Arc<BTreeSet<u128>>;
+/// What the erasures list, in the forms in which the store knows it.
+#[derive(Default)]
+struct ErasedItems {
+    references: BTreeSet<u128>,
+    /// The parts that an operator has erased. Their names are listed among the references.
+    parts: BTreeSet<PartName>,
+    key_id: Option<u64>,
+}
+
+/// Each queue's last known `recording.keep`.
+pub(super) type RetentionPeriods = Arc<BTreeMap<QueueId, Millis>>;
 
 /// Provides the current [`PartRules`].
 pub(super) struct RulesSource<RT: AsyncRuntime> {
     node: Node<RT>,
     /// A cache, and the erasures from which it was built. A strong reference would make the state
     /// machine copy the erasures on their next change.
-    erased: Mutex<(Weak<Erasures>, ErasedReferences)>,
+    erased: Mutex<(Weak<Erasures>, Arc<ErasedItems>)>,
+    /// Covers a queue that is deleted before all of its parts have stored a new period.
+    periods: Mutex<RetentionPeriods>,
 }
 
 impl<RT: AsyncRuntime> RulesSource<RT> {
     pub fn new(node: Node<RT>) -> Self {
-        Self { node, erased: Mutex::default() }
+        Self { node, erased: Mutex::default(), periods: Mutex::default() }
+    }
+
+    /// Notes the queues' retention periods. The replica must be [current](Self::current).
+    pub fn remember_periods(&self) {
+        let mut periods = self.periods.lock().unwrap_or_else(PoisonError::into_inner);
+        let view = self.node.state().view();
+        for queue in view.centre().tables().queues() {
+            if let Some(rules) = queue.recording
+                && view.centre().version() >= level::RECORDING_ATTRIBUTION
+                && periods.get(&queue.config.id) != Some(&rules.keep)
+            {
+                Arc::make_mut(&mut periods).insert(queue.config.id.clone(), rules.keep);
+            }
+        }
     }
 
     /// Returns the rules, unless this node may have missed an erasure.
@@ -45,11 +72,16 @@ impl<RT: AsyncRuntime> RulesSource<RT> {
         };
         let mut cache = self.erased.lock().unwrap_or_else(PoisonError::into_inner);
         if cache.0.as_ptr() != Arc::as_ptr(&erasures) {
-            let references = erasures.iter().flat_map(|erasure| &erasure.recordings);
-            let references = Arc::new(references.map(reference_hash).collect());
-            *cache = (Arc::downgrade(&erasures), references);
+            let references = || erasures.iter().flat_map(|erasure| &erasure.recordings);
+            let items = ErasedItems {
+                references: references().map(reference_hash).collect(),
+                parts: references().filter_map(|it| PartName::parse(it.as_str())).collect(),
+                key_id: erasures.key().map(key_id),
+            };
+            *cache = (Arc::downgrade(&erasures), Arc::new(items));
         }
-        Ok(PartRules { state, erased: cache.1.clone(), now })
+        let periods = self.periods.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        Ok(PartRules { state, erased: cache.1.clone(), periods, now })
     }
 }
 
@@ -60,10 +92,26 @@ pub(super) enum TranscriptionReason {
     Share,
 }
 
+/// What retention and erasure require for a part.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum PartVerdict {
+    Keep {
+        expiry: Option<LogTime>,
+    },
+    Delete,
+    /// The customer was erased, but the erasure lacks the reference that the PBX needs.
+    ReportAndDelete,
+}
+
+pub(super) fn erasures_of(centre: &Centre) -> EpochErasures<'_> {
+    EpochErasures { erasures: centre.erasures(), epoch: centre.epoch() }
+}
+
 /// The rules for one request or sweep. Each method takes a brief view of the state.
 pub(super) struct PartRules {
     state: ReplicaState,
-    erased: ErasedReferences,
+    erased: Arc<ErasedItems>,
+    pub periods: RetentionPeriods,
     /// Stops without a quorum, since the retention period may have been extended elsewhere.
     pub now: LogTime,
 }
@@ -74,20 +122,86 @@ impl PartRules {
         self.state.view().centre().erasures().of_contact(contact).is_some()
     }
 
-    /// Returns whether a part is neither erased nor expired. As on the PBX, the parts of a queue
-    /// without recording rules never expire.
-    pub fn is_kept(&self, part: &PartEntry) -> bool {
-        if self.erased.contains(&part.reference) || self.is_contact_erased(&part.key.contact) {
-            return false;
+    /// Returns whether the feature level allows storing attributions.
+    pub fn stores_attributions(&self) -> bool {
+        self.state.view().centre().version() >= level::RECORDING_ATTRIBUTION
+    }
+
+    pub fn has_erasure_key(&self) -> bool {
+        self.erased.key_id.is_some()
+    }
+
+    /// Returns whether a part's customer is known under this cluster's erasure key.
+    pub fn has_customer(&self, part: &PartEntry) -> bool {
+        part.attribution.customer.as_ref().is_some_and(|it| Some(it.key_id) == self.erased.key_id)
+    }
+
+    /// Returns whether a part's customer is known from its contact's record.
+    pub fn has_final_customer(&self, part: &PartEntry) -> bool {
+        self.has_customer(part) && part.attribution.customer.iter().all(|it| !it.is_provisional)
+    }
+
+    /// Returns a part's expiry under its queue's current or last known retention period.
+    pub fn expiry(&self, centre: &Centre, part: &PartEntry) -> Option<LogTime> {
+        let rules = centre.queue(&part.queue).and_then(|queue| queue.recording);
+        let keep = rules.map(|rules| rules.keep).or_else(|| self.periods.get(&part.queue).copied());
+        let expiry = keep.map(|keep| LogTime(part.key.started_ms).plus(keep));
+        let expiry = expiry.or(part.attribution.expires_ms.map(LogTime));
+        expiry.filter(|_| part.source != EntrySource::ContactRecord)
+    }
+
+    pub fn verdict(&self, part: &PartEntry) -> PartVerdict {
+        let ErasedItems { references, parts, .. } = &*self.erased;
+        if references.contains(&part.reference) || parts.contains(&part.key.name()) {
+            return PartVerdict::Delete;
         }
         let view = self.state.view();
-        let rules = view.centre().queue(&part.queue).and_then(|queue| queue.recording);
-        rules.is_none_or(|rules| {
-            let expiry = LogTime(part.key.started_ms).plus(rules.keep);
-            self.now <= expiry
-                || (self.now <= expiry.plus(REVIEW_HOLD)
-                    && view.centre().has_open_review(part.key.contact.as_str()))
-        })
+        let (centre, customer) = (view.centre(), part.attribution.customer.as_ref());
+        if customer.is_some_and(|customer| erasures_of(centre).covers(customer)) {
+            return PartVerdict::ReportAndDelete;
+        }
+        // Contact ids can be reused, so the hashes take precedence.
+        let is_identified = self.has_final_customer(part)
+            && part.source == EntrySource::Metadata
+            && customer.is_some_and(|customer| !customer.hashes.is_empty());
+        let is_erased = !is_identified && centre.erasures().of_contact(&part.key.contact).is_some();
+        let expiry = self.expiry(centre, part);
+        let is_reviewed = || centre.has_open_review(part.key.contact.as_str());
+        match is_erased || expiry.is_some_and(|expiry| self.is_expired(expiry, is_reviewed)) {
+            true => PartVerdict::Delete,
+            false => PartVerdict::Keep { expiry },
+        }
+    }
+
+    /// Returns whether a part is neither erased nor expired.
+    pub fn is_kept(&self, part: &PartEntry) -> bool {
+        matches!(self.verdict(part), PartVerdict::Keep { .. })
+    }
+
+    fn is_expired(&self, expiry: LogTime, is_reviewed: impl FnOnce() -> bool) -> bool {
+        self.now > expiry && (self.now > expiry.plus(REVIEW_HOLD) || !is_reviewed())
+    }
+
+    /// Returns a test of whether a damaged part with an unknown queue is erased or expired. Such a
+    /// part gets the longest period of any queue, or the `longest` of the store's other parts.
+    pub fn deletes_by_name(&self, longest: Option<Millis>) -> impl Fn(PartName) -> bool {
+        let view = self.state.view();
+        let centre = view.centre();
+        let queues = centre.tables().queues().filter_map(|queue| Some(queue.recording?.keep));
+        let keep = queues.chain(self.periods.values().copied()).max().max(longest);
+        let reviewed: BTreeSet<_> =
+            centre.open_reviews().map(|review| contact_hash(&review.target().contact)).collect();
+        let erasures = centre.erasures().clone();
+        drop(view);
+        let erased = erasures.iter().flat_map(|erasure| &erasure.contacts);
+        let erased: BTreeSet<_> = erased.map(|contact| contact_hash(contact.as_str())).collect();
+        move |name| {
+            let expiry = keep.map(|keep| LogTime(name.started_ms.saturating_add(keep.0)));
+            let is_reviewed = || reviewed.contains(&name.contact_hash);
+            self.erased.parts.contains(&name)
+                || erased.contains(&name.contact_hash)
+                || expiry.is_some_and(|expiry| self.is_expired(expiry, is_reviewed))
+        }
     }
 
     /// Returns why a part awaits transcription, if it does. The share selects whole contacts.
@@ -129,7 +243,7 @@ impl PartRules {
 
 /// Changes whenever the rules may decide differently, except through the passage of time.
 pub(super) struct RulesVersion {
-    erased: ErasedReferences,
+    erased: Arc<ErasedItems>,
     inputs: Vec<u64>,
 }
 

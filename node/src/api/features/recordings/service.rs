@@ -16,6 +16,7 @@ use storage::recordings::PartEntry;
 use tonic::{Code, Request, Response, Status, Streaming};
 
 use super::holders::{Holders, call_all, call_first};
+use super::problems;
 use super::rules::{PartRules, RulesSource};
 use super::search::{ParsedSearch, scoped_search};
 use super::upload::IncomingPart;
@@ -110,6 +111,10 @@ fn merge_lists(lists: Vec<api::ListRecordingsResponse>) -> Vec<api::ListedRecord
         let started_ms = copy.part.as_ref().map(|part| part.started_ms);
         let merged = parts.entry(started_ms).or_insert_with(|| copy.clone());
         merged.transcript = merged.transcript.max(copy.transcript);
+        if !copy.sites.is_empty() {
+            // A quarantined copy may have only an outline.
+            merged.part = copy.part;
+        }
         merged.sites.extend(copy.sites);
         merged.sites.sort_unstable();
         merged.sites.dedup();
@@ -209,6 +214,30 @@ impl<RT: AsyncRuntime> Recordings for RecordingService<RT> {
         let page = search.merge(&rules, pages, unreachable_sites)?;
         audit_transcript_search(&self.context.node, &caller, request, page.hits.len()).await?;
         Ok(Response::new(page))
+    }
+
+    async fn find_by_customer(
+        &self,
+        message: Request<api::FindRecordingsRequest>,
+    ) -> Result<Response<api::FindRecordingsResponse>, Status> {
+        let (caller, request) = (authenticated_caller(&message)?, message.into_inner());
+        self.find_parts(&caller, request.customer).await.map(Response::new)
+    }
+
+    async fn list_problems(
+        &self,
+        message: Request<api::ListRecordingProblemsRequest>,
+    ) -> Result<Response<api::ListRecordingProblemsResponse>, Status> {
+        self.cluster_rules().await?;
+        problems::list_all(&self.holders, message.into_inner()).await.map(Response::new)
+    }
+
+    async fn erase(
+        &self,
+        message: Request<api::EraseRecordingsRequest>,
+    ) -> Result<Response<api::Answer>, Status> {
+        let (caller, request) = (authenticated_caller(&message)?, message.into_inner());
+        self.erase_parts(caller, request).await
     }
 
     async fn claim_transcription(

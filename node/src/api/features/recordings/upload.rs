@@ -61,7 +61,9 @@ impl IncomingPart {
             Err(status) => return Err(status),
         };
         match &link.transport {
-            HolderTransport::Local(holder) => holder.receive(self.part, self.audio, None).await,
+            HolderTransport::Local(holder) => {
+                holder.receive(self.part, self.audio, None, None).await
+            }
             HolderTransport::Remote(client, pacer) => {
                 let (mut client, chunks) = (client.clone(), self.into_chunks(pacer.clone()));
                 // Without boxing, rustc cannot prove that the enclosing future is `Send`.

@@ -241,13 +241,18 @@ pub(crate) async fn audit_message_search<RT: AsyncRuntime>(
     request: api::SearchMessagesRequest,
     count: usize,
 ) -> Result<(), Status> {
+    let messages = match request.only() {
+        api::search_messages_request::Only::Unspecified => "true",
+        api::search_messages_request::Only::SetAside => "set-aside",
+        api::search_messages_request::Only::Missed => "missed",
+    };
     let api::SearchMessagesRequest { text, from_ms, to_ms, queue, agent, after, .. } = request;
     if count == 0 && after.is_some() {
         return Ok(());
     }
     let access = CustomerDataRead {
         criteria: present_criteria([
-            ("messages", Some("true".to_owned())),
+            ("messages", Some(messages.to_owned())),
             ("from_ms", (from_ms > 0).then(|| from_ms.to_string())),
             ("to_ms", to_ms.map(|to_ms| to_ms.to_string())),
             ("queue", queue),
@@ -272,6 +277,21 @@ pub(crate) async fn audit_recording_read<RT: AsyncRuntime>(
         criteria: vec![("part", part.started_ms.to_string())],
         window_ms: Some(PLAYBACK_WINDOW_MS),
         ..CustomerDataRead::new(kind, 1)
+    };
+    access.record(node, caller).await.map(drop)
+}
+
+/// Records a search for a customer's recordings, with `count` parts, in the audit log.
+pub(crate) async fn audit_recording_search<RT: AsyncRuntime>(
+    node: &Node<RT>,
+    caller: &Caller,
+    customer: &str,
+    count: usize,
+) -> Result<(), Status> {
+    let access = CustomerDataRead {
+        criteria: vec![("recordings", "true".to_owned())],
+        terms: vec![("customer", primary_name(node, customer))],
+        ..CustomerDataRead::new(AccessKind::Customer, count)
     };
     access.record(node, caller).await.map(drop)
 }
