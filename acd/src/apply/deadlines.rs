@@ -172,7 +172,10 @@ impl Centre {
                 // Every agent of a ring-all has missed the call.
                 while let Stage::Offered { with, .. } = self.contacts.get(slot).stage {
                     self.end_single_offer(slot, with, OfferEnd::Rona);
-                    self.apply_rona(with.agent, unanswered);
+                    match self.was_extra_offer(slot, with.agent) {
+                        true => self.shorten_cool_down(slot),
+                        false => self.apply_rona(with.agent, unanswered),
+                    }
                 }
                 self.return_to_queue(slot);
             }
@@ -201,7 +204,7 @@ impl Centre {
                 }
             }
             Stage::Connected { with, .. } | Stage::Held { with, .. }
-                if self.can_reassign(slot, with) || self.awaits_reply(slot) =>
+                if self.can_reassign(slot, with) || self.is_unfinished_conversation(slot) =>
             {
                 self.reassign_from_lost_agent(slot, with);
             }

@@ -65,6 +65,17 @@ impl MessageContent {
         self.attachments.iter().filter_map(|file| file.asset.clone()?.try_into().ok())
     }
 
+    /// Removes the fields that mark a notice, and replaces or removes an existing arrival time.
+    /// The result is no larger, provided that `arrived_at_ms` is no later.
+    pub(crate) fn without_marks(self, arrived_at_ms: Option<u64>) -> Self {
+        Self(Arc::new(v1::MessageContent {
+            arrived_at_ms,
+            set_aside: 0,
+            undelivered_contact: Default::default(),
+            ..Arc::unwrap_or_clone(self.0)
+        }))
+    }
+
     /// Replaces the author's display name. Fails if the metadata then exceeds its limit.
     pub(crate) fn with_sender_name(self, name: &str) -> Result<Self, Rejection> {
         Self::new(v1::MessageContent { sender_name: name.into(), ..Arc::unwrap_or_clone(self.0) })

@@ -97,6 +97,7 @@ impl Centre {
             Admission::Overflow(other, _) => {
                 self.move_unanswered(slot, other, cause, Admission::Admitted);
             }
+            _ if self.is_asynchronous_conversation(slot) => return false,
             Admission::AsCallback(_) if !self.is_conversation(slot) => {
                 self.convert_to_callback(slot, Some(cause));
                 self.return_to_queue(slot);

@@ -28,8 +28,13 @@ impl Centre {
                 self.receive_message(principal, inbound)
             }
             C::ReportDelivery { inbox, contact, seq, failure } => {
-                self.record_delivery(inbox, contact, seq, failure);
-                Ok(Reply::Done)
+                self.report_delivery(&inbox, &contact, seq, failure)
+            }
+            C::ReportBounce { contact, seq, failure, origin } => {
+                self.report_bounce(*origin, contact, seq, failure)
+            }
+            C::Release { contact, origin, content } => {
+                self.release_message(contact, origin.map(|origin| *origin).zip(content))
             }
             C::CustomerTyping { inbox, thread } => {
                 if let Some(slots) = self.find_thread(&inbox, &thread) {
@@ -61,9 +66,8 @@ impl Centre {
                 Ok(Reply::Done)
             }
             C::MarkRead { contact, token, seq } => {
-                let slot = self.find_own_conversation(principal, &contact, token)?.conversation;
-                self.features.conversations.change(slot).mark_read(seq);
-                Ok(Reply::Done)
+                let slots = self.find_own_conversation(principal, &contact, token)?;
+                self.mark_messages_read(slots, seq)
             }
         }
     }

@@ -4,7 +4,7 @@ use alloc::{boxed::Box, vec::Vec};
 
 use proto::stored::v1;
 
-use super::MessageContent;
+use super::{MessageContent, MessageOrigin};
 use crate::channel::Channel;
 use crate::codec::stored::{Stored, stored_commands, stored_messages};
 use crate::ids::{ContactId, InboxId, OfferToken, QueueId, ThreadKey};
@@ -105,6 +105,27 @@ pub enum ConversationCommand {
         /// The retired inbox.
         inbox: InboxId,
     },
+    /// Passes a set-aside message to the agents. Sent by supervisors.
+    Release {
+        /// The closed contact that holds the message.
+        contact: ContactId,
+        /// Set by the receiving node, from its records.
+        origin: Option<Box<MessageOrigin>>,
+        /// Set by the receiving node, from its records.
+        content: Option<MessageContent>,
+    },
+    /// Returns a reply that failed after it was reported as sent. Nodes derive this command from
+    /// [`Self::ReportDelivery`] and their records.
+    ReportBounce {
+        /// The reply's contact, which may have closed.
+        contact: ContactId,
+        /// The reply's sequence number.
+        seq: u32,
+        /// Why the reply was not delivered.
+        failure: Label,
+        /// The reply's thread.
+        origin: Box<MessageOrigin>,
+    },
 }
 
 impl ConversationCommand {
@@ -117,7 +138,9 @@ impl ConversationCommand {
             | Self::CustomerTyping { inbox, .. }
             | Self::RenewPresence { inbox, .. }
             | Self::Leave { inbox, .. } => Some(inbox),
+            Self::ReportBounce { origin, .. } => Some(&origin.inbox),
             Self::Send { .. }
+            | Self::Release { .. }
             | Self::AgentTyping { .. }
             | Self::MarkRead { .. }
             | Self::DeleteInbox { .. } => None,
@@ -159,6 +182,8 @@ stored_commands! {
         AgentTyping { contact, token }
         MarkRead { contact, token, seq }
         DeleteInbox { inbox }
+        Release { contact, origin, content }
+        ReportBounce { contact, seq, failure, origin }
     }
 }
 

@@ -44,6 +44,17 @@ pub struct Conversation {
     pub customer_left: bool,
     /// The log index of the first message.
     pub first_index: u64,
+    /// The last message that an earlier agent had read.
+    pub seen_seq: u32,
+    /// The last failed reply, or notice about one, that the agent has yet to see.
+    pub failed_seq: u32,
+    /// Whether the customer ended the conversation before an agent had read it. Such a conversation
+    /// accepts no further messages.
+    pub ended_unread: bool,
+    /// Whether the agent had other work during the latest offer.
+    pub is_extra_offer: bool,
+    /// The earlier contact whose undelivered reply last returned to this conversation.
+    pub returned_from: Option<ContactId>,
 }
 
 impl Conversation {
@@ -64,12 +75,20 @@ impl Conversation {
             present_until: None,
             customer_left: false,
             first_index: index,
+            seen_seq: 0,
+            failed_seq: 0,
+            ended_unread: false,
+            is_extra_offer: false,
+            returned_from: None,
         }
     }
 
     /// Advances the agent's read position to `seq`, but not beyond the last message.
     pub(super) fn mark_read(&mut self, seq: u32) {
         self.read_seq = self.read_seq.max(seq.min(self.last_seq));
+        if seq >= self.failed_seq {
+            self.failed_seq = 0;
+        }
     }
 
     pub(super) fn to_change(&self) -> ConversationChange {
@@ -107,7 +126,8 @@ impl Entity for Conversation {
 stored_messages! {
     Conversation {
         contact, inbox, thread, last_seq, customer_seq, read_seq, replied_seq, accepted_seq,
-        deliveries, customer_left, first_index;
+        deliveries, customer_left, first_index, seen_seq, failed_seq, ended_unread, is_extra_offer,
+        returned_from;
         first_reply as first_reply_at_ms,
         customer_typing_until as customer_typing_until_ms,
         agent_typing_until as agent_typing_until_ms,

@@ -92,8 +92,10 @@ impl Centre {
             return Err(Rejection::InUse { id: id.as_str().into(), by: by.into() });
         }
         let failure = Label::new("the inbox was deleted")?;
+        self.check_outbox_can_return(id)?;
+        // The returned conversations outlive the inbox, and accept no replies until it exists again.
         while let Some(OutboxEntry { inbox, contact, seq, .. }) = self.outbox(id).next().cloned() {
-            self.record_delivery(inbox, contact, seq, Some(failure.clone()));
+            self.report_delivery(&inbox, &contact, seq, Some(failure.clone()))?;
         }
         self.features.conversations.inboxes.remove(id);
         Ok(Reply::Done)

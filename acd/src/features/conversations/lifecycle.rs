@@ -8,6 +8,7 @@ use crate::channel::{Channel, Medium};
 use crate::contact::{Contact, Stage};
 use crate::event::{ContactEvent, Event, OfferEnd};
 use crate::ids::ContactId;
+use crate::level;
 use crate::record::Outcome as Ending;
 use crate::rejection::Rejection;
 use crate::state::centre::Centre;
@@ -21,14 +22,16 @@ impl Centre {
         !contact.channel.needs_bridging() && self.conversation(&contact.id).is_some()
     }
 
-    /// Returns whether the contact is an e-mail or messenger conversation. Its customer would not
-    /// learn of a rejection, so the contact outlasts closures and the maximum wait.
+    /// Returns whether the contact is an e-mail or messenger conversation, or a requeued chat with
+    /// unread messages. Its customer would not learn of a rejection, so the contact outlasts
+    /// closures and the maximum wait.
     pub(crate) fn is_asynchronous_conversation(&self, slot: Slot<Contact>) -> bool {
         self.contacts.get(slot).channel != Channel::Chat && self.is_conversation(slot)
+            || self.has_unread(slot)
     }
 
     /// Returns whether the contact is a conversation whose customer is waiting for a reply.
-    pub(crate) fn awaits_reply(&self, slot: Slot<Contact>) -> bool {
+    pub(super) fn awaits_reply(&self, slot: Slot<Contact>) -> bool {
         self.conversation(&self.contacts.get(slot).id)
             .is_some_and(|it| !it.customer_left && it.customer_seq > it.replied_seq)
     }
@@ -93,14 +96,22 @@ impl Centre {
 
     /// Updates the conversations whose contacts have events from position `first` on.
     pub(super) fn on_conversation_events(&mut self, first: usize) {
+        let tracks_unread = self.supports_level(level::RELIABLE_MESSAGES);
         let state = &mut self.features.conversations;
         for event in &self.events[first..] {
             let Event::Contact { contact, what } = event else { continue };
             let Some(slot) = state.live.find(contact.as_str()) else { continue };
             let conversation = state.change(slot);
             match what {
-                ContactEvent::Connected { .. } => conversation.accepted_seq = conversation.last_seq,
+                ContactEvent::Connected { .. } => {
+                    conversation.accepted_seq = conversation.last_seq;
+                    // The new agent decides, so that a failure requeues the contact only once.
+                    conversation.failed_seq = 0;
+                }
                 ContactEvent::Transferred { .. } => {
+                    if tracks_unread {
+                        conversation.seen_seq = conversation.seen_seq.max(conversation.read_seq);
+                    }
                     conversation.read_seq = 0;
                     conversation.agent_typing_until = LogTime(0);
                     // A visitor who has left must not stay in the queue.

@@ -24,3 +24,11 @@ pub const PRESENCE_DURATION: Millis = Millis::seconds(60);
 pub const TYPING_DURATION: Millis = Millis::seconds(7);
 /// The longest attended time for which a chat waits for its unreachable agent to reconnect.
 pub const CHAT_ORPHAN_AFTER: Millis = Millis::seconds(60);
+/// The least attended time that an agent has to read a conversation that its customer has ended.
+pub const UNREAD_GRACE_MIN: Millis = Millis::seconds(30);
+/// The age at which a reply without a delivery result fails. Gateways give up an hour earlier.
+pub const REPLY_EXPIRES_AFTER: Millis = Millis::hours(25);
+/// The longest wait at a message's source that counts towards its contact's wait.
+pub const SOURCE_WAIT_MAX: Millis = Millis::days(365);
+/// The longest cool-down after an offer that an agent missed during other work.
+pub const EXTRA_OFFER_COOL_DOWN_MAX: Millis = Millis::seconds(5);

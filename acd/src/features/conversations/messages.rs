@@ -4,13 +4,14 @@ use alloc::sync::Arc;
 
 use super::{
     Conversation, ConversationSlots, MessageAuthor, MessageBody, MessageContent, MessageRecord,
-    OutboxEntry, PostedMessage,
+    OutboxEntry, PostedMessage, ReturnRoute, limits,
 };
 use crate::apply::{Outcome, unknown_object};
 use crate::channel::Channel;
 use crate::codec::stored::malformed;
 use crate::contact::Stage;
 use crate::ids::{ContactId, OfferToken, PrincipalId};
+use crate::level;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::state::centre::Centre;
@@ -33,6 +34,7 @@ impl Centre {
     pub(super) fn post_message(&mut self, slots: ConversationSlots, message: NewMessage) -> Reply {
         let NewMessage { author, id, content, is_outbound, receipt } = message;
         let (at, live) = (self.clocks.now, self.contacts.get(slots.contact));
+        let is_tracked = self.supports_level(level::RELIABLE_MESSAGES);
         let state = &mut self.features.conversations;
         let conversation = state.change(slots.conversation);
         let seq = conversation.last_seq.saturating_add(1);
@@ -53,10 +55,11 @@ impl Centre {
 
         // A chat visitor reads replies from the records.
         let needs_delivery = is_outbound && live.channel != Channel::Chat;
-        let Some(owner) = state.inboxes.get_mut(&inbox) else {
-            unreachable!("an inbox with conversations cannot be deleted");
-        };
+        let queue = self.queues.get(live.queue).id().clone();
         if needs_delivery {
+            let Some(owner) = state.inboxes.get_mut(&inbox) else {
+                unreachable!("a reply is accepted only if its inbox exists");
+            };
             Arc::make_mut(&mut owner.outbox).push(OutboxEntry {
                 inbox: inbox.clone(),
                 thread: thread.clone(),
@@ -65,9 +68,13 @@ impl Centre {
                 index: self.entry.index,
                 at,
                 assets: content.assets().collect(),
+                route: (is_tracked && author == MessageAuthor::Agent).then(|| {
+                    ReturnRoute::new(queue.clone(), live.channel, live.attributes.clone())
+                }),
+                expires: is_tracked.then(|| at.plus(limits::REPLY_EXPIRES_AFTER)),
             });
         }
-        if let Some(key) = receipt {
+        if let Some((key, owner)) = receipt.zip(state.inboxes.get_mut(&inbox)) {
             Arc::make_mut(&mut owner.receipts).insert(key, contact.clone(), seq, &mut self.digest);
         }
 
@@ -78,7 +85,7 @@ impl Centre {
             id,
             content,
             needs_delivery,
-            queue: self.queues.get(live.queue).id().clone(),
+            queue,
             channel: live.channel,
             about: live.consultation_subject(),
         });
@@ -132,16 +139,22 @@ impl Centre {
         let (Stage::Connected { with, .. } | Stage::Held { with, .. }) = live.stage else {
             return Err(self.wrong_state(slots.contact));
         };
+        let Conversation { inbox, ended_unread, .. } =
+            self.features.conversations.live.get(slots.conversation);
+        if *ended_unread {
+            return Err(self.wrong_state(slots.contact));
+        }
         if content.assets().count() != content.attachments.len() {
             return Err(malformed("an attachment of a reply has no content".into()));
         }
         if live.channel != Channel::Chat {
-            let inbox = &self.features.conversations.live.get(slots.conversation).inbox;
+            self.inbox(inbox).ok_or_else(|| unknown_object("inbox", inbox.as_str()))?;
             self.check_outbox_limits(inbox, &content)?;
         } else if !content.attachments.is_empty() {
             return Err(malformed("a chat message cannot have attachments".into()));
         }
-        let content = content.with_sender_name(self.agents.get(with.agent).config.name.as_str())?;
+        let name = self.agents.get(with.agent).config.name.as_str();
+        let content = content.without_marks(None).with_sender_name(name)?;
 
         let conversation = self.features.conversations.live.get_mut(slots.conversation);
         conversation.mark_read(read.unwrap_or(u32::MAX));

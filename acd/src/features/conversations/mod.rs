@@ -14,10 +14,13 @@
 //!   never an event.
 //! - A chat needs its visitor's presence and has no outbox. E-mail and messenger conversations wait
 //!   until an agent takes them.
+//! - No timer closes unread messages (`unread`), a failed reply returns to an agent (`returns`), and
+//!   a notice without a conversation is kept for supervisors (`set_aside`).
 
 mod apply;
 mod command;
 mod conversation;
+mod extra_offers;
 mod inbox;
 mod lifecycle;
 pub mod limits;
@@ -27,9 +30,13 @@ mod presence;
 mod receipts;
 mod receive;
 pub(crate) mod rejections;
+mod reopening;
+mod returns;
 #[cfg(test)]
 mod samples;
+mod set_aside;
 mod snapshot;
+mod unread;
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::{string::String, vec::Vec};
@@ -41,7 +48,7 @@ use self::snapshot::ConversationsFork;
 use crate::apply::Outcome;
 use crate::asset::Asset;
 use crate::collections::digest::Digest;
-use crate::command::metadata::{centre_wide_metadata, unaudited_metadata};
+use crate::command::metadata::{centre_wide_metadata, scoped_admin_metadata, unaudited_metadata};
 use crate::command::{Command, CommandMetadata, Subject};
 use crate::contact::{Contact, Stage};
 use crate::event::ObjectKind;
@@ -52,14 +59,17 @@ use crate::island::Island;
 use crate::level;
 use crate::rejection::Rejection;
 use crate::roles::{AGENT_ACTION_ROLES, CUSTOMER_ACTION_ROLES, Role};
+use crate::scope::Scope;
 use crate::state::centre::Centre;
 use crate::table::{HashMode, Slot, Table};
-use crate::time::AttendedTime;
+use crate::time::{AttendedTime, LogTime};
 
 pub use self::command::{ConversationCommand, ConversationRoute, InboxProgress};
 pub use self::conversation::{Conversation, ConversationChange};
 pub use self::inbox::Inbox;
 pub use self::outbox::OutboxEntry;
+pub use self::reopening::{MessageOrigin, ReturnRoute};
+pub use self::returns::undelivered_notice_id;
 pub use crate::ids::{InboxId, ThreadKey};
 pub use crate::record::{
     ConversationSummary, MessageAuthor, MessageBody, MessageContent, MessageDelivery,
@@ -108,7 +118,7 @@ impl Centre {
         self.features.conversations.live.by_key(id.as_str())
     }
 
-    /// Returns a thread's open conversation, which excludes one in wrap-up.
+    /// Returns a thread's open conversation, which excludes one that has ended.
     pub fn thread_conversation(
         &self,
         inbox: &InboxId,
@@ -116,7 +126,7 @@ impl Centre {
     ) -> Option<&Conversation> {
         let id = self.features.conversations.threads.get(&(inbox.clone(), thread.clone()))?;
         let is_open = !matches!(self.contact(id)?.stage, Stage::WrapUp { .. });
-        self.conversation(id).filter(|_| is_open)
+        self.conversation(id).filter(|it| is_open && !it.ended_unread)
     }
 
     /// Iterates over the live conversations, in an order that differs between replicas.
@@ -172,6 +182,17 @@ impl Feature for Conversations {
                 centre_wide_metadata("inbox delete", level::CONVERSATIONS, &[Role::Admin])
                     .with_subject(Subject::Other(inbox.as_str()))
             }
+            ConversationCommand::Release { contact, .. } => scoped_admin_metadata(
+                "message release",
+                level::RELIABLE_MESSAGES,
+                &[Role::Supervisor],
+            )
+            .with_subject(Subject::Contact(contact))
+            .via_dedicated_method("this command must be sent to the Inboxes service"),
+            ConversationCommand::ReportBounce { .. } => {
+                unaudited_metadata(level::RELIABLE_MESSAGES, roles)
+                    .nodes_only("report a failed reply with ReportDelivery")
+            }
             _ => metadata,
         }
     }
@@ -183,6 +204,20 @@ impl Feature for Conversations {
 
     fn undo(_: &Centre, _: &Command) -> Option<Command> {
         None
+    }
+
+    fn redact(command: &mut Command, _: u32) {
+        if let Command::Conversation(ConversationCommand::Release { origin, content, .. }) = command
+        {
+            (*origin, *content) = (None, None);
+        }
+    }
+
+    fn is_in_scope(_: &Centre, scope: &Scope, command: &Command) -> bool {
+        let Command::Conversation(ConversationCommand::Release { origin, .. }) = command else {
+            misrouted()
+        };
+        origin.as_ref().is_none_or(|origin| scope.has_queue(&origin.route.queue))
     }
 
     #[cfg(test)]
@@ -235,8 +270,11 @@ impl Feature for Conversations {
         // An island has no conversations.
     }
 
-    fn on_erasure(centre: &mut Centre, _: &[u128], contacts: &[ContactId]) {
+    fn on_erasure(centre: &mut Centre, customers: &[u128], contacts: &[ContactId]) {
         centre.erase_conversations(contacts);
+        if let Some(key) = centre.erasures.key() {
+            centre.discard_replies_to(|id| customers.contains(&proto::erased::hashed(key, id)));
+        }
     }
 
     fn on_recovery(centre: &mut Centre, _: NodeId) {
@@ -255,11 +293,16 @@ impl Feature for Conversations {
         false
     }
 
+    fn next_deadline(&self) -> Option<LogTime> {
+        self.next_expiring_reply()?.expires
+    }
+
     fn next_attended_deadline(&self) -> Option<AttendedTime> {
         self.presence.first().map(|(until, _)| *until)
     }
 
     fn on_deadline(centre: &mut Centre) {
+        centre.expire_replies();
         centre.expire_presence();
     }
 
@@ -272,6 +315,7 @@ impl Feature for Conversations {
     fn on_events(centre: &mut Centre, first: usize) {
         if centre.conversation_count() > 0 {
             centre.on_conversation_events(first);
+            centre.mark_extra_offers(first);
         }
     }
 }

@@ -52,23 +52,31 @@ impl Centre {
     /// Ends an open conversation at the customer's request.
     pub(super) fn leave_conversation(&mut self, slots: ConversationSlots) -> Outcome {
         let is_answered = self.contacts.get(slots.contact).stage.is_live();
+        let has_unread = self.has_unread(slots.contact);
         self.on_customer_left(slots);
-        if !is_answered {
-            return Ok(Reply::Done);
+        if has_unread {
+            self.end_unread(slots);
+        } else if is_answered {
+            return self.end_by_customer(slots);
         }
+        Ok(Reply::Done)
+    }
+
+    /// Starts the wrap-up of a connected conversation that its customer has ended.
+    pub(super) fn end_by_customer(&mut self, slots: ConversationSlots) -> Outcome {
         self.append_history(slots.contact, None, HistoryEvent::Plain(SimpleEvent::HungUp));
         self.end_conversation(slots.contact)
     }
 
     /// Closes a waiting conversation as abandoned. An answered one stays with its agent, because
-    /// the visitor may reconnect.
+    /// the visitor may reconnect, and a requeued one waits until it is read.
     fn on_customer_left(&mut self, slots: ConversationSlots) {
         let state = &mut self.features.conversations;
         state.set_presence(slots.conversation, None);
         let conversation = state.change(slots.conversation);
         conversation.customer_left = true;
         conversation.customer_typing_until = LogTime(0);
-        if !self.contacts.get(slots.contact).stage.is_live() {
+        if !self.contacts.get(slots.contact).stage.is_live() && !self.has_unread(slots.contact) {
             self.close_before_answer(slots.contact, Ending::Abandoned, OfferEnd::Abandoned);
         }
     }

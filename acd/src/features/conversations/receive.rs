@@ -15,6 +15,7 @@ use crate::codec::stored::malformed;
 use crate::config::{Priority, Requirements, limit};
 use crate::event::OverflowCause;
 use crate::ids::{ContactId, InboxId, PrincipalId, ThreadKey};
+use crate::level;
 use crate::record::{Outcome as Ending, RejectReason};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
@@ -22,10 +23,11 @@ use crate::site::Site;
 use crate::state::centre::Centre;
 use crate::table::Slot;
 use crate::text::{Attributes, Label};
+use crate::time::{LogTime, Millis};
 
 /// The ingress of all conversations. It never attaches a stream, so the loss of a gateway or site
 /// strands none of them.
-const INGRESS: &str = "quorumcall.inbox";
+pub(super) const INGRESS: &str = "quorumcall.inbox";
 /// The id of a conversation's automatic acknowledgement.
 const ACKNOWLEDGEMENT_ID: &str = "acknowledgement";
 
@@ -41,7 +43,7 @@ pub(super) struct InboundMessage {
 
 /// The destination of a validated inbound message.
 enum Destination {
-    /// A duplicate, or a notice without an open conversation.
+    /// A duplicate, or a notice with neither a route nor an open conversation.
     Dropped(Reply),
     Open(ConversationSlots),
     New {
@@ -60,13 +62,7 @@ impl Centre {
         if let Some(progress) = &inbound.progress {
             self.check_inbox_lease(&inbound.inbox, &progress.holder)?;
         }
-        self.digest.clear();
-        let key = self
-            .digest
-            .str("inbound")
-            .str(inbound.thread.as_str())
-            .str(inbound.id.as_str())
-            .finish();
+        let key = self.inbound_key(&inbound.thread, &inbound.id);
         let destination = self.find_destination(principal, &inbound, key)?;
 
         let InboundMessage { inbox, thread, id, content, route, progress } = inbound;
@@ -74,17 +70,25 @@ impl Centre {
         if let Some(progress) = progress {
             used.cursor = Some(progress.cursor);
         }
+        let is_notice = route.is_none() || self.is_marked_as_notice(&content);
         let (slots, acknowledgement) = match destination {
             Destination::Dropped(reply) => return Ok(reply),
             Destination::Open(slots) => (slots, None),
+            Destination::New { contact, .. } if is_notice => {
+                let (author, receipt) = (MessageAuthor::System, Some(key));
+                let message = NewMessage { author, id, content, is_outbound: false, receipt };
+                return Ok(self.set_message_aside(*contact, inbox, thread, message));
+            }
             Destination::New { contact, acknowledgement } => {
-                match self.open_conversation(*contact, inbox, thread) {
+                match self.open_conversation(*contact, inbox, thread, self.source_wait(&content)) {
                     Ok(slots) => (slots, acknowledgement),
                     Err(why) => return Ok(Reply::TurnedAway { why }),
                 }
             }
         };
-        let author = if route.is_some() { MessageAuthor::Customer } else { MessageAuthor::System };
+        let author = if is_notice { MessageAuthor::System } else { MessageAuthor::Customer };
+        let arrived_at_ms = self.source_arrival(&content);
+        let content = content.without_marks(arrived_at_ms);
         if author == MessageAuthor::Customer {
             self.renew_presence(slots);
         }
@@ -96,6 +100,30 @@ impl Centre {
         Ok(reply)
     }
 
+    /// Returns the key of an incoming message's receipt.
+    pub(super) fn inbound_key(&mut self, thread: &ThreadKey, id: &Label) -> u128 {
+        self.digest.clear();
+        self.digest.str("inbound").str(thread.as_str()).str(id.as_str()).finish()
+    }
+
+    /// Returns the reply to the first submission of the message whose receipt has `key`.
+    pub(super) fn first_reply_to(&self, inbox: &InboxId, key: u128) -> Option<Reply> {
+        self.features.conversations.inboxes.get(inbox)?.receipts.reply(key)
+    }
+
+    /// Returns when a message reached its source, unless that time is unknown or in the future.
+    pub(super) fn source_arrival(&self, content: &MessageContent) -> Option<u64> {
+        let is_plausible = |at: &u64| (1..=self.clocks.now.0).contains(at);
+        let at = content.arrived_at_ms.filter(is_plausible);
+        at.filter(|_| self.supports_level(level::RELIABLE_MESSAGES))
+    }
+
+    /// Returns how long a message has waited since it reached its source.
+    pub(super) fn source_wait(&self, content: &MessageContent) -> Millis {
+        let wait = self.source_arrival(content).map(|at| self.clocks.now.since(LogTime(at)));
+        wait.unwrap_or_default().min(limits::SOURCE_WAIT_MAX)
+    }
+
     /// Validates a message whose receipt has `key`, and decides where it belongs.
     fn find_destination(
         &mut self,
@@ -103,8 +131,7 @@ impl Centre {
         InboundMessage { inbox, thread, content, route, .. }: &InboundMessage,
         key: u128,
     ) -> Result<Destination, Rejection> {
-        let state = self.features.conversations.inboxes.get(inbox);
-        if let Some(reply) = state.and_then(|state| state.receipts.reply(key)) {
+        if let Some(reply) = self.first_reply_to(inbox, key) {
             return Ok(Destination::Dropped(reply));
         }
         let acknowledgement = route.as_ref().and_then(|route| route.acknowledgement.clone());
@@ -121,6 +148,7 @@ impl Centre {
         let Some(route) = route else { return Ok(Destination::Dropped(Reply::Done)) };
         self.fire_overdue_queue(&route.queue);
         let contact = Box::new(self.prepare_conversation(principal, inbox, route)?);
+        self.check_demand_limit(&contact)?;
         // Acknowledgements leave half of the outbox to agents' replies.
         let has_room = self.outbox(inbox).len() < limits::OUTBOX_MAX / 2;
         let (author, id) = (MessageAuthor::System, Label::new(ACKNOWLEDGEMENT_ID)?);
@@ -135,7 +163,7 @@ impl Centre {
     }
 
     /// Validates `route`, and returns the parameters of its contact.
-    fn prepare_conversation(
+    pub(super) fn prepare_conversation(
         &self,
         principal: &PrincipalId,
         inbox: &InboxId,
@@ -153,7 +181,7 @@ impl Centre {
         self.check_contact_limit()?;
         let source = Attributes::default().with_appended(INBOX_ATTRIBUTE, inbox.as_str())?;
         let priority = Priority::default();
-        let new = NewContact {
+        Ok(NewContact {
             id: self.unused_contact_id(inbox)?,
             channel: route.channel,
             priority,
@@ -168,9 +196,7 @@ impl Centre {
                 .arrival_now()
                 .saturating_sub_unsigned(config.head_start(priority).0),
             consult_of: None,
-        };
-        self.check_demand_limit(&new)?;
-        Ok(new)
+        })
     }
 
     /// Derives a contact id from the next sequence number, which even a recovery does not reuse.
@@ -196,16 +222,20 @@ impl Centre {
     }
 
     /// Creates and enqueues a conversation's contact. A chat that its queue does not admit is closed
-    /// at once; the other channels wait regardless.
-    fn open_conversation(
+    /// at once; the other channels wait regardless. The arrival is backdated by `waited`.
+    pub(super) fn open_conversation(
         &mut self,
-        new: NewContact,
+        mut new: NewContact,
         inbox: InboxId,
         thread: ThreadKey,
+        waited: Millis,
     ) -> Result<ConversationSlots, RejectReason> {
         let (id, channel) = (new.id.clone(), new.channel);
         let admission = self.admit(new.queue, channel);
+        new.effective_arrival = new.effective_arrival.saturating_sub_unsigned(waited.0);
+        let age = core::mem::replace(&mut self.entry.late.age, waited);
         let (contact, _) = self.create_contact(new);
+        self.entry.late.age = age;
         match admission {
             Admission::Admitted => {}
             Admission::Overflow(other, cause) => self.enter_queue(contact, other, cause),

@@ -2,7 +2,10 @@
 
 use alloc::{boxed::Box, vec, vec::Vec};
 
-use super::{ConversationCommand as C, ConversationRoute, InboxProgress, MessageContent};
+use super::{
+    ConversationCommand as C, ConversationRoute, InboxProgress, MessageContent, MessageOrigin,
+    ReturnRoute,
+};
 use crate::channel::Channel;
 use crate::command::Command;
 use crate::ids::{ContactId, InboxId, OfferToken, QueueId, ThreadKey};
@@ -21,7 +24,10 @@ pub(super) fn commands() -> Vec<Command> {
         attributes: Attributes::default().with_appended("from", "a@example.com").unwrap(),
         acknowledgement: Some(content()),
     };
+    let back = ReturnRoute::new(route.queue.clone(), route.channel, route.attributes.clone());
+    let origin = || Box::new(MessageOrigin::new(inbox(), thread(), back.clone(), 9));
     let mut commands = vec![
+        C::ReportBounce { contact: contact(), seq: 2, failure: label(), origin: origin() },
         C::CustomerTyping { inbox: inbox(), thread: thread() },
         C::RenewPresence { inbox: inbox(), threads: vec![thread()] },
         C::Leave { inbox: inbox(), thread: thread() },
@@ -31,6 +37,11 @@ pub(super) fn commands() -> Vec<Command> {
     ];
     for full in [false, true] {
         commands.extend([
+            C::Release {
+                contact: contact(),
+                origin: full.then(origin),
+                content: full.then(content),
+            },
             C::Lease { inbox: inbox(), holder: label(), cursor: full.then(label) },
             C::Receive {
                 inbox: inbox(),

@@ -109,9 +109,8 @@ fn restore_conversation(centre: &mut Centre, conversation: Conversation) -> Resu
     let Conversation { contact: id, inbox, thread, present_until, .. } = conversation.clone();
     let contact = centre.contact(&id).filter(|contact| !contact.channel.needs_bridging());
     let contact = contact.ok_or_else(|| unknown_object("contact", id.as_str()))?;
-    let is_open = !matches!(contact.stage, Stage::WrapUp { .. });
+    let is_open = !matches!(contact.stage, Stage::WrapUp { .. }) && !conversation.ended_unread;
     let state = &mut centre.features.conversations;
-    find_inbox(state, inbox.as_str())?;
     let is_thread_taken = is_open && state.threads.insert((inbox, thread), id.clone()).is_some();
     if is_thread_taken || state.live.find(id.as_str()).is_some() {
         return Err(malformed(format!("conversation {id} is a duplicate")));
@@ -137,10 +136,10 @@ pub(super) fn check_invariants(centre: &Centre) -> Result<(), String> {
         let Some(contact) = centre.contact(id).filter(|it| !it.channel.needs_bridging()) else {
             return Err(format!("conversation {id} has no written contact"));
         };
-        let is_open = !matches!(contact.stage, Stage::WrapUp { .. });
+        let is_open = !matches!(contact.stage, Stage::WrapUp { .. }) && !conversation.ended_unread;
         let is_indexed = centre.thread_conversation(inbox, thread) == Some(conversation);
-        if is_open != is_indexed || centre.inbox(inbox).is_none() {
-            return Err(format!("conversation {id} disagrees with its thread or inbox"));
+        if is_open != is_indexed {
+            return Err(format!("conversation {id} disagrees with its thread"));
         }
         if present_until.is_some_and(|until| !state.presence.contains(&(until, id.clone()))) {
             return Err(format!("conversation {id} has no presence timer"));

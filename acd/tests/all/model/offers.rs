@@ -126,7 +126,8 @@ impl Model {
             return;
         }
         let closed = self.agents[agent].closed_media;
-        if closed.contains(medium) {
+        let is_working = self.work_of(agent).iter().any(|id| self.contacts[id].is_live());
+        if closed.contains(medium) || self.feature_level >= 6 && is_working {
             return;
         }
         self.am(agent).closed_media = closed.with(medium);

@@ -2,12 +2,16 @@
 
 mod inboxes;
 mod messages;
+mod returns;
 mod routing;
+mod set_aside;
+mod unread;
 
 use acd::channel::Channel;
 use acd::config::QueueConfig;
 use acd::features::conversations::{
-    Conversation, ConversationCommand as C, ConversationRoute, InboxId, MessageContent, ThreadKey,
+    Conversation, ConversationCommand as C, ConversationRoute, InboxId, MessageContent,
+    MessageOrigin, ReturnRoute, ThreadKey,
 };
 use acd::record::Record;
 use acd::reply::Reply;
@@ -37,7 +41,12 @@ fn scene() -> Scene {
 
 /// Returns a scene in which Anna, in Lviv, has accepted "hello" in thread `t`, and the contact's id.
 fn answered(channel: Channel) -> (Scene, String) {
-    let mut s = scene();
+    answered_at(acd::level::LATEST, channel)
+}
+
+fn answered_at(level: u32, channel: Channel) -> (Scene, String) {
+    let mut s = Scene::at_level(level);
+    s.put_queue(support());
     s.add_ready_agent("anna", "lviv", &[("support", 1)]);
     let (id, _) = post(&mut s, receive(channel, "t", "hello"));
     s.accept(&id);
@@ -71,6 +80,33 @@ fn post(s: &mut Scene, command: C) -> (String, u32) {
         Reply::Posted { contact, seq } => (contact.to_string(), seq),
         other => panic!("{other:?}"),
     }
+}
+
+/// Marks all messages as read by the contact's current agent.
+fn read(s: &mut Scene, id: &str) {
+    s.apply_ok("desk", C::MarkRead { contact: contact(id), token: s.token(id), seq: u32::MAX });
+}
+
+/// Returns the contact of the open conversation in thread `t`.
+fn open_contact(s: &Scene) -> Option<String> {
+    s.centre.thread_conversation(&inbox(), &thread("t")).map(|it| it.contact.to_string())
+}
+
+/// Returns the origin of an e-mail that the last log entry recorded in thread `t`.
+fn origin(s: &Scene) -> Box<MessageOrigin> {
+    let attributes = Attributes::default().with_appended("from", CUSTOMER).unwrap();
+    let route = ReturnRoute::new(queue("support"), Channel::Email, attributes);
+    MessageOrigin::new(inbox(), thread("t"), route, s.index).into()
+}
+
+/// Erases the customer without listing contacts, as a restore does.
+fn erase_customer(s: &mut Scene) {
+    let (customers, recordings, contacts) =
+        (vec![proto::erased::hashed(7, CUSTOMER)], vec![], vec![]);
+    s.apply_ok(
+        "olena",
+        acd::command::ClusterCommand::Erase { key: 7, customers, recordings, contacts },
+    );
 }
 
 fn renew(s: &mut Scene, key: &str) {

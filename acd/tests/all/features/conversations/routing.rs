@@ -62,6 +62,7 @@ fn waiting_chat_ends_when_its_visitor_leaves() {
 #[test]
 fn agent_sees_the_visitor_leave_and_return() {
     let (mut s, id) = answered(Channel::Chat);
+    read(&mut s, &id);
     let status = |s: &Scene| (s.state(&id), conversation(s, &id).customer_left);
     s.advance(PRESENCE_DURATION);
     assert_eq!(status(&s), ("connected", true));
@@ -74,6 +75,7 @@ fn agent_sees_the_visitor_leave_and_return() {
 #[test]
 fn transferred_chat_without_a_visitor_leaves_the_queue() {
     let (mut s, id) = answered(Channel::Chat);
+    read(&mut s, &id);
     s.advance(PRESENCE_DURATION);
     s.transfer(&id, to_queue("support"));
     s.advance(seconds(1));
@@ -166,13 +168,21 @@ fn forced_drain_requeues_conversations() {
 }
 
 #[test]
-fn handling_timeout_requeues_only_unanswered_mail() {
-    let (mut s, ignored) = answered(Channel::Email);
-    let (done, _) = post(&mut s, receive(Channel::Email, "other", "hello"));
-    s.accept(&done);
-    s.apply_ok("anna", reply(&s, &done, "hi", None));
-    s.advance(support().handle_max);
-    assert_eq!((s.state(&ignored), s.record(&done).outcome), ("queued", Outcome::Orphaned));
+fn handling_timeout_requeues_open_mail_and_unanswered_messages() {
+    for (level, channel, is_kept) in
+        [(5, Channel::Email, false), (6, Channel::Email, true), (6, Channel::Message, false)]
+    {
+        let (mut s, ignored) = answered_at(level, channel);
+        let (replied, _) = post(&mut s, receive(channel, "other", "hello"));
+        s.accept(&replied);
+        s.apply_ok("anna", reply(&s, &replied, "hi", None));
+        s.advance(support().handle_max);
+        assert_eq!(s.state(&ignored), "queued");
+        match is_kept {
+            true => assert_eq!(s.state(&replied), "queued"),
+            false => assert_eq!(s.record(&replied).outcome, Outcome::Orphaned),
+        }
+    }
 }
 
 #[test]
