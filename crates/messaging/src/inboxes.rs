@@ -16,6 +16,7 @@ use tokio::task::JoinSet;
 use tokio::time::timeout;
 use upstream::discovery::{discover, follow_membership};
 use upstream::originals::{OriginalError, OriginalPart, Originals};
+use upstream::service_health::ServiceRegistry;
 
 use crate::limits::fit_label;
 use crate::metrics::{self, InboxMetrics};
@@ -57,7 +58,12 @@ impl Inboxes {
     /// # Errors
     ///
     /// Fails if the cluster rejects `identity` at startup. Later failures are retried.
-    pub async fn run(&self, identity: &Identity, site: &str) -> Result<(), ClientError> {
+    pub async fn run(
+        &self,
+        identity: &Identity,
+        site: &str,
+        services: &ServiceRegistry,
+    ) -> Result<(), ClientError> {
         let clients = watch::Sender::new(discover(identity, site).await?.0);
         // Gateways may share a principal and a site.
         let run = RandomState::new().hash_one(std::process::id());
@@ -65,8 +71,9 @@ impl Inboxes {
         // Dropping the set aborts its tasks.
         let mut tasks = JoinSet::new();
         for InboxEntry { source, metrics, .. } in self.0.iter().cloned() {
-            let (clients, holder) = (clients.subscribe(), holder.clone());
-            tasks.spawn(async move { source.run(clients, holder, metrics).await });
+            let (clients, holder, services) =
+                (clients.subscribe(), holder.clone(), services.clone());
+            tasks.spawn(async move { source.run(clients, holder, metrics, &services).await });
         }
         follow_membership(identity, site, &clients).await;
         Ok(())
@@ -107,6 +114,7 @@ trait ErasedSource: Send + Sync {
         clients: watch::Receiver<Client>,
         holder: Label,
         metrics: Arc<InboxMetrics>,
+        services: &ServiceRegistry,
     ) -> BoxFuture<'_, ()>;
     fn fetch<'a>(&'a self, locator: &'a str, part: OriginalPart) -> OriginalFuture<'a>;
     fn diagnose(&self) -> BoxFuture<'_, InboxCheck>;
@@ -118,8 +126,9 @@ impl<S: InboxSource> ErasedSource for S {
         clients: watch::Receiver<Client>,
         holder: Label,
         metrics: Arc<InboxMetrics>,
+        services: &ServiceRegistry,
     ) -> BoxFuture<'_, ()> {
-        Box::pin(runner::run(self, InboxSink::new(self, clients, holder, metrics)))
+        Box::pin(runner::run(self, InboxSink::new(self, clients, holder, metrics, services)))
     }
 
     fn fetch<'a>(&'a self, locator: &'a str, part: OriginalPart) -> OriginalFuture<'a> {

@@ -11,9 +11,11 @@
 //! | `runner` | one inbox's lease and read loop |
 //! | `sink`, `limits` | the commit of incoming messages, shortened to the cluster's limits |
 //! | `outbox` | the delivery of replies |
-//! | `metrics` | Prometheus metrics |
+//! | `undelivered` | the return of failed replies below feature level 6 |
+//! | `health`, `metrics` | service health and Prometheus metrics |
 //! | `telegram` | the Telegram Bot API as a source |
 
+mod health;
 mod inboxes;
 mod limits;
 mod metrics;
@@ -22,8 +24,10 @@ mod runner;
 mod sink;
 mod source;
 mod telegram;
+mod undelivered;
 
 pub use inboxes::{InboxCheck, Inboxes};
+pub use proto::stored::v1::SetAsideReason;
 pub use sink::InboxSink;
-pub use source::{InboxError, InboxSource, IncomingMessage, OutgoingReply};
+pub use source::{InboxError, InboxSource, IncomingMessage, MessageHandling, OutgoingReply};
 pub use telegram::{TelegramBot, TelegramConfig, TelegramToml};

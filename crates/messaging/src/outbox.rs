@@ -9,6 +9,7 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use acd::features::conversations::ConversationCommand;
 use acd::ids::ContactId;
+use acd::reply::Reply;
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use proto::api::v1 as api;
@@ -18,6 +19,7 @@ use tokio::time::{Instant, sleep, timeout};
 
 use crate::limits::fit_label;
 use crate::runner::LeaseTerm;
+use crate::undelivered::post_notice;
 use crate::{InboxError, InboxSink, InboxSource, OutgoingReply};
 
 /// The maximum number of concurrent attempts. Microsoft 365 permits three SMTP connections.
@@ -79,7 +81,10 @@ impl<'a, S: InboxSource> Outbox<'a, S> {
             let term = terms.wait_for(Option::is_some).await.ok().and_then(|term| *term);
             let term = term.expect("the runner outlives its outbox");
             match self.sink.client().ask(request.clone()).await {
-                Ok(outbox) => return (term, outbox.replies),
+                Ok(outbox) => {
+                    self.sink.sending.set_backlog(outbox.total.into());
+                    return (term, outbox.replies);
+                }
                 Err(error) => tracing::warn!(inbox, %error, "outbox poll failed"),
             }
             sleep(CLUSTER_RETRY_DELAY).await;
@@ -129,29 +134,24 @@ impl<'a, S: InboxSource> Outbox<'a, S> {
         if !is_leased() {
             return Ok(None);
         }
-        timeout(SEND_TIMEOUT, self.source.send(&reply)).await?.map(Some)
+        let delivery = async { timeout(SEND_TIMEOUT, self.source.send(&reply)).await? };
+        self.sink.sending.observe(delivery).await.map(Some)
     }
 
     /// Reads a reply's history and files from the cluster.
     async fn load(&self, recorded: &api::RecordedMessage) -> Result<OutgoingReply, InboxError> {
         let client = self.sink.client();
-        let api::RecordedMessage { inbox, thread, contact, seq, at_ms, message, cursor, .. } =
+        let api::RecordedMessage { inbox, thread, contact, seq, at_ms, message, .. } =
             recorded.clone();
         let posted = message.unwrap_or_default();
         let is_automatic = posted.author() == MessageAuthor::System;
         let content = posted.content.unwrap_or_default();
-        let request = api::GetThreadRequest {
-            inbox: inbox.clone(),
-            thread: thread.clone(),
-            ..Default::default()
-        };
-        let mut history = client.ask(request).await?.messages;
-        history.truncate(history.iter().position(|it| it.cursor == cursor).unwrap_or(0));
+        let history = self.read_thread(recorded, 0).await?;
         let files = Vec::new();
         let mut reply =
             OutgoingReply { thread, contact, seq, at_ms, is_automatic, content, files, history };
         if reply.last_customer_message().is_none() {
-            // The node lags, or the thread is long. A contact always begins with the customer.
+            // The node lags, or the thread is long.
             let contact = reply.contact.clone();
             let request =
                 api::ListMessagesRequest { contact, linearizable: true, ..Default::default() };
@@ -159,8 +159,13 @@ impl<'a, S: InboxSource> Outbox<'a, S> {
             reply.history = page.messages;
             reply.history.retain(|earlier| earlier.seq < seq);
             if reply.last_customer_message().is_none() {
+                // The contact of a returned reply begins with a notice instead.
+                let applied = page.freshness.as_ref().map_or(0, |freshness| freshness.applied);
+                reply.history = self.read_thread(recorded, applied).await?;
+            }
+            if reply.last_customer_message().is_none() {
                 let error =
-                    if page.incomplete { InboxError::Temporary } else { InboxError::Undeliverable };
+                    if page.incomplete { InboxError::Cluster } else { InboxError::Undeliverable };
                 return Err(error("the customer's message is no longer stored".to_owned()));
             }
         }
@@ -172,15 +177,38 @@ impl<'a, S: InboxSource> Outbox<'a, S> {
         Ok(reply)
     }
 
+    /// Reads the thread's recent messages before `reply`, as of at least log index `min_index`.
+    async fn read_thread(
+        &self,
+        reply: &api::RecordedMessage,
+        min_index: u64,
+    ) -> Result<Vec<api::RecordedMessage>, InboxError> {
+        let (inbox, thread) = (reply.inbox.clone(), reply.thread.clone());
+        let request = api::GetThreadRequest { inbox, thread, min_index, ..Default::default() };
+        let mut history = self.sink.client().ask(request).await?.messages;
+        history.truncate(history.iter().position(|it| it.cursor == reply.cursor).unwrap_or(0));
+        Ok(history)
+    }
+
     /// Commits a delivery's result. Retries indefinitely, because an unreported reply is sent again.
     async fn report(&self, reply: &api::RecordedMessage, failure: Option<InboxError>) {
         let command = ConversationCommand::ReportDelivery {
             inbox: self.source.name().clone(),
             contact: ContactId::new(&reply.contact).expect("the cluster's ids are valid"),
             seq: reply.seq,
-            failure: failure.map(|error| fit_label(&error.to_string())),
+            failure: failure.as_ref().map(|error| fit_label(&error.to_string())),
         };
-        while let Err(error) = self.sink.client().submit_conversation(None, &command).await {
+        let commit = || async {
+            let committed = self.sink.client().submit_conversation(None, &command).await?;
+            let has_returned = matches!(committed.reply, Reply::Posted { .. });
+            if failure.is_none() || has_returned {
+                Ok(())
+            } else {
+                post_notice(self.sink, reply).await
+            }
+        };
+        while let Err(error) = commit().await {
+            self.sink.sending.report_error(&error);
             tracing::warn!(contact = reply.contact, %error, "delivery report failed; retrying");
             sleep(CLUSTER_RETRY_DELAY).await;
         }

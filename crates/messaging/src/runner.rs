@@ -16,6 +16,9 @@ const LEASE_DURATION: Duration = Duration::from_millis(limits::LEASE_DURATION.0)
 const LEASE_INTERVAL: Duration = Duration::from_secs(3);
 /// How long reads may fail before the holder yields, since the fault may be local to its site.
 const YIELD_AFTER: Duration = Duration::from_secs(60);
+/// How long a former holder keeps reporting a failure, so that the alarm lasts until the next holder
+/// has a result of its own.
+const HANDOVER_DURATION: Duration = Duration::from_secs(30);
 
 /// An uninterrupted tenure of the lease.
 #[derive(Clone, Copy)]
@@ -33,6 +36,8 @@ pub(crate) async fn run(source: &impl InboxSource, sink: InboxSink) {
         loop {
             let started = acquire(inbox, &sink).await;
             tracing::info!(inbox, "inbox lease acquired");
+            sink.receiving.register();
+            sink.sending.register();
             let (reason, pause) = tokio::select! {
                 reason = renew(&sink, started, &term) => (reason, Duration::ZERO),
                 () = read(source, &sink) => ("reads keep failing", LEASE_DURATION + 2 * LEASE_INTERVAL),
@@ -48,11 +53,16 @@ pub(crate) async fn run(source: &impl InboxSource, sink: InboxSink) {
 
 /// Waits for the lease, and returns the time of the successful request.
 async fn acquire(inbox: &str, sink: &InboxSink) -> Instant {
-    let mut was_standby = None;
+    let (began, mut was_standby) = (Instant::now(), None);
     loop {
         let requested = Instant::now();
         let Err(error) = sink.lease().await else { return requested };
         let is_standby = is_held_elsewhere(&error);
+        for service in [&sink.receiving, &sink.sending] {
+            if is_standby && (!service.is_failing() || began.elapsed() >= HANDOVER_DURATION) {
+                service.unregister();
+            }
+        }
         if was_standby.replace(is_standby) != Some(is_standby) {
             match is_standby {
                 true => tracing::info!(inbox, "inbox is leased by another gateway; standing by"),
@@ -96,6 +106,7 @@ async fn read(source: &impl InboxSource, sink: &InboxSink) {
     while failing_since.elapsed() < YIELD_AFTER {
         let cursor = sink.cursor().await;
         let Err(error) = source.receive(cursor.as_deref(), sink).await;
+        sink.receiving.report_error(&error);
         sink.metrics.read_failures.fetch_add(1, Relaxed);
         if sink.metrics.is_up.swap(false, Relaxed) {
             failing_since = Instant::now();

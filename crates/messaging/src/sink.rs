@@ -13,21 +13,25 @@ use acd::text::Label;
 use client::{Client, ClientError};
 use proto::stored::v1 as stored;
 use tokio::sync::{Mutex, watch};
+use upstream::service_health::{ServiceKind, ServiceRegistry};
 
+use crate::health::InboxService;
 use crate::limits::{fit_attributes, fit_content, fit_label};
 use crate::metrics::InboxMetrics;
-use crate::{InboxError, InboxSource, IncomingMessage};
+use crate::{InboxError, InboxSource, IncomingMessage, MessageHandling};
 
 /// The cluster's side of an inbox, to which a source passes its messages.
 pub struct InboxSink {
     clients: watch::Receiver<Client>,
     inbox: InboxId,
     queue: QueueId,
-    channel: Channel,
+    pub(crate) channel: Channel,
     holder: Label,
     /// The last committed cursor. Locked during each command that reads or changes it.
     cursor: Mutex<Option<String>>,
     pub(crate) metrics: Arc<InboxMetrics>,
+    pub(crate) receiving: InboxService,
+    pub(crate) sending: InboxService,
 }
 
 impl InboxSink {
@@ -36,13 +40,17 @@ impl InboxSink {
         clients: watch::Receiver<Client>,
         holder: Label,
         metrics: Arc<InboxMetrics>,
+        services: &ServiceRegistry,
     ) -> Self {
         let channel = match S::CHANNEL {
             stored::Channel::Email => Channel::Email,
             _ => Channel::Message,
         };
         let (inbox, queue) = (source.name().clone(), source.queue().clone());
-        Self { clients, inbox, queue, channel, holder, cursor: Mutex::default(), metrics }
+        let receiving = InboxService::new(services, ServiceKind::InboxReceive, &inbox);
+        let sending = InboxService::new(services, ServiceKind::InboxSend, &inbox);
+        let cursor = Mutex::default();
+        Self { clients, inbox, queue, channel, holder, cursor, metrics, receiving, sending }
     }
 
     /// Commits `message`, unless it is a duplicate, together with the read position after it.
@@ -51,6 +59,24 @@ impl InboxSink {
     ///
     /// Fails without a quorum, the lease or a suitable queue. The source must not skip the message.
     pub async fn deliver(&self, message: IncomingMessage, cursor: &str) -> Result<(), InboxError> {
+        let progress = InboxProgress { holder: self.holder.clone(), cursor: Label::new(cursor)? };
+        self.commit(&self.receive_command(message, Some(progress))?, cursor).await?;
+        self.metrics.received.fetch_add(1, Relaxed);
+        self.metrics.is_up.store(true, Relaxed);
+        self.receiving.report_success();
+        Ok(())
+    }
+
+    pub(crate) fn receive_command(
+        &self,
+        mut message: IncomingMessage,
+        progress: Option<InboxProgress>,
+    ) -> Result<ConversationCommand, InboxError> {
+        message.content.arrived_at_ms = message.arrived_at_ms;
+        if let MessageHandling::Notice(reason) = message.handling {
+            message.content.set_set_aside(reason);
+            message.acknowledgement = None;
+        }
         let acknowledgement = message
             .acknowledgement
             .map(|text| fit_content(stored::MessageContent { text, ..Default::default() }));
@@ -60,19 +86,14 @@ impl InboxSink {
             attributes: fit_attributes(message.attributes)?,
             acknowledgement: acknowledgement.transpose()?,
         };
-        let progress = InboxProgress { holder: self.holder.clone(), cursor: Label::new(cursor)? };
-        let command = ConversationCommand::Receive {
+        Ok(ConversationCommand::Receive {
             inbox: self.inbox.clone(),
             thread: message.thread,
             id: fit_label(&message.id),
             content: fit_content(message.content)?,
-            route: (!message.is_notice).then(|| Box::new(route)),
-            progress: Some(progress),
-        };
-        self.commit(&command, cursor).await?;
-        self.metrics.received.fetch_add(1, Relaxed);
-        self.metrics.is_up.store(true, Relaxed);
-        Ok(())
+            route: Some(Box::new(route)),
+            progress,
+        })
     }
 
     /// Commits a read position without a message.
@@ -87,6 +108,13 @@ impl InboxSink {
     /// Records that the source is healthy and has no unread messages.
     pub fn report_caught_up(&self) {
         self.metrics.is_up.store(true, Relaxed);
+        self.receiving.report_success();
+        self.report_backlog(0);
+    }
+
+    /// Records how many messages wait at the source.
+    pub fn report_backlog(&self, unread: usize) {
+        self.receiving.set_backlog(unread as u64);
     }
 
     async fn commit(&self, command: &ConversationCommand, cursor: &str) -> Result<(), InboxError> {

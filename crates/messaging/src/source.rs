@@ -28,6 +28,7 @@ pub trait InboxSource: Send + Sync + 'static {
     ///
     /// Runs only while this gateway holds the lease. After an error, the runner backs off and calls
     /// the method again with the committed cursor. `None` denotes a new inbox.
+    /// A provider that stops responding must cause an error within 45 s.
     fn receive(
         &self,
         cursor: Option<&str>,
@@ -57,12 +58,24 @@ pub struct IncomingMessage {
     pub id: String,
     /// Text and metadata. The sink shortens them to the cluster's limits.
     pub content: stored::MessageContent,
-    /// Whether the message is a notice, such as a bounce, which never opens a conversation.
-    pub is_notice: bool,
+    pub handling: MessageHandling,
+    /// When the message reached the mailbox or messenger, by the provider's clock: ms since 1970.
+    pub arrived_at_ms: Option<u64>,
     /// The attributes of a new contact. They reach webhooks, so they contain no text or subject.
+    /// Every message needs `from` or `customer`, by which erasure finds it.
     pub attributes: Vec<(&'static str, String)>,
     /// The automatic reply to send if the message opens a conversation.
     pub acknowledgement: Option<String>,
+}
+
+/// A source's decision about a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MessageHandling {
+    /// Joins the thread's open conversation, or opens one.
+    Route,
+    /// Is shown as a notice in the thread's open conversation, or else set aside for a supervisor.
+    /// Below feature level 6, the message is routed without an acknowledgement.
+    Notice(stored::SetAsideReason),
 }
 
 /// An agent's reply or an automatic acknowledgement.
@@ -84,23 +97,40 @@ pub struct OutgoingReply {
 }
 
 impl OutgoingReply {
-    /// Returns the customer's last message before the reply, which has the reply address.
+    /// Returns the customer's last message that has a reply address, or else their last message.
     pub fn last_customer_message(&self) -> Option<&stored::MessageContent> {
-        let mut messages = self.history.iter().filter_map(|recorded| recorded.message.as_ref());
-        let last = messages.rfind(|posted| posted.author() == stored::MessageAuthor::Customer);
-        last?.content.as_ref()
+        let messages = self.history.iter().filter_map(|recorded| recorded.message.as_ref());
+        let received = messages.filter(|posted| posted.author() == stored::MessageAuthor::Customer);
+        let contents = received.filter_map(|posted| posted.content.as_ref());
+        contents.max_by_key(|content| !content.reply_to.is_empty())
     }
 }
 
 /// A failure of a source or of the cluster. Descriptions contain no secrets and no message text.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InboxError {
-    /// The operation is retried with backoff.
+    /// The provider is unreachable. Retried with backoff.
     #[error("{0}")]
     Temporary(String),
-    /// The operation is retried after the delay that the source demands.
-    #[error("rate limited for {} s", .0.as_secs())]
-    RateLimited(Duration),
+    /// The provider or the cluster rejects the inbox's requests, so that its configuration may be
+    /// wrong. Retried with backoff.
+    #[error("{0}")]
+    Rejected(String),
+    /// The provider rejected the credentials. Retried with backoff.
+    #[error("{0}")]
+    Credentials(String),
+    /// The provider did not respond, so the result is unknown. Retried with backoff.
+    #[error("{0}")]
+    TimedOut(String),
+    /// A rate limit or quota of the account. Retried after the provider's delay, or with backoff.
+    #[error("{reason}")]
+    Throttled { reason: String, retry_after: Option<Duration> },
+    /// One recipient cannot accept a reply at present, but the provider works. Retried with backoff.
+    #[error("{0}")]
+    Deferred(String),
+    /// A request to the cluster failed. Retried with backoff.
+    #[error("{0}")]
+    Cluster(String),
     /// The reply can never be delivered. The agent sees the reason.
     #[error("{0}")]
     Undeliverable(String),
@@ -110,7 +140,7 @@ impl InboxError {
     /// Returns the delay before the next attempt, which grows with the duration of the failure.
     pub(crate) fn retry_delay(&self, failing_for: Duration) -> Duration {
         let (delay, max_secs) = match self {
-            Self::RateLimited(delay) => (*delay, 3_600),
+            Self::Throttled { retry_after: Some(delay), .. } => (*delay, 3_600),
             _ => (failing_for / 2, 300),
         };
         delay.clamp(Duration::from_secs(1), Duration::from_secs(max_secs))
@@ -119,19 +149,28 @@ impl InboxError {
 
 impl From<ClientError> for InboxError {
     fn from(error: ClientError) -> Self {
-        Self::Temporary(format!("cluster request failed: {error}"))
+        let description = format!("cluster request failed: {error}");
+        match error {
+            // A missing queue, for example, blocks the inbox until an operator acts.
+            ClientError::Refused { code, .. }
+                if !matches!(code.as_str(), "lease-lost" | "in-use" | "cut-off") =>
+            {
+                Self::Rejected(description)
+            }
+            _ => Self::Cluster(description),
+        }
     }
 }
 
 impl From<Rejection> for InboxError {
     fn from(rejection: Rejection) -> Self {
         // The rejection's description may quote the message.
-        Self::Temporary(format!("invalid message: {}", rejection.code()))
+        Self::Rejected(format!("invalid message: {}", rejection.code()))
     }
 }
 
 impl From<tokio::time::error::Elapsed> for InboxError {
     fn from(_: tokio::time::error::Elapsed) -> Self {
-        Self::Temporary("no response before the timeout".to_owned())
+        Self::TimedOut("no response before the timeout".to_owned())
     }
 }

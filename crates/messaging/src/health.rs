@@ -1,0 +1,143 @@
+//! Reports an inbox's receiving and sending to the gateway's service registry.
+
+use std::pin::pin;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use acd::ids::InboxId;
+use tokio::time::timeout;
+use upstream::service_health::{FailureKind, ServiceHandle, ServiceKind, ServiceRegistry};
+
+use crate::InboxError;
+
+/// The duration from which a delivery counts as stalled. It continues, because it may yet succeed.
+const STALLED_AFTER: Duration = Duration::from_secs(30);
+
+/// One direction of an inbox. Only the lease holder lists the service.
+pub(crate) struct InboxService {
+    registry: ServiceRegistry,
+    kind: ServiceKind,
+    inbox: InboxId,
+    handle: Mutex<Option<ServiceHandle>>,
+}
+
+impl InboxService {
+    pub fn new(registry: &ServiceRegistry, kind: ServiceKind, inbox: &InboxId) -> Self {
+        Self { registry: registry.clone(), kind, inbox: inbox.clone(), handle: Mutex::default() }
+    }
+
+    fn handle(&self) -> MutexGuard<'_, Option<ServiceHandle>> {
+        // No change is ever left partial.
+        self.handle.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub fn register(&self) {
+        self.handle().get_or_insert_with(|| self.registry.register(self.kind, self.inbox.as_str()));
+    }
+
+    pub fn unregister(&self) {
+        *self.handle() = None;
+    }
+
+    pub fn is_failing(&self) -> bool {
+        matches!(self.registry.last_outcome(self.kind, self.inbox.as_str()), Some(Err(_)))
+    }
+
+    pub fn set_backlog(&self, messages: u64) {
+        if let Some(handle) = self.handle().as_ref() {
+            handle.set_backlog(messages);
+        }
+    }
+
+    pub fn report_success(&self) {
+        if let Some(handle) = self.handle().as_ref() {
+            handle.report_success();
+        }
+    }
+
+    pub fn report_error(&self, error: &InboxError) {
+        let kind = match error {
+            InboxError::Temporary(_) => FailureKind::Unreachable,
+            InboxError::Credentials(_) => FailureKind::Credentials,
+            InboxError::TimedOut(_) => FailureKind::Timeout,
+            InboxError::Throttled { .. } => FailureKind::Throttled,
+            // These concern one recipient, so the provider works.
+            InboxError::Deferred(_) | InboxError::Undeliverable(_)
+                if self.kind == ServiceKind::InboxSend =>
+            {
+                return self.report_success();
+            }
+            InboxError::Rejected(_) | InboxError::Deferred(_) | InboxError::Undeliverable(_) => {
+                FailureKind::Rejected
+            }
+            // The cluster has its own alarms.
+            InboxError::Cluster(_) => return,
+        };
+        if let Some(handle) = self.handle().as_ref() {
+            handle.report_failure(kind, error);
+        }
+    }
+
+    /// Runs a delivery and reports its result. A stall is reported without waiting for the result.
+    pub async fn observe(
+        &self,
+        delivery: impl Future<Output = Result<(), InboxError>>,
+    ) -> Result<(), InboxError> {
+        let mut delivery = pin!(delivery);
+        let result = match timeout(STALLED_AFTER, &mut delivery).await {
+            Ok(result) => result,
+            Err(elapsed) => {
+                self.report_error(&elapsed.into());
+                delivery.await
+            }
+        };
+        result.inspect(|()| self.report_success()).inspect_err(|error| self.report_error(error))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use client::ClientError;
+
+    use super::*;
+
+    fn sending() -> InboxService {
+        let inbox = InboxId::new("support").unwrap();
+        let service =
+            InboxService::new(&ServiceRegistry::default(), ServiceKind::InboxSend, &inbox);
+        service.register();
+        service
+    }
+
+    #[test]
+    fn only_failures_of_the_whole_inbox_count() {
+        let rejected = |code: &str| {
+            InboxError::from(ClientError::Refused { code: code.into(), message: String::new() })
+        };
+        for (error, is_failure) in [
+            (InboxError::Temporary("refused".into()), true),
+            (InboxError::Credentials("535".into()), true),
+            (InboxError::Throttled { reason: "5.4.5".into(), retry_after: None }, true),
+            (rejected("channel-not-taken"), true),
+            (rejected("lease-lost"), false),
+            (InboxError::Deferred("4.2.2".into()), false),
+            (InboxError::Undeliverable("5.1.1".into()), false),
+        ] {
+            let service = sending();
+            service.report_error(&error);
+            assert_eq!(service.is_failing(), is_failure, "{error:?}");
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn stalled_delivery_is_reported_and_can_still_succeed() {
+        let service = sending();
+        let delivery = async {
+            tokio::time::sleep(2 * STALLED_AFTER).await;
+            assert!(service.is_failing());
+            Ok(())
+        };
+        assert_eq!(service.observe(delivery).await, Ok(()));
+        assert!(!service.is_failing());
+    }
+}
