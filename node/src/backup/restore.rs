@@ -311,6 +311,7 @@ fn remove_already_erased(centre: &Centre, erased: &mut ErasedList) {
 /// number.
 fn end_erased_contacts(centre: &mut Centre, erased: &ErasedList) {
     let Some(key) = erased.key else { return };
+    centre.discard_replies_to(|name| erased.customers.contains_key(&hashed(key, name)));
     centre.leave_out(|contact| {
         let names = contact.customers_as_written();
         names.iter().any(|name| erased.customers.contains_key(&hashed(key, name)))

@@ -322,7 +322,9 @@ fn build_line(command: &Command) -> Option<CommandLine> {
         | Command::Announcement(AnnouncementCommand::Withdraw { .. })
         | Command::Campaign(CampaignCommand::SetStatus { .. } | CampaignCommand::Delete { .. })
         | Command::Conversation(ConversationCommand::DeleteInbox { .. })
+        | Command::Conversation(ConversationCommand::Release { .. })
         | Command::DoNotCall(DoNotCallCommand::DeleteImport { .. })
+        | Command::ServiceHealth(_)
         | Command::Duty(D::AcknowledgeAlarm { .. })
         | Command::Duty(D::ShelveAlarm { duration: Millis::ZERO, .. }) => plain,
         Command::Cluster(L::TransferLeader { to, .. }) => match to {
@@ -337,6 +339,9 @@ fn build_line(command: &Command) -> Option<CommandLine> {
         Command::Campaign(CampaignCommand::Configure { settings, .. }) => setting_options(settings)
             .iter()
             .fold(plain, |line, (name, value)| line.option(name, value)),
+        Command::Campaign(CampaignCommand::ResetRows { result, .. }) => {
+            plain.option("result", call_list::result_code(*result))
+        }
         Command::Prompt(command) => prompt_command_line(plain, command)?,
         Command::Site(command) => site_command_line(plain, command)?,
         Command::Config(C::CloseQueue { until, flush, .. }) => {

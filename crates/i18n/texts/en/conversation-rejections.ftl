@@ -14,3 +14,6 @@ conversation-rejected-attachment-in-chat = a chat message cannot have attachment
 conversation-rejected-inbound-assets = only an agent's reply can refer to assets
 conversation-rejected-channel = a conversation's channel is chat, email or message
 conversation-rejected-attachment-method = a reply with attachments must be sent to the Messages service
+conversation-rejected-inboxes-method = this command must be sent to the Inboxes service
+conversation-rejected-bounce-method = report a failed reply with ReportDelivery
+conversation-rejected-set-aside-kind = set-aside message

@@ -49,3 +49,15 @@ help-message-queue = Only messages written while their contact was in this queue
 help-message-search = Find messages by text, newest first
 help-message-words = Words that must all occur in the text or subject, ignoring case
 help-report-responses = Report the first-response and resolution times of chats, e-mails and messages instead
+help-message-release = Pass a set-aside message to the agents
+help-message-set-aside = Only unreleased messages that were set aside, such as automatic replies
+help-message-missed = Only chats that closed while they were waiting
+
+## Set-aside messages and undelivered replies.
+
+message-release-confirm = Release the message?
+message-release-effect = the message joins its thread's open conversation, or is queued as a new contact
+message-release-plan = release the set-aside message { $contact }
+transcript-released = released to the agents
+transcript-returned = a reply in contact { $contact } was NOT DELIVERED:
+transcript-set-aside = set aside: { $reason }

@@ -6,4 +6,4 @@ contact-event-priority-lowered = an integration lowered the priority
 contact-event-priority-raised = an integration raised the priority
 demo-sandbox-chat = Start a chat that a simulated agent answers:
 demo-sandbox-key = The HTTP API and its key, valid until the demo ends:
-outcome-discarded-detail = discarded by an integration; not counted
+outcome-discarded-detail = discarded by an integration or as a duplicate, or set aside; not counted

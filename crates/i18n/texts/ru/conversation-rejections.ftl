@@ -12,3 +12,6 @@ conversation-rejected-attachment-in-chat = сообщение в чате не �
 conversation-rejected-inbound-assets = ссылаться на ресурсы может только ответ оператора
 conversation-rejected-channel = каналом переписки должен быть chat, email или message
 conversation-rejected-attachment-method = ответ с вложениями нужно отправлять сервису Messages
+conversation-rejected-inboxes-method = эту команду нужно отправлять в службу Inboxes
+conversation-rejected-bounce-method = сообщайте о недоставленном ответе командой ReportDelivery
+conversation-rejected-set-aside-kind = отложенное сообщение

@@ -49,3 +49,15 @@ help-message-queue = Только сообщения, написанные, ко
 help-message-search = Найти сообщения по тексту, начиная с новых
 help-message-words = Слова, каждое из которых должно быть в тексте или теме, без учёта регистра
 help-report-responses = Вместо этого показать время первого ответа и решения для чатов, писем и сообщений
+help-message-release = Передать отложенное сообщение операторам
+help-message-set-aside = Только отложенные и не переданные операторам сообщения, например автоответы
+help-message-missed = Только чаты, которые закрылись во время ожидания
+
+## Set-aside messages and undelivered replies.
+
+message-release-confirm = Передать сообщение операторам?
+message-release-effect = сообщение добавится в открытую переписку или встанет в очередь как новое обращение
+message-release-plan = передать операторам отложенное сообщение { $contact }
+transcript-released = передано операторам
+transcript-returned = ответ в обращении { $contact } НЕ ДОСТАВЛЕН:
+transcript-set-aside = отложено: { $reason }

@@ -6,4 +6,4 @@ contact-event-priority-lowered = интеграция понизила прио�
 contact-event-priority-raised = интеграция повысила приоритет
 demo-sandbox-chat = Начните чат, на который ответит смоделированный оператор:
 demo-sandbox-key = HTTP API и ключ, действующий до конца демонстрации:
-outcome-discarded-detail = отброшено интеграцией; не учитывается
+outcome-discarded-detail = отброшено интеграцией или как дубликат либо отложено; не учитывается

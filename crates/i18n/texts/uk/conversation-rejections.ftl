@@ -12,3 +12,6 @@ conversation-rejected-attachment-in-chat = повідомлення в чаті 
 conversation-rejected-inbound-assets = посилатися на ресурси може лише відповідь оператора
 conversation-rejected-channel = каналом листування має бути chat, email або message
 conversation-rejected-attachment-method = відповідь із вкладеннями треба надсилати сервісу Messages
+conversation-rejected-inboxes-method = цю команду слід надсилати до служби Inboxes
+conversation-rejected-bounce-method = повідомляйте про недоставлену відповідь командою ReportDelivery
+conversation-rejected-set-aside-kind = відкладене повідомлення

@@ -49,3 +49,15 @@ help-message-queue = Лише повідомлення, написані, кол
 help-message-search = Знайти повідомлення за текстом, від найновіших
 help-message-words = Слова, кожне з яких має бути в тексті або темі, без урахування регістру
 help-report-responses = Натомість показати час першої відповіді й вирішення для чатів, листів і повідомлень
+help-message-release = Передати відкладене повідомлення операторам
+help-message-set-aside = Лише відкладені й не передані операторам повідомлення, як-от автовідповіді
+help-message-missed = Лише чати, що закрилися під час очікування
+
+## Set-aside messages and undelivered replies.
+
+message-release-confirm = Передати повідомлення операторам?
+message-release-effect = повідомлення долучиться до відкритої розмови або стане в чергу як нове звернення
+message-release-plan = передати операторам відкладене повідомлення { $contact }
+transcript-released = передано операторам
+transcript-returned = відповідь у зверненні { $contact } НЕ ДОСТАВЛЕНО:
+transcript-set-aside = відкладено: { $reason }

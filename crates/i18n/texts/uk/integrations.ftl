@@ -6,4 +6,4 @@ contact-event-priority-lowered = інтеграція знизила пріор�
 contact-event-priority-raised = інтеграція підвищила пріоритет
 demo-sandbox-chat = Почніть чат, на який відповість змодельований оператор:
 demo-sandbox-key = HTTP API та ключ, чинний до завершення демонстрації:
-outcome-discarded-detail = відкинуто інтеграцією; не враховується
+outcome-discarded-detail = відкинуто інтеграцією чи як дублікат або відкладено; не враховується

@@ -4,26 +4,31 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use acd::Centre;
-use acd::roles::Role::{Admin, Operator};
+use acd::ids::ContactId;
+use acd::roles::Role::{Admin, Operator, Supervisor};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::inboxes_server::{Inboxes, InboxesServer};
+use proto::stored::v1::conversation_command::Command;
 use proto::stored::v1::submission::Command as Group;
 use tonic::{Request, Response, Status};
 
 use super::StateGauge;
+use super::messages::MessagesService;
 use crate::api::auth::permissions::AccessRule::AnyOf;
 use crate::api::auth::permissions::Method;
 use crate::api::auth::permissions::ScopePolicy::{Commands, Denied};
 use crate::api::commands::administration::AdministrationService;
-use crate::api::common::intake::{MESSAGE_BYTES_MAX, authenticated_caller};
+use crate::api::common::intake::{MESSAGE_BYTES_MAX, authenticated_caller, rejection_response};
+use crate::api::common::missing_records::retry_later_response;
 use crate::api::context::ServiceContext;
 use crate::api::reads::service::{ReadsService, Viewer};
 use crate::rpc::Routes;
 use crate::streams::SessionSection;
 
 pub(super) const METHODS: &[Method] = &[
-    Method::new("/quorumcall.api.v1.Inboxes/Submit", AnyOf(&[Admin]), Commands).administrative(),
+    Method::new("/quorumcall.api.v1.Inboxes/Submit", AnyOf(&[Supervisor, Admin]), Commands)
+        .administrative(),
     Method::new("/quorumcall.api.v1.Inboxes/List", AnyOf(&[Operator, Admin]), Denied).read_only(),
 ];
 pub(super) const SECTIONS: &[SessionSection] = &[];
@@ -31,13 +36,15 @@ pub(super) const GAUGES: &[StateGauge] = &[];
 
 pub(super) fn add_to<RT: AsyncRuntime>(routes: Routes, context: &ServiceContext<RT>) -> Routes {
     let (reads, administration) = (context.reads.clone(), context.administration.clone());
-    let server = InboxesServer::new(InboxesService { reads, administration });
+    let messages = MessagesService::new(context);
+    let server = InboxesServer::new(InboxesService { reads, administration, messages });
     routes.add_service(server.max_decoding_message_size(MESSAGE_BYTES_MAX))
 }
 
 struct InboxesService<RT: AsyncRuntime> {
     reads: ReadsService<RT>,
     administration: Arc<AdministrationService<RT>>,
+    messages: MessagesService<RT>,
 }
 
 #[service_macro::grpc_service]
@@ -48,7 +55,22 @@ impl<RT: AsyncRuntime> Inboxes for InboxesService<RT> {
     ) -> Result<Response<api::Answer>, Status> {
         let caller = authenticated_caller(&message)?;
         let api::SubmitInboxRequest { request, reason, command } = message.into_inner();
-        let command = command.map(Group::Conversation);
+        let Some(Command::Release(release)) = command.as_ref().and_then(|it| it.command.as_ref())
+        else {
+            let command = command.map(Group::Conversation);
+            return self
+                .administration
+                .administer_checked(caller, request, reason, command, None)
+                .await;
+        };
+        let contact = match ContactId::new(&release.contact) {
+            Ok(contact) => contact,
+            Err(rejection) => return Ok(rejection_response(&rejection)),
+        };
+        let command = match self.messages.release_command(contact).await {
+            Ok(release) => Some(Group::Conversation((&release).into())),
+            Err(status) => return Ok(retry_later_response(status.message())),
+        };
         self.administration.administer(caller, request, reason, command).await
     }
 

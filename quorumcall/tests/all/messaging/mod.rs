@@ -2,3 +2,4 @@
 
 mod erasure;
 mod reads;
+mod unhandled;

@@ -1,5 +1,6 @@
-//! `quorumcall message`: transcripts and message search.
+//! `quorumcall message`: transcripts, message search and set-aside messages.
 
+mod release;
 mod row;
 
 use std::io::Write;
@@ -8,9 +9,12 @@ use acd::ids::{AgentId, ContactId, QueueId};
 use clap::{Args, Subcommand};
 use i18n::tr;
 use proto::api::v1 as api;
+use proto::api::v1::search_messages_request::Only;
 use serde::Serialize;
 
+use self::release::{MessageReleaseArgs, release};
 pub(super) use self::row::MessageRow;
+use crate::change::flow::ChangeFlow;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
 use crate::noun::{Effect, Noun};
@@ -30,6 +34,8 @@ pub enum MessageVerb {
     List(MessageListArgs),
     /// Find messages by text, newest first.
     Search(MessageSearchArgs),
+    /// Pass a set-aside message to the agents.
+    Release(MessageReleaseArgs),
 }
 
 /// Arguments of `quorumcall message list`.
@@ -46,8 +52,14 @@ pub struct MessageListArgs {
 #[derive(Debug, Args)]
 pub struct MessageSearchArgs {
     /// Words that must all occur in the text or subject, ignoring case.
-    #[arg(value_name = "TEXT", required = true)]
+    #[arg(value_name = "TEXT", required_unless_present_any = ["set_aside", "missed"])]
     words: Vec<String>,
+    /// Only unreleased messages that were set aside, such as automatic replies.
+    #[arg(long, conflicts_with = "missed")]
+    set_aside: bool,
+    /// Only chats that closed while they were waiting.
+    #[arg(long)]
+    missed: bool,
     #[command(flatten)]
     time: TimeArgs,
     /// Only messages written while their contact was in this queue.
@@ -63,19 +75,29 @@ pub struct MessageSearchArgs {
 
 impl Noun for MessageVerb {
     fn effect(&self) -> Effect {
-        Effect::Read
+        match self {
+            Self::List(_) | Self::Search(_) => Effect::Read,
+            Self::Release(args) => Effect::for_dry_run(args.consent.dry_run),
+        }
     }
 
     fn run(
         &self,
         options: &Options,
-        _terminal: &mut dyn Terminal,
-        _out: &mut dyn Write,
+        terminal: &mut dyn Terminal,
+        out: &mut dyn Write,
     ) -> Result<CommandOutput, Failure> {
         let connection = ClusterConnection::open(options)?;
         let list = match self {
             Self::List(args) => read_transcript(&connection, args.contact.as_str(), args.read)?,
             Self::Search(args) => search(&connection, args)?,
+            Self::Release(MessageReleaseArgs { contact, consent }) => {
+                return release(
+                    ChangeFlow { options, consent, terminal, out },
+                    &connection,
+                    contact,
+                );
+            }
         };
         print(&list, options.output).map(CommandOutput::from)
     }
@@ -135,7 +157,13 @@ fn search(
 ) -> Result<MessageList, Failure> {
     let clock = CentreClock::of(connection, ReadArgs { linearizable: false })?;
     let (from_ms, to_ms) = clock.range(&args.time);
+    let only = match (args.set_aside, args.missed) {
+        (true, _) => Only::SetAside,
+        (_, true) => Only::Missed,
+        _ => Only::Unspecified,
+    };
     let mut request = api::SearchMessagesRequest {
+        only: only.into(),
         text: args.words.join(" "),
         from_ms,
         to_ms,

@@ -4,7 +4,7 @@ use client::labels::word;
 use i18n::tr;
 use proto::api::v1 as api;
 use proto::api::v1::recorded_message::Delivery;
-use proto::stored::v1::MessageAuthor;
+use proto::stored::v1::{MessageAuthor, SetAsideReason};
 use serde::Serialize;
 
 use crate::output::time;
@@ -17,6 +17,8 @@ pub(crate) struct MessageRow {
     pub(super) seq: u32,
     inbox: String,
     at_ms: u64,
+    /// When the message reached its mailbox or messenger, if known, or else `at_ms`.
+    arrived_at_ms: u64,
     /// `customer`, `agent` or `system`.
     author: String,
     /// The author's id, if the author is an agent.
@@ -31,6 +33,11 @@ pub(crate) struct MessageRow {
     /// `pending`, `sent` or `failed`. `None` if the message needs no delivery, and in searches.
     delivery: Option<String>,
     failure: Option<String>,
+    /// Why the message was not routed to an agent.
+    set_aside: Option<String>,
+    released: bool,
+    /// The contact of the undelivered reply that this notice reports.
+    undelivered_contact: Option<String>,
 }
 
 #[derive(Debug, Serialize)]
@@ -46,12 +53,14 @@ impl From<api::RecordedMessage> for MessageRow {
         let author = posted.author();
         let content = posted.content.unwrap_or_default();
         let non_empty = |text: String| Some(text).filter(|text| !text.is_empty());
+        let set_aside = Some(content.set_aside()).filter(|it| *it != SetAsideReason::Unspecified);
         let files = content.attachments.into_iter();
         Self {
             contact: recorded.contact,
             seq: recorded.seq,
             inbox: recorded.inbox,
             at_ms: recorded.at_ms,
+            arrived_at_ms: content.arrived_at_ms.unwrap_or(recorded.at_ms),
             author: word(author.as_str_name(), "MESSAGE_AUTHOR"),
             agent: posted.agent.filter(|_| author == MessageAuthor::Agent),
             sender_name: non_empty(content.sender_name),
@@ -62,6 +71,9 @@ impl From<api::RecordedMessage> for MessageRow {
             attachments: files.map(|it| AttachmentRow { name: it.name, bytes: it.bytes }).collect(),
             delivery: delivery.map(|it| word(it.as_str_name(), "DELIVERY")),
             failure: non_empty(recorded.failure),
+            set_aside: set_aside.map(|it| word(it.as_str_name(), "SET_ASIDE_REASON")),
+            released: recorded.released,
+            undelivered_contact: non_empty(content.undelivered_contact),
         }
     }
 }
@@ -76,7 +88,12 @@ impl MessageRow {
             None => tr!("transcript-author-system").to_owned(),
         };
         let mut lines =
-            vec![format!("{} #{}  {}  {author}", self.contact, self.seq, time(self.at_ms))];
+            vec![format!("{} #{}  {}  {author}", self.contact, self.seq, time(self.arrived_at_ms))];
+        lines.extend(self.set_aside.iter().map(|reason| tr!("transcript-set-aside", reason)));
+        lines.extend(self.released.then(|| tr!("transcript-released").to_owned()));
+        lines.extend(
+            self.undelivered_contact.iter().map(|contact| tr!("transcript-returned", contact)),
+        );
         lines.extend(self.subject.iter().map(|subject| tr!("transcript-subject", subject)));
         lines.extend(self.text.lines().map(|line| format!("> {}", line.replace('\t', "    "))));
         lines.extend(self.truncated.then(|| tr!("transcript-truncated").to_owned()));

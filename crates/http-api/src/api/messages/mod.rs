@@ -3,6 +3,7 @@
 mod adapter;
 mod files;
 mod originals;
+mod release;
 mod transcripts;
 mod view;
 mod workspace;
@@ -29,10 +30,16 @@ const TRANSCRIPT_ROLES: &str = "Requires the viewer, supervisor, operator, admin
     and a contact within the caller's scope, or the contact's agent. Recorded in the audit log.";
 
 pub(super) fn routes() -> Vec<Route> {
-    [transcripts::routes(), originals::routes(), adapter::routes(), workspace::routes()]
-        .into_iter()
-        .flatten()
-        .collect()
+    [
+        transcripts::routes(),
+        originals::routes(),
+        release::routes(),
+        adapter::routes(),
+        workspace::routes(),
+    ]
+    .into_iter()
+    .flatten()
+    .collect()
 }
 
 /// Parses a JSON request body that contains a message's text.

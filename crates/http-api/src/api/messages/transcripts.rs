@@ -2,6 +2,7 @@
 
 use hyper::Response;
 use proto::api::v1 as api;
+use proto::api::v1::search_messages_request::Only;
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -66,8 +67,13 @@ pub(super) fn routes() -> Vec<Route> {
             .with_parameters(&[
                 Parameter::text(
                     "text",
-                    "Required. Words that must all occur in the text or subject, ignoring case: \
-                     at most 200 bytes.",
+                    "Words that must all occur in the text or subject, ignoring case: at most 200 \
+                     bytes. Required without `only`.",
+                ),
+                Parameter::text(
+                    "only",
+                    "`set-aside` for unreleased messages that were not routed to an agent, or \
+                     `missed` for chats that closed while they were waiting.",
                 ),
                 FROM,
                 TO,
@@ -100,7 +106,14 @@ async fn list(
 
 async fn search(context: RequestContext, query: Query) -> Result<Response<Body>, Problem> {
     let (from_ms, to_ms) = context.resolve_period(Period::parse(&query)?).await?;
+    let only = match query.text("only") {
+        None => Only::Unspecified,
+        Some("set-aside") => Only::SetAside,
+        Some("missed") => Only::Missed,
+        Some(_) => return Err(Problem::bad_request("`only` must be `set-aside` or `missed`")),
+    };
     let request = api::SearchMessagesRequest {
+        only: only.into(),
         text: query.text("text").unwrap_or_default().to_owned(),
         from_ms,
         to_ms,

@@ -24,7 +24,10 @@ pub(super) struct Message {
     contact: String,
     /// The message's number within the contact, from 1.
     seq: u32,
+    /// When the message reached its mailbox or messenger, if known, or else `stored_at`.
     at: Option<Time>,
+    /// When the cluster stored the message. A search's period refers to this time.
+    stored_at: Option<Time>,
     channel: Channel,
     /// The contact's queue at the time.
     queue: String,
@@ -51,6 +54,22 @@ pub(super) struct Message {
     delivery: Option<DeliveryStatus>,
     /// Why the delivery failed.
     failure: Option<String>,
+    /// Why the message was set aside instead of being routed to an agent.
+    set_aside: Option<SetAsideReason>,
+    /// Whether a supervisor has released the set-aside message.
+    released: bool,
+    /// In a notice about an undelivered reply: the reply's contact. `text` is the failure.
+    undelivered_contact: Option<String>,
+}
+
+#[derive(Serialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[schemars(inline)]
+enum SetAsideReason {
+    AutomaticReply,
+    DeliveryReport,
+    OwnMessage,
+    Other,
 }
 
 /// The kind of author. `system` marks automatic replies, and notices such as bounces.
@@ -97,11 +116,19 @@ impl From<api::RecordedMessage> for Message {
         };
         let (channel, is_from_agent) = (posted.channel().into(), author == Author::Agent);
         let content = posted.content.unwrap_or_default();
+        let set_aside = match content.set_aside() {
+            stored::SetAsideReason::Unspecified => None,
+            stored::SetAsideReason::AutomaticReply => Some(SetAsideReason::AutomaticReply),
+            stored::SetAsideReason::DeliveryReport => Some(SetAsideReason::DeliveryReport),
+            stored::SetAsideReason::OwnMessage => Some(SetAsideReason::OwnMessage),
+            stored::SetAsideReason::Other => Some(SetAsideReason::Other),
+        };
         let files = content.attachments.into_iter();
         Self {
             contact: recorded.contact,
             seq: recorded.seq,
-            at: format_time(recorded.at_ms),
+            at: format_time(content.arrived_at_ms.unwrap_or(recorded.at_ms)),
+            stored_at: format_time(recorded.at_ms),
             channel,
             queue: posted.queue,
             author,
@@ -117,6 +144,9 @@ impl From<api::RecordedMessage> for Message {
             attachments: files.map(|it| Attachment { name: it.name, size: it.bytes }).collect(),
             delivery,
             failure: non_empty(recorded.failure),
+            set_aside,
+            released: recorded.released,
+            undelivered_contact: non_empty(content.undelivered_contact),
         }
     }
 }

@@ -88,6 +88,9 @@ pub(crate) fn session_section(sections: &Sections) -> (&'static str, Value) {
             "deliveries": conversation.deliveries,
             "customer_typing_until": typing_until.and_then(format_time),
             "customer_left": conversation.customer_left,
+            "failed_seq": conversation.failed_seq,
+            "ended_unread": conversation.ended_unread,
+            "returned_from": conversation.returned_from,
         })
     });
     (api::AgentConversations::NAME, views.collect())

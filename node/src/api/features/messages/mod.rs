@@ -6,6 +6,7 @@
 
 mod attachments;
 mod feed;
+mod origins;
 mod outbox;
 mod records;
 mod search;
@@ -17,7 +18,7 @@ use std::time::Duration;
 
 use acd::Centre;
 use acd::codec::submission_from_stored;
-use acd::command::Command;
+use acd::command::{Command, SentBy};
 use acd::features::conversations::ConversationCommand;
 use acd::ids::{InboxId, PrincipalId};
 use acd::rejection::Rejection;
@@ -112,12 +113,7 @@ pub(super) const GAUGES: &[StateGauge] = &[
 ];
 
 pub(super) fn add_to<RT: AsyncRuntime>(routes: Routes, context: &ServiceContext<RT>) -> Routes {
-    let server = MessagesServer::new(MessagesService {
-        node: context.node.clone(),
-        reads: context.reads.clone(),
-        read_permits: Arc::new(Semaphore::new(CONCURRENT_READS_MAX)),
-        search_permits: Arc::new(Semaphore::new(CONCURRENT_SEARCHES_MAX)),
-    });
+    let server = MessagesServer::new(MessagesService::new(context));
     routes.add_service(server.max_decoding_message_size(ATTACHMENT_BYTES_MAX + MESSAGE_BYTES_MAX))
 }
 
@@ -175,7 +171,7 @@ fn lagging_error() -> Status {
     Status::unavailable("this node is lagging or has no quorum; try another node")
 }
 
-struct MessagesService<RT: AsyncRuntime> {
+pub(super) struct MessagesService<RT: AsyncRuntime> {
     node: Node<RT>,
     reads: ReadsService<RT>,
     read_permits: Arc<Semaphore>,
@@ -183,6 +179,15 @@ struct MessagesService<RT: AsyncRuntime> {
 }
 
 impl<RT: AsyncRuntime> MessagesService<RT> {
+    pub(super) fn new(context: &ServiceContext<RT>) -> Self {
+        Self {
+            node: context.node.clone(),
+            reads: context.reads.clone(),
+            read_permits: Arc::new(Semaphore::new(CONCURRENT_READS_MAX)),
+            search_permits: Arc::new(Semaphore::new(CONCURRENT_SEARCHES_MAX)),
+        }
+    }
+
     /// Runs `read` on a blocking thread, with one of `permits`.
     async fn read_records<T: Send + 'static>(
         &self,
@@ -215,16 +220,26 @@ impl<RT: AsyncRuntime> Messages for MessagesService<RT> {
         let principal = caller(&request)?.to_string();
         let command = Some(stored::submission::Command::Conversation(request.into_inner()));
         let submission = stored::Submission { principal, command, ..Default::default() };
-        let submission = match submission_from_stored(submission) {
+        let mut submission = match submission_from_stored(submission) {
             Ok(submission) => submission,
             Err(rejection) => return Ok(rejection_response(&rejection)),
         };
         if submission.command.metadata().is_administration() {
-            let why = "an inbox must be deleted through the Inboxes service";
+            let why = "this command must be sent to the Inboxes service";
+            return Ok(rejection_response(&Rejection::WrongMethod { why }));
+        }
+        if let SentBy::Nodes(why) = submission.command.metadata().sent_by {
             return Ok(rejection_response(&Rejection::WrongMethod { why }));
         }
         if is_island(&self.node) {
             return Ok(retry_later_response(UNAVAILABLE_ON_ISLAND));
+        }
+        if let Command::Conversation(command) = &mut submission.command {
+            match self.bounce_command(command).await {
+                Ok(Some(bounce)) => *command = bounce,
+                Ok(None) => {}
+                Err(status) => return Ok(retry_later_response(status.message())),
+            }
         }
         if let Command::Conversation(ConversationCommand::Send { content, .. }) =
             &submission.command

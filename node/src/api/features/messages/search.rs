@@ -5,12 +5,15 @@
 
 use std::collections::BTreeMap;
 
-use acd::features::conversations::PostedMessage;
+use acd::channel::Channel;
+use acd::features::conversations::{MessageAuthor, PostedMessage};
 use acd::ids::{AgentId, ContactId, QueueId};
+use acd::record::Outcome;
 use acd::time::LogTime;
 use i18n::{SearchTerm, fold};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
+use proto::api::v1::search_messages_request::Only;
 use storage::records::{SearchKey, cursor_of};
 use storage::{StorageError, yield_cpu};
 use tonic::Status;
@@ -54,6 +57,7 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
 
 struct MessageQuery {
     terms: Vec<SearchTerm>,
+    only: Only,
     queue: Option<QueueId>,
     agent: Option<AgentId>,
     from: LogTime,
@@ -66,11 +70,13 @@ impl MessageQuery {
     fn parse(request: api::SearchMessagesRequest) -> Result<Self, Status> {
         let text = parse_search_text(&request.text)?;
         let terms: Vec<_> = text.split_whitespace().map(SearchTerm::new).collect();
-        if terms.is_empty() {
+        let only = request.only();
+        if terms.is_empty() && only == Only::Unspecified {
             return Err(Status::invalid_argument("enter a text to search for"));
         }
         Ok(Self {
             terms,
+            only,
             queue: parse_optional_id(request.queue, QueueId::new)?,
             agent: parse_optional_id(request.agent, AgentId::new)?,
             from: LogTime(request.from_ms),
@@ -80,12 +86,22 @@ impl MessageQuery {
         })
     }
 
-    fn matches(&self, message: &PostedMessage) -> bool {
+    fn matches(&self, seq: u32, message: &PostedMessage) -> bool {
+        let is_candidate = match self.only {
+            Only::Unspecified => true,
+            Only::SetAside => message.content.set_aside != 0,
+            Only::Missed => {
+                message.channel == Channel::Chat
+                    && message.author == MessageAuthor::Customer
+                    && (seq == 1 || !self.terms.is_empty())
+            }
+        };
         let has_terms = || {
             let texts = [&message.content.subject, &message.content.text].map(|text| fold(text));
             self.terms.iter().all(|term| texts.iter().any(|text| term.occurs_in(text)))
         };
-        self.queue.as_ref().is_none_or(|queue| *queue == message.queue)
+        is_candidate
+            && self.queue.as_ref().is_none_or(|queue| *queue == message.queue)
             && (self.agent.is_none() || self.agent == message.agent)
             && has_terms()
     }
@@ -106,16 +122,23 @@ impl MessageQuery {
                 let message = reader.message(logged)?;
                 let posted = message.posted()?;
                 bytes += posted.content.text.len();
-                Some(self.matches(posted).then(|| (message.contact.clone(), logged.clone())))
+                Some(self.matches(message.seq, posted).then(|| {
+                    (message.contact.clone(), posted.content.set_aside != 0, logged.clone())
+                }))
             })?;
-            for (contact, logged) in batch.into_iter().flatten() {
+            for (contact, is_set_aside, logged) in batch.into_iter().flatten() {
                 let is_visible = match visibility.get(&contact) {
                     Some(is_visible) => *is_visible,
+                    None if self.only == Only::Missed => {
+                        is_missed_in_scope(reader, scope, &contact)?
+                    }
                     None => is_in_scope(reader, scope, &contact)?,
                 };
+                let released = is_visible && is_set_aside && is_released(reader, &contact)?;
                 visibility.insert(contact, is_visible);
-                if is_visible {
-                    matches.extend(message_to_wire(&logged));
+                if is_visible && !(released && self.only == Only::SetAside) {
+                    let found = message_to_wire(&logged);
+                    matches.extend(found.map(|it| api::RecordedMessage { released, ..it }));
                 }
                 if matches.len() == self.limit {
                     return Ok((matches, Some(cursor_of(&logged))));
@@ -140,4 +163,23 @@ fn is_in_scope(
         Some(is_visible) => is_visible,
         None => reader.closed_contact(contact)?.is_some_and(|it| scope.is_record_visible(&it)),
     })
+}
+
+/// Returns whether a contact closed while it was waiting, and is within `scope`.
+fn is_missed_in_scope(
+    reader: &MessageReader,
+    scope: &VisibleScope,
+    contact: &ContactId,
+) -> Result<bool, StorageError> {
+    Ok(reader.closed_contact(contact)?.is_some_and(|record| {
+        matches!(record.outcome, Outcome::Abandoned | Outcome::WaitedTooLong | Outcome::Flushed)
+            && scope.is_record_visible(&record)
+    }))
+}
+
+/// Returns whether the set-aside message of `contact` has been released.
+fn is_released(reader: &MessageReader, contact: &ContactId) -> Result<bool, StorageError> {
+    let mut has_result = false;
+    reader.visit_transcript(contact, |_, message| has_result |= message.posted().is_none())?;
+    Ok(has_result)
 }

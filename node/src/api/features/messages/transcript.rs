@@ -37,7 +37,8 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
         let principal = caller.principal.clone();
         let unknown = || not_found_status("contact", &contact);
         let live = self.reads.read_state(Viewer::Unscoped, linearizable, |centre, _| {
-            let is_own = is_assigned(centre, &principal, &id);
+            let is_own =
+                is_assigned(centre, &principal, &id) || has_returned_to(centre, &principal, &id);
             let Some(live) = centre.contact(&id) else { return Ok((None, None, is_own)) };
             let is_allowed = is_own
                 || scope_of(centre, &principal, READER_ROLES)
@@ -89,6 +90,14 @@ pub(super) fn is_assigned(centre: &Centre, principal: &PrincipalId, id: &Contact
     })
 }
 
+/// Returns whether an undelivered reply of contact `id` has returned to the agent `principal`.
+fn has_returned_to(centre: &Centre, principal: &PrincipalId, id: &ContactId) -> bool {
+    agent_of(centre, principal).is_some_and(|agent| {
+        let mut own = current_contacts(centre, agent).filter_map(|own| centre.conversation(own));
+        own.any(|conversation| conversation.returned_from.as_ref() == Some(id))
+    })
+}
+
 /// Returns whether a closed contact is in `principal`'s scope, or in the history that the agent
 /// workspace shows: the agent's own contacts, and those of the agent's current customers.
 fn can_read_closed(state: &ReplicaState, principal: &PrincipalId, record: &ContactRecord) -> bool {
@@ -135,6 +144,11 @@ pub(super) fn read_messages(
         }
         MessageBody::Delivery(result) => {
             if let Some(reply) = page.iter_mut().rfind(|reply| reply.seq == message.seq) {
+                // Of the incoming messages, only a released one has a result.
+                if reply.delivery() == Delivery::Unspecified {
+                    reply.released = true;
+                    return;
+                }
                 let failure = result.failure.as_ref();
                 reply.set_delivery(failure.map_or(Delivery::Sent, |_| Delivery::Failed));
                 reply.failure = failure.map(ToString::to_string).unwrap_or_default();

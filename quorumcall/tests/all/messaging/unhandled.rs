@@ -1,0 +1,80 @@
+//! How supervisors find set-aside messages and missed chats.
+
+use acd::channel::Channel;
+use acd::command::Command;
+use acd::features::conversations::{ConversationCommand, ConversationRoute, MessageContent};
+use acd::ids::{ContactId, InboxId, QueueId, ThreadKey};
+use acd::reply::Reply;
+use acd::text::{Attributes, Label};
+use client::{Client, ClientError};
+use proto::api::v1 as api;
+use proto::api::v1::search_messages_request::Only;
+use proto::stored::v1 as stored;
+use test_support::ClusterPermit;
+
+use super::reads::{client_at, configure, leave_chat, receive, search, texts, transcript};
+use crate::sites::bootstrap_sites;
+
+async fn set_aside(gateway: &Client, customer: &str) -> ContactId {
+    let route = ConversationRoute {
+        queue: QueueId::new("mail").unwrap(),
+        channel: Channel::Email,
+        attributes: Attributes::default().with_prepended("customer", customer).unwrap(),
+        acknowledgement: None,
+    };
+    let content = stored::MessageContent {
+        text: format!("{customer} is away"),
+        set_aside: stored::SetAsideReason::AutomaticReply.into(),
+        ..Default::default()
+    };
+    let command = ConversationCommand::Receive {
+        inbox: InboxId::new("mail").unwrap(),
+        thread: ThreadKey::new(customer).unwrap(),
+        id: Label::new("1").unwrap(),
+        content: MessageContent::new(content).unwrap(),
+        route: Some(Box::new(route)),
+        progress: None,
+    };
+    match gateway.submit_conversation(None, &command).await.expect("a quorum").reply {
+        Reply::Posted { contact, .. } => contact,
+        other => panic!("{other:?}"),
+    }
+}
+
+async fn list(client: &Client, only: Only) -> Vec<api::RecordedMessage> {
+    let request = api::SearchMessagesRequest { only: only.into(), ..Default::default() };
+    client.ask(request).await.expect("a page").messages
+}
+
+#[tokio::test]
+async fn unhandled_messages_are_listed_released_and_erased() {
+    let _turn = ClusterPermit::acquire_idle();
+    let (cluster, operator) = bootstrap_sites(&["kyiv"], "unhandled-messages", "metro");
+    configure(&cluster, &operator);
+    let [gateway, vera] = ["gateway", "vera"].map(|who| client_at(&cluster, who, 1));
+    let missed = receive(&gateway, "web", "ivan", "Anyone there?").await;
+    receive(&gateway, "web", "ivan", "Goodbye").await;
+    leave_chat(&gateway, "ivan").await;
+    receive(&gateway, "web", "maria", "Still waiting").await;
+    assert_eq!(texts(&list(&vera, Only::Missed).await), ["Anyone there?"]);
+
+    let olenas = set_aside(&gateway, "olena").await;
+    set_aside(&gateway, "petro").await;
+    assert_eq!(texts(&list(&gateway, Only::SetAside).await), ["petro is away", "olena is away"]);
+    assert_eq!(list(&vera, Only::SetAside).await, []);
+    for (contact, expected) in [(olenas.clone(), "out-of-scope"), (missed, "unknown")] {
+        let release = ConversationCommand::Release { contact, origin: None, content: None };
+        let result = vera.administer(&Command::from(release), None).await;
+        let is_expected =
+            matches!(&result, Err(ClientError::Refused { code, .. }) if code == expected);
+        assert!(is_expected, "{result:?}");
+    }
+
+    operator.run_ok(&["message", "release", olenas.as_str(), "--yes"]);
+    assert!(transcript(&gateway, &olenas).await[0].released);
+    assert_eq!(search(&gateway, "olena").await.len(), 2);
+    assert_eq!(texts(&list(&gateway, Only::SetAside).await), ["petro is away"]);
+    let erased = cluster.dir().join("erased").display().to_string();
+    operator.run_ok(&["customer", "erase", "petro", "--yes", "--erased", &erased]);
+    assert_eq!(list(&gateway, Only::SetAside).await, []);
+}
