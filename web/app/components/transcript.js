@@ -14,7 +14,7 @@ import {button} from './widgets.js'
  *   contact: string, seq: number, at: string | null, author: string, text: string, attachments: Attachment[],
  *   agent?: string | null, sender_name?: string | null, client_id?: string | null,
  *   subject?: string | null, reply_to?: string | null, truncated?: boolean, has_html?: boolean,
- *   has_original?: boolean, delivery?: string | null, failure?: string | null,
+ *   has_original?: boolean, delivery?: string | null, failure?: string | null, undelivered_contact?: string | null,
  * }} Message `seq` is 0 until a quorum has stored the message.
  * @typedef {object} RenderOptions
  * @property {string} [customer] The customer's name.
@@ -65,6 +65,7 @@ function bubble(message, highlight) {
   return h(
     'div',
     {class: ['bubble', isMail && 'bubble--mail']},
+    message.undelivered_contact && h('b', {class: 'message__subject'}, t('transcript-returned')),
     subject && h('b', {class: 'message__subject'}, richText(subject, highlight)),
     body && h('p', {class: 'message__text'}, richText(body, highlight)),
     quote &&

@@ -18,3 +18,4 @@ transcript-remote-blocked = Remote images and scripts are blocked.
 transcript-download = Download
 transcript-kilobytes = { $size } kB
 transcript-megabytes = { $size } MB
+transcript-returned = An earlier reply was not delivered

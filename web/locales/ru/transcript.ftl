@@ -18,3 +18,4 @@ transcript-remote-blocked = Внешние изображения и скрип�
 transcript-download = Скачать
 transcript-kilobytes = { $size } кБ
 transcript-megabytes = { $size } МБ
+transcript-returned = Предыдущий ответ не доставлен

@@ -18,3 +18,4 @@ transcript-remote-blocked = Зовнішні зображення та скри�
 transcript-download = Завантажити
 transcript-kilobytes = { $size } кБ
 transcript-megabytes = { $size } МБ
+transcript-returned = Попередню відповідь не доставлено

@@ -4,7 +4,7 @@ import {get} from '../../core/api.js'
 import {h, icon, patch} from '../../core/dom.js'
 import {formatDuration, formatPhone, formatRecent, joinParts, timeZone} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
-import {pastDetails} from './customer-pane.js'
+import {pastDetails, transcriptLink} from './customer-pane.js'
 import {channelIcon, isCall, outcomeName, parseNumber} from './model.js'
 import {dial} from './toolbar.js'
 
@@ -16,11 +16,12 @@ import {dial} from './toolbar.js'
 
 const RECENT_MAX = 15
 
-/** @param {Workspace} workspace @param {FoundContact} found */
-function contactItem(workspace, found) {
+/** @param {Workspace} workspace @param {FoundContact} found @param {boolean} isOwn */
+function contactItem(workspace, found, isOwn) {
   const address = found.address ? formatPhone(found.address) : ''
   const name = found.name || address || t('agent-unknown-customer')
   const number = isCall(found) && parseNumber(found.address ?? '')
+  const hasTranscript = Boolean(found.messages) && (isOwn || found.agent === workspace.agent)
   const call = {
     icon: 'phone',
     iconOnly: true,
@@ -42,6 +43,7 @@ function contactItem(workspace, found) {
       {class: 'lines found__outcome'},
       h('span', null, h('bdi', null, outcomeName(found, workspace.choices.dispositions))),
       found.notes && h('small', {class: 'note', dir: 'auto'}, found.notes),
+      hasTranscript && transcriptLink(workspace, found.contact, name),
     ),
     h(
       'div',
@@ -100,7 +102,11 @@ export class ContactList {
       'div',
       {key: 'contacts', class: 'contact-list'},
       contacts.length
-        ? h('ul', {class: 'list'}, ...contacts.slice(0, max).map(found => contactItem(this.workspace, found)))
+        ? h(
+            'ul',
+            {class: 'list'},
+            ...contacts.slice(0, max).map(found => contactItem(this.workspace, found, !isSearch)),
+          )
         : emptyState(empty),
       ...notes.map(note => note && h('p', {class: 'contact-list__note muted'}, note)),
     )

@@ -38,7 +38,7 @@ export function pastDetails(workspace, {channel, queue, agent, outcome, waited_m
 }
 
 /** @param {Workspace} workspace @param {string} contact @param {string} subtitle */
-function transcriptLink(workspace, contact, subtitle) {
+export function transcriptLink(workspace, contact, subtitle) {
   const open = async () => (await lazy.conversation()).openTranscript(contact, subtitle)
   return h(
     'button',

@@ -10,6 +10,7 @@ import {setQuery} from '../../core/router.js'
 import {channelName} from '../contacts/contact.js'
 import {RETRY, repeat} from '../dashboard/repeat.js'
 import {urlOf} from '../reports/filters.js'
+import {setAsideBanner} from './set-aside.js'
 
 /** @typedef {import('../../api-types.js').Message} Message */
 
@@ -33,9 +34,12 @@ async function readTranscript(contact, known) {
 
 /**
  * @param {string} contact
- * @param {{directory: import('../reports/directory.js').Directory, highlight: string, signal: AbortSignal}} options
+ * @param {{
+ *   directory: import('../reports/directory.js').Directory, highlight: string, onRelease: () => void,
+ *   signal: AbortSignal,
+ * }} options
  */
-export function openTranscript(contact, {directory, highlight, signal}) {
+export function openTranscript(contact, {directory, highlight, onRelease, signal}) {
   const transcript = new Transcript()
   const [title, subtitle] = [h('bdi', null, t('messages-transcript')), h('span')]
   const status = h('div', {class: 'messages__status'}, loadingState())
@@ -56,6 +60,7 @@ export function openTranscript(contact, {directory, highlight, signal}) {
     patch(
       status,
       incomplete && banner({tone: 'warn', title: t('messages-incomplete')}),
+      last && setAsideBanner(last, onRelease),
       !last && emptyState({icon: 'chat', title: t('messages-none'), detail: t('messages-none-detail')}),
     )
     patch(

@@ -1,5 +1,5 @@
 /** Lists the live conversations, or searches messages. The URL holds the filters and the open transcript. */
-import {button, loadingState, searchBox} from '../../components/widgets.js'
+import {button, loadingState, searchBox, segmented} from '../../components/widgets.js'
 import {now} from '../../core/api.js'
 import {h, patch} from '../../core/dom.js'
 import {t} from '../../core/i18n.js'
@@ -15,7 +15,7 @@ import {searchResults} from './results.js'
 
 /**
  * @typedef {object} ListContext
- * @property {{text: string, queue: string | null, agent: string | null}} filters
+ * @property {{text: string, only: string | null, queue: string | null, agent: string | null}} filters
  * @property {import('../reports/period.js').Period} period
  * @property {import('../reports/directory.js').Directory} directory
  * @property {AbortSignal} signal Aborts when the list is replaced.
@@ -23,6 +23,17 @@ import {searchResults} from './results.js'
 
 /** The API takes 200 bytes, and Cyrillic letters have two each. */
 const TEXT_LENGTH_MAX = 100
+/** The lists of messages that no agent has handled. */
+const UNHANDLED = ['set-aside', 'missed']
+
+/** @param {string | null} current */
+const listSwitch = current =>
+  segmented(
+    t('messages-list'),
+    [null, ...UNHANDLED].map(value => ({value, label: t(`messages-only-${value ?? 'all'}`)})),
+    current,
+    only => setQuery({only, contact: null}),
+  )
 
 /** @param {SubmitEvent} event */
 function onsubmit(event) {
@@ -32,7 +43,7 @@ function onsubmit(event) {
 }
 
 /** @param {ListContext} context @param {AbortSignal} signal */
-const filterBar = ({filters: {text, queue, agent}, period, directory}, signal) => [
+const filterBar = ({filters: {text, only, queue, agent}, period, directory}, signal) => [
   h(
     'form',
     {class: 'row contacts__search', role: 'search', onsubmit},
@@ -42,12 +53,12 @@ const filterBar = ({filters: {text, queue, agent}, period, directory}, signal) =
   h(
     'div',
     {class: 'filters report__filters'},
+    listSwitch(only),
     filter('queue', queue, directory.options('queue')),
     filter('agent', agent, directory.options('agent')),
-    text !== '' && [
-      periodMenu(period, signal),
+    Boolean(text || only) && periodMenu(period, signal),
+    text !== '' &&
       button(t('messages-clear-search'), {icon: 'close', onclick: () => setQuery({text: null, contact: null})}),
-    ],
   ),
 ]
 
@@ -65,14 +76,25 @@ export async function mount({root, signal, onLocation}) {
   let [list, drawer] = [new AbortController(), new AbortController()]
   /** @type {{listKey: string, contact: string | null} | undefined} */
   let shown
+  function onRelease() {
+    // The list must be read again.
+    shown = undefined
+    setQuery({contact: null})
+  }
   onLocation(({query}) => {
-    const filters = {text: query.get('text')?.trim() ?? '', queue: query.get('queue'), agent: query.get('agent')}
+    const only = UNHANDLED.find(name => name === query.get('only')) ?? null
+    const filters = {text: query.get('text')?.trim() ?? '', only, queue: query.get('queue'), agent: query.get('agent')}
     const contact = query.get('contact')
     drawer.abort()
     drawer = new AbortController()
     page.classList.toggle('page--with-drawer', Boolean(contact))
     if (contact) {
-      openTranscript(contact, {directory, highlight: filters.text, signal: AbortSignal.any([signal, drawer.signal])})
+      openTranscript(contact, {
+        directory,
+        highlight: filters.text,
+        onRelease,
+        signal: AbortSignal.any([signal, drawer.signal]),
+      })
     }
     // Opening or closing a transcript keeps the list. Submitting the same search again refreshes it.
     const listKey = String([...query].filter(([name]) => name !== 'contact'))
@@ -84,6 +106,6 @@ export async function mount({root, signal, onLocation}) {
     const period = periodOf(query, 'last-7-days', now())
     const context = {filters, period, directory, signal: AbortSignal.any([signal, list.signal])}
     patch(bar, filterBar(context, signal))
-    card.replaceChildren(...(filters.text ? searchResults(context) : liveConversations(context)))
+    card.replaceChildren(...(filters.text || only ? searchResults(context) : liveConversations(context)))
   })
 }

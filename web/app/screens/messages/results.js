@@ -18,11 +18,14 @@ const NO_RESULTS_TIMEOUT_MS = 20_000
 
 /** @param {import('./index.js').ListContext} context */
 function matchTable({filters, directory}) {
-  const author = (/** @type {Message} */ {author, agent, sender_name: name}) =>
-    name || directory.name('agent', agent) || t(author === 'system' ? 'messages-automatic' : 'contacts-customer')
+  const author = (/** @type {Message} */ {author, agent, sender_name: name, reply_to, set_aside}) =>
+    name ||
+    (set_aside && reply_to) ||
+    directory.name('agent', agent) ||
+    t(author === 'system' ? 'messages-automatic' : 'contacts-customer')
   const passage = (/** @type {Message} */ {subject, text}) => {
     const {before, match, after} = excerpt(subject ? `${subject} · ${text}` : text, filters.text)
-    return h('bdi', null, before, h('mark', null, match), after)
+    return h('bdi', null, before, match && h('mark', null, match), after)
   }
   const time = (/** @type {Message} */ {at}) =>
     formatInstant(Date.parse(at ?? ''), {day: 'numeric', month: 'short', hour: '2-digit', minute: '2-digit'})
@@ -96,5 +99,14 @@ export function searchResults(context) {
     status.ariaBusy = 'false'
   }
   readMore()
-  return [h('div', {class: 'card__head'}, h('h2', null, t('messages-results')), summary), table, status]
+  return [
+    h(
+      'div',
+      {class: 'card__head'},
+      h('h2', null, t(filters.only ? `messages-only-${filters.only}` : 'messages-results')),
+      summary,
+    ),
+    table,
+    status,
+  ]
 }

@@ -134,3 +134,45 @@ fn only_one_agent_answers_a_mail_and_drafts_survive() {
     assert_accessible(&oleh);
     oleh.screenshot("conversation-history");
 }
+
+#[test]
+fn released_mail_is_answered_and_its_bounced_reply_returns() {
+    let _turn = ClusterPermit::acquire_loaded();
+    let centre = start_centre("workspace-returns");
+    let marta = centre.start_agent("marta", &centre.gateway);
+    marta.resize(1440, 900, 1);
+    let vasyl = Customer::new(&centre.world, "Vasyl Example", Channel::Email);
+    let set_aside = stored::SetAsideReason::AutomaticReply.into();
+    vasyl.send(stored::MessageContent { set_aside, ..request() });
+    let lead = centre.onboard("desk-lead", &centre.gateway);
+    lead.resize(1366, 768, 1);
+    lead.navigate(&format!("{}/messages", centre.gateway.web_app_url));
+    lead.click("button", "Set aside");
+    lead.click("button", "vasyl@example.com");
+    lead.wait_for_all(&["Set aside as an automatic reply."]);
+    lead.screenshot("messages-set-aside");
+    lead.click("button", "Release");
+    lead.wait_for_all(&["No messages found"]);
+
+    let contact = vasyl.write("It is urgent.");
+    answer(&marta);
+    marta.fill("textbox", "Reply", SECOND_REPLY);
+    marta.press("Ctrl+Enter");
+    wait_for_transcript(&marta, &[REQUEST, "It is urgent.", SECOND_REPLY]);
+    vasyl.report_delivery(&contact, 3, None);
+    marta.press("Alt+E");
+    marta.find("heading", "Wrap-up");
+    marta.press("Alt+F");
+    marta.find("heading", "Available");
+    marta.click("button", "Show transcript");
+    marta.wait_for_all(&[SECOND_REPLY]);
+    marta.press("Escape");
+    marta.screenshot("conversation-recent");
+
+    vasyl.report_delivery(&contact, 3, Some("552 Mailbox full"));
+    answer(&marta);
+    wait_for_transcript(&marta, &[REQUEST, "It is urgent.", SECOND_REPLY, "552 Mailbox full"]);
+    marta.click("button", "Edit and resend");
+    wait_for_draft(&marta, SECOND_REPLY);
+    marta.screenshot("conversation-returned");
+}

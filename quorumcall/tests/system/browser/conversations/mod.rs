@@ -30,6 +30,10 @@ delivery-booked = "Your delivery is booked, {customer}."
 delivery-late = "We have refunded the delivery fee because of the delay."
 hello = "Hello, {customer}! My name is {agent}."
 
+[[principal]]
+id = "desk-lead"
+roles = ["supervisor"]
+
 [[agent]]
 id = "marta"
 name = "Marta"

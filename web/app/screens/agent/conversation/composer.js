@@ -83,7 +83,7 @@ export class Composer {
       ),
       ...[...this.#uploading].map(file => this.#fileChip(file, () => this.#endUpload(file))),
     ]
-    const recipient = this.state.messages.find(({author, reply_to}) => author === 'customer' && reply_to)?.reply_to
+    const recipient = this.state.transcript.find(({author, reply_to}) => author === 'customer' && reply_to)?.reply_to
     const tool = {kind: 'ghost', iconOnly: true}
     patch(
       this.#bar,

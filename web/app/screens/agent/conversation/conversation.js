@@ -81,7 +81,7 @@ export class Conversation {
   /** Resolves to whether the agent can end or transfer the conversation without losing a reply by accident. */
   async confirmRelease() {
     const {outbox, readReport} = this.state
-    if (this.interaction.contact.state === 'wrap-up') return true
+    if (this.interaction.contact.state === 'wrap-up' || this.state.status.ended_unread) return true
     await Promise.race([Promise.all([outbox.flush(), readReport]), delay(COUNTS_FOR_MS)])
     if (outbox.next) {
       toast(t('conversation-still-sending'), {tone: 'warn'})
@@ -139,7 +139,7 @@ export class Conversation {
   render() {
     const {state, interaction, composer} = this
     const {contact} = interaction
-    const isOpen = contact.state !== 'wrap-up'
+    const isOpen = contact.state !== 'wrap-up' && !state.status.ended_unread
     const customer = contact.attributes.name || t('transcript-customer')
     composer.element.hidden = !isOpen
     composer.render()
@@ -160,8 +160,9 @@ export class Conversation {
     const {transcript, typingMs, status, draft} = this.state
     const last = transcript.at(-1)
     const {text} = draft.read()
-    if (last?.delivery === 'failed') return {text: t('transcript-failed'), tone: 'bad'}
-    if (status.customer_left) return {text: t('conversation-left'), tone: 'warn'}
+    if (status.failed_seq || last?.delivery === 'failed' || last?.undelivered_contact)
+      return {text: t('transcript-failed'), tone: 'bad'}
+    if (status.customer_left && !this.unreadCount) return {text: t('conversation-left'), tone: 'warn'}
     if (typingMs) return {text: t('conversation-typing')}
     if (text && !this.unreadCount && this.workspace.selected !== this.interaction)
       return {text: t('conversation-draft', {text})}

@@ -12,14 +12,23 @@ const RETRY_MIN_MS = 100
 const RETRY_MAX_MS = 3_000
 const TYPING_INTERVAL_MS = 5_000
 
+/** @param {Message} message */
+const isIncoming = ({author, undelivered_contact}) => author === 'customer' || Boolean(undelivered_contact)
+
 export class ConversationState {
   /** The stored messages, in order. @type {Message[]} */
   messages = []
+  /** The messages of the contact whose undelivered reply has returned to this one. @type {Message[]} */
+  earlier = []
   /** Why the last read failed. @type {unknown} */
   error
   /** Settles when the cluster has the latest read position. */
   readReport = Promise.resolve()
   #readSeq = 0
+  /** The failure that the agent has seen, until the cluster confirms it. */
+  #seenFailure = ''
+  /** The contact of `earlier`. @type {string | null} */
+  #earlierContact = null
   #isLoading = false
   #typedAt = -Infinity
 
@@ -47,7 +56,18 @@ export class ConversationState {
   }
 
   get unreadCount() {
-    return this.messages.filter(({author, seq}) => author === 'customer' && seq > this.readSeq).length
+    const unread = this.messages.filter(message => isIncoming(message) && message.seq > this.readSeq)
+    return unread.length + Number(this.#hasUnseenFailure)
+  }
+
+  /** Identifies the latest failure that the cluster has reported. */
+  get #failure() {
+    return `${this.status.failed_seq} ${this.status.deliveries}`
+  }
+
+  get #hasUnseenFailure() {
+    const reply = this.messages.find(({seq}) => seq === this.status.failed_seq)
+    return reply?.delivery === 'failed' && this.#seenFailure !== this.#failure
   }
 
   /** How much longer the customer counts as typing, in ms. */
@@ -70,7 +90,7 @@ export class ConversationState {
         agent: this.workspace.agent,
         delivery: reply.failure ? 'failed' : channel === 'chat' ? null : 'pending',
       }))
-    return [...this.messages, ...replies]
+    return [...this.earlier, ...this.messages, ...replies]
   }
 
   /** @param {import('../model.js').ConversationStatus} status */
@@ -78,6 +98,7 @@ export class ConversationState {
     this.status = status
     if (!this.interaction.isLive) return
     this.#load()
+    this.#loadEarlier()
     this.outbox.flush()
   }
 
@@ -101,7 +122,8 @@ export class ConversationState {
 
   /** @param {number} seq */
   markRead(seq) {
-    if (seq <= this.readSeq) return
+    if (seq <= this.readSeq && !this.#hasUnseenFailure) return
+    if (this.#hasUnseenFailure) this.#seenFailure = this.#failure
     this.#readSeq = seq
     this.readReport = this.#reportRead(seq)
   }
@@ -128,6 +150,8 @@ export class ConversationState {
     const results = this.messages.filter(({delivery}) => delivery === 'sent' || delivery === 'failed').length
     const pending = this.messages.find(({delivery}) => delivery === 'pending')
     if (pending && results < this.status.deliveries) return pending.seq - 1
+    const bounced = this.messages.find(({seq, delivery}) => seq === this.status.failed_seq && delivery === 'sent')
+    if (bounced) return bounced.seq - 1
     // A node that is backfilling its records may have omitted messages.
     const gap = this.messages.findIndex(({seq}, index) => seq !== index + 1)
     if (gap >= 0) return gap
@@ -154,6 +178,25 @@ export class ConversationState {
       pause = Math.min(2 * pause, RETRY_MAX_MS)
     }
     this.#isLoading = false
+  }
+
+  async #loadEarlier() {
+    const contact = this.status.returned_from
+    if (!contact || contact === this.#earlierContact) return
+    this.#earlierContact = contact
+    while (this.interaction.isActive && contact === this.#earlierContact) {
+      try {
+        this.earlier = await readMessages(contact)
+        this.error = undefined
+        return
+      } catch (error) {
+        this.error = error
+        if (!isTransient(error)) return
+      } finally {
+        this.workspace.invalidate()
+      }
+      await delay(RETRY_MAX_MS)
+    }
   }
 
   /** @param {Message[]} messages */
