@@ -117,12 +117,16 @@ texts! {
     link_unstable(one, other) = "the link between sites {one} and {other} is unstable";
     /// Alarm text for a site whose failover has not been rehearsed within the configured period.
     drill_overdue(site) = "site {site} is overdue for a failover drill";
+    /// Alarm text for a campaign whose calls the carrier of a site rejects.
+    campaign_suspended(campaign, site) = "campaign {campaign} is suspended at {site}: the carrier rejects its calls";
     /// Alarm text for a scheduled drill that failed.
     drill_failed(drill, site) = "scheduled drill {drill} at site {site} failed";
     /// Alarm text for a recovered site that is waiting for an operator to return it to service.
     site_returning(site) = "site {site} has recovered and is waiting for `quorumcall site return {site}`";
     /// Alarm text for a site that did not return to service when its drain expired.
     drain_expired(site) = "site {site} was unhealthy when its drain expired and remains out of service";
+    /// Alarm text for a holder that has quarantined recordings, or cannot read their directory.
+    recordings_damaged(node, site) = "node {node} at {site} has damaged or unreadable recordings";
     /// Alarm text for a node whose disk is nearly full.
     disk_full(node, site, percent) = "the disk of node {node} at {site} is over {percent} % full";
     /// Alarm text for a node whose disk was rolled back and lacks log entries that the node had
@@ -185,6 +189,24 @@ texts! {
     clock_off(node, site, ms) = "clock skew on node {node} at {site} exceeds {ms} ms";
     /// Alarm text for a disconnected Asterisk connector, whose site can take no new calls.
     connector_gone(id, site) = "connector {id} is disconnected: site {site} cannot take new calls";
+    /// Alarm text for a gateway whose heartbeats have stopped.
+    gateway_silent(gateway, site) = "gateway {gateway} at site {site} has stopped reporting";
+    /// Alarm text for a PBX that its connector cannot use.
+    pbx_failing(site, why) = "the PBX at site {site} is failing: {why}";
+    /// Alarm text for a trunk whose outbound calls fail.
+    trunk_failing(trunk, site, why) = "trunk {trunk} at site {site} is failing: {why}";
+    /// Alarm text for a mailbox or bot that cannot be read.
+    inbox_receive_failing(inbox, why) = "inbox {inbox} cannot receive messages: {why}";
+    /// Alarm text for an inbox whose replies cannot be delivered.
+    inbox_send_failing(inbox, why) = "inbox {inbox} cannot send replies: {why}";
+    /// Alarm text for a CRM that does not answer a site's lookups.
+    crm_failing(site, why) = "CRM lookups at site {site} are failing: {why}";
+    /// Alarm text for a webhook whose receiver does not accept events.
+    webhook_failing(webhook, why) = "deliveries to webhook {webhook} are failing: {why}";
+    /// Alarm text for a transcription service that a site's gateway cannot use.
+    transcription_failing(site, why) = "transcription at site {site} is failing: {why}";
+    /// Alarm text for a PBX whose recording files its connector cannot change.
+    recording_files_failing(site) = "the connector at site {site} cannot update the recording files of its PBX";
     /// Alarm text for a cluster that would lose quorum if `site` failed.
     no_spare_city(site) = "losing site {site} would break quorum: more voters are needed at other sites";
     /// Alarm text for a calendar whose opening hours run out soon.
