@@ -539,3 +539,28 @@ groups:
           description: >-
             Agents have left without logging out, or their desktops do not show offers.
           runbook: docs/operations.md#long-waits
+
+      - alert: QuorumcallServiceFailing
+        expr: >-
+          max by (job) (
+            quorumcall_services_failing unless on (job, instance) quorumcall:node_frozen) > 0
+        for: 5m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $value }} external services are failing"
+          description: >-
+            A PBX, trunk, inbox, CRM, webhook receiver or transcription service does not work. Run
+            `quorumcall service list`.
+          runbook: docs/operations.md#external-service-failing
+
+      - alert: QuorumcallGatewaySilent
+        expr: >-
+          max by (job) (
+            quorumcall_gateways_silent unless on (job, instance) quorumcall:node_frozen) > 0
+        for: 2m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $value }} gateways have stopped reporting"
+          description: >-
+            Run `quorumcall service list`. Start the gateway, or retire it if it was removed on purpose.
+          runbook: docs/operations.md#gateway-silent

@@ -322,3 +322,16 @@ tests:
         exp_samples:
           - { labels: '{alertname="QuorumcallRecordingsFull",instance="kyiv-1"}', value: 1 }
           - { labels: '{alertname="QuorumcallRecordingsNotCopied",instance="kyiv-1"}', value: 1 }
+
+  - name: a service fails and a gateway stops reporting
+    interval: 1m
+    input_series:
+      - { series: 'quorumcall_services_failing{job="quorumcall",instance="kyiv-1"}', values: "0x9 2x20" }
+      - { series: 'quorumcall_gateways_silent{job="quorumcall",instance="kyiv-1"}', values: "0x9 1x20" }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertname=~"Quorumcall(ServiceFailing|GatewaySilent)"}', eval_time: 9m }
+      - expr: 'count by (alertname) (ALERTS{alertname=~"Quorumcall(ServiceFailing|GatewaySilent)",alertstate="firing"})'
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="QuorumcallServiceFailing"}', value: 1 }
+          - { labels: '{alertname="QuorumcallGatewaySilent"}', value: 1 }

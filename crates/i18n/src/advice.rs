@@ -6,8 +6,8 @@
 use crate::tr;
 
 /// The placeholders in a suggested command that are replaced by the id of the alarm's site, node,
-/// queue, webhook or drill.
-const OBJECT_PLACEHOLDERS: [&str; 5] = ["SITE", "NODE", "QUEUE", "WEBHOOK", "DRILL"];
+/// queue, webhook, drill or campaign.
+const OBJECT_PLACEHOLDERS: [&str; 6] = ["SITE", "NODE", "QUEUE", "WEBHOOK", "DRILL", "CAMPAIGN"];
 
 /// An explanation of an alarm, with a suggested command for the operator.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -87,6 +87,7 @@ const ALARM_EXPLANATIONS: &[(&[&str], AlarmExplanation)] = &[
     (&["site-link-unstable"], || tr!("advice-link-unstable")),
     (&["site-returning-by-hand"], || tr!("advice-site-returning")),
     (&["drill-overdue"], || tr!("advice-drill-overdue")),
+    (&["campaign-suspended"], || tr!("advice-campaign-suspended")),
     (&["drill-failed"], || tr!("advice-drill-failed")),
     (&["drain-expired"], || tr!("advice-drain-expired")),
     (&["node-silent"], || tr!("advice-node-unreachable")),
@@ -95,6 +96,7 @@ const ALARM_EXPLANATIONS: &[(&[&str], AlarmExplanation)] = &[
     (&["profile-too-fast"], || tr!("advice-node-high-latency")),
     (&["clock-off"], || tr!("advice-clock-skew")),
     (&["disk-full"], || tr!("advice-disk-full")),
+    (&["recordings-damaged"], || tr!("advice-recordings-damaged")),
     (&["disk-went-back"], || tr!("advice-disk-rollback")),
     (&["disk-runs-twice"], || tr!("advice-node-cloned")),
     (&["certificate-ends"], || tr!("advice-node-certificate")),
@@ -105,6 +107,15 @@ const ALARM_EXPLANATIONS: &[(&[&str], AlarmExplanation)] = &[
     }),
     (&["ca-certificate-expires"], || tr!("advice-ca-certificate")),
     (&["connector-gone"], || tr!("advice-connector-down")),
+    (&["gateway-silent"], || tr!("advice-gateway-silent")),
+    (&["pbx-failing"], || tr!("advice-pbx-failing")),
+    (&["trunk-failing"], || tr!("advice-trunk-failing")),
+    (&["inbox-receive-failing"], || tr!("advice-inbox-receive-failing")),
+    (&["inbox-send-failing"], || tr!("advice-inbox-send-failing")),
+    (&["crm-failing"], || tr!("advice-crm-failing")),
+    (&["webhook-failing"], || tr!("advice-webhook-failing")),
+    (&["transcription-failing"], || tr!("advice-transcription-failing")),
+    (&["recording-files-failing"], || tr!("advice-recording-files-failing")),
     (&["no-spare-city"], || tr!("advice-no-site-redundancy")),
     (&["calendar-ends", "calendar-outdated", "days-end", "days-outdated"], || {
         tr!("advice-schedule-expiring")
@@ -125,9 +136,20 @@ fn suggested_commands(kind: &str) -> (&'static str, Option<&'static str>) {
         "site-lost" | "island" => ("site show SITE", None),
         "site-silent" => ("site failover SITE --unplanned", None),
         "site-returning-by-hand" | "drain-expired" => ("site return SITE", None),
+        "recordings-damaged" => ("recording check", None),
         "drill-overdue" => ("drill schedule", None),
+        "campaign-suspended" => ("campaign show CAMPAIGN", None),
         "drill-failed" => ("drill show DRILL", None),
         "connector-gone" => ("contact list --stage stranded", None),
+        "gateway-silent"
+        | "pbx-failing"
+        | "trunk-failing"
+        | "inbox-receive-failing"
+        | "inbox-send-failing"
+        | "crm-failing"
+        | "webhook-failing"
+        | "recording-files-failing"
+        | "transcription-failing" => ("service list", None),
         "no-spare-city" | "profile-too-fast" => ("node list", None),
         "node-unreachable" | "address-differs" => ("node address NODE _", None),
         "calendar-ends" | "calendar-outdated" | "days-end" | "days-outdated" => {

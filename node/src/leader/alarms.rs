@@ -14,13 +14,16 @@
 //! a blocking thread.
 
 mod addresses;
+mod campaigns;
 mod continuity;
 mod credentials;
 mod debounce;
+mod gateways;
 mod links;
 mod rehearsals;
 mod rollback;
 mod rules;
+mod services;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -34,10 +37,12 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 
 use self::continuity::{Visibility, is_handled, keep_recovering, keep_unproven};
 use self::debounce::due_commands;
+use self::gateways::GatewayMonitor;
 use self::rules::{
     AlarmFacts, CALENDAR_EXPIRY_WARNING, ConnectorFacts, NodeFacts, QueueFacts, RECOVERY_WINDOW,
     SERVICE_LEVEL_ALARM, ServiceCounts, SiteFacts, WebhookFacts, evaluate_rules,
 };
+use self::services::ServiceAlarms;
 use super::tasks::LeaderTasks;
 use crate::peers::CLOCK_ERROR_MAX_MS;
 use crate::raft::NodeId;
@@ -53,9 +58,11 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         let (mut tracked, mut gone) = (BTreeMap::new(), BTreeMap::new());
         let (mut recovering, mut misplaced) = (BTreeMap::new(), BTreeMap::new());
         let (mut answering, mut failed_links) = (BTreeMap::new(), Default::default());
+        let (mut gateways, mut services) = (GatewayMonitor::default(), ServiceAlarms::default());
         loop {
             RT::sleep(CHECK_INTERVAL).await;
             if !self.is_unfenced() || !self.is_established_leader() {
+                (gateways, services) = Default::default();
                 (before, tracked, gone, recovering, misplaced, answering, failed_links) =
                     Default::default();
                 continue;
@@ -70,7 +77,10 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             now.extend(self.reachability_alarms(&mut misplaced, &active_alarms));
             now.extend(self.credential_alarms(&active_alarms));
             now.extend(self.rehearsal_alarms());
+            now.extend(self.campaign_alarms());
             now.extend(self.link_alarms(&mut failed_links, &active_alarms));
+            self.record_gateway_health(&mut gateways).await;
+            now.extend(services.evaluate(self.state.view().centre(), &active_alarms));
             let visibility = self.visibility(&mut answering, &facts, &active_alarms).await;
             keep_unproven(&mut now, &active_alarms, &facts, &visibility);
             keep_recovering(&mut now, &active_alarms, &facts, &mut recovering);

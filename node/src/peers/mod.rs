@@ -20,6 +20,7 @@ mod network;
 mod pacer;
 mod probe;
 mod rollback;
+pub mod service_reports;
 mod snapshot_resume;
 mod vitals;
 

@@ -19,6 +19,7 @@ mod prompts;
 mod quality;
 mod recordings;
 mod scripts;
+mod services;
 mod voicemail;
 mod workforce;
 
@@ -59,5 +60,6 @@ features!(
     incidents(Incident),
     prompts(Prompt),
     quality(Quality),
+    services(ServiceHealth),
     workforce(Workforce)
 );

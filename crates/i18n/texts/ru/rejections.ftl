@@ -82,6 +82,7 @@ rejection-unknown = { $kind ->
     [site] площадка { $id } не найдена
     [team] команда { $id } не найдена
     [announcement] объявление { $id } не найдено
+    [gateway] шлюз { $id } не найден
     [prompt] аудиосообщение { $id } не найдено
     [inbox] ящик { $id } не найден
     [conversation] переписка { $id } не найдена
@@ -135,6 +136,7 @@ rejection-campaign-active = кампания { $campaign } идёт или им�
 rejection-campaign-ended = кампания { $campaign } завершена
 rejection-campaign-exists = кампания { $campaign } уже существует
 rejection-dial-rejected = номер из этой строки сейчас нельзя набрать
+rejection-outside-calling-hours = это время вне разрешённых часов звонков клиенту
 rejection-do-not-call = номер находится в стоп-листе
 rejection-do-not-call-stale = стоп-лист загружается; повторите через несколько секунд
 rejection-incomplete-number = неполный номер телефона: укажите его с + и кодом страны

@@ -82,6 +82,7 @@ rejection-unknown = { $kind ->
     [site] майданчик { $id } не знайдено
     [team] команду { $id } не знайдено
     [announcement] оголошення { $id } не знайдено
+    [gateway] шлюз { $id } не знайдено
     [prompt] аудіоповідомлення { $id } не знайдено
     [inbox] скриньку { $id } не знайдено
     [conversation] листування { $id } не знайдено
@@ -135,6 +136,7 @@ rejection-campaign-active = кампанія { $campaign } триває або �
 rejection-campaign-ended = кампанію { $campaign } завершено
 rejection-campaign-exists = кампанія { $campaign } уже існує
 rejection-dial-rejected = номер із цього рядка зараз не можна набрати
+rejection-outside-calling-hours = цей час поза дозволеними годинами дзвінків клієнту
 rejection-do-not-call = номер є у стоп-листі
 rejection-do-not-call-stale = стоп-лист завантажується; повторіть за кілька секунд
 rejection-incomplete-number = неповний номер телефону: вкажіть його з + і кодом країни

@@ -248,6 +248,7 @@ pub(crate) const METHODS: &[Method] = &[
     Method::new("/quorumcall.peer.v1.Peer/HandOver", Nodes, Irrelevant),
     Method::new("/quorumcall.peer.v1.Peer/RaiseVersion", Nodes, Irrelevant),
     Method::new("/quorumcall.peer.v1.Peer/Probe", Nodes, Irrelevant),
+    Method::new("/quorumcall.peer.v1.Peer/RelayServiceReport", Nodes, Irrelevant),
     Method::new("/quorumcall.peer.v1.Peer/Renew", Nodes, Irrelevant),
 ];
 

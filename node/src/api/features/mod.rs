@@ -22,6 +22,7 @@ mod prompts;
 mod quality;
 mod recordings;
 mod scripts;
+mod services;
 mod sign_in;
 mod voicemail;
 mod workforce;
@@ -78,6 +79,7 @@ features!(
     quality,
     recordings,
     scripts,
+    services,
     sign_in,
     voicemail,
     workforce

@@ -153,6 +153,7 @@ fn read_only_methods_belong_to_read_only_services() {
         "quorumcall.api.v1.Reads",
         "quorumcall.api.v1.Recordings",
         "quorumcall.api.v1.Scripts",
+        "quorumcall.api.v1.Services",
         "quorumcall.api.v1.Watches",
     ];
     assert_eq!(services, BTreeSet::from(expected));
@@ -204,6 +205,7 @@ fn api_keys_only_read_enqueue_watch_announce_and_configure() {
         "Reads",
         "Recordings",
         "Scripts",
+        "Services",
         "Voicemails",
         "Watches",
         "Workforce",

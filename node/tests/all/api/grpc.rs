@@ -16,7 +16,7 @@ use tonic::Code;
 use super::centre::*;
 use crate::common::*;
 
-const SERVICES: [&str; 36] = [
+const SERVICES: [&str; 37] = [
     "grpc.health.v1.Health",
     "grpc.reflection.v1.ServerReflection",
     "quorumcall.api.v1.Administration",
@@ -46,6 +46,7 @@ const SERVICES: [&str; 36] = [
     "quorumcall.api.v1.Recordings",
     "quorumcall.api.v1.Scripts",
     "quorumcall.api.v1.Seat",
+    "quorumcall.api.v1.Services",
     "quorumcall.api.v1.SignIn",
     "quorumcall.api.v1.Voicemails",
     "quorumcall.api.v1.Watches",

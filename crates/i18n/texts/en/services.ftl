@@ -1,0 +1,44 @@
+### The health of gateways and external services.
+
+service-gateway-reporting = sends heartbeats
+service-gateway-silent = NO HEARTBEAT
+service-retire-confirm = Retire the gateway?
+service-retire-effect = its services are no longer listed, and its silence raises no alarm until it reports again
+service-retire-plan = retire gateway { $gateway }
+service-state-failing = FAILING: { $cause }
+service-state-healthy = healthy
+
+## Explanations of alarms.
+
+advice-gateway-silent = A gateway process has sent no heartbeat for 30 s, so the state of its services is unknown. Start it, or repair its network: `systemctl status quorumcall-gateway`. If it was removed or downgraded on purpose, run `quorumcall service retire`.
+advice-pbx-failing = The connector cannot control Asterisk, so the site takes no new calls. Start or restart Asterisk, and compare [asterisk] in gateway.toml with ari.conf.
+advice-trunk-failing = Outbound calls fail at the trunk. Check its registration and credentials in Asterisk, and your account with the carrier. The alarm clears when a call gets through.
+advice-inbox-receive-failing = New messages wait at the mail server or messenger; Telegram discards them after 24 hours. Check the server and the password or token with `quorumcall gateway check`.
+advice-inbox-send-failing = Replies wait in the outbox and are retried. Check the sending quota, and test the server and the credentials with `quorumcall gateway check`.
+advice-crm-failing = Contacts are routed without the CRM's data. Check the CRM, the queue's lookup_url and the secret in [lookups]. The alarm clears when lookups succeed.
+advice-webhook-failing = Events are retained for three days, and delivered in order when the receiver recovers. Check that the receiver runs and has the webhook's secret.
+advice-transcription-failing = Recordings are kept, and transcribed when the service recovers. Check the service, its API key and its quota with `quorumcall gateway check`.
+advice-recording-files-failing = Audio from recording pauses cannot be discarded. Make Asterisk's recording directory and its files writable for the gateway's user.
+
+## Labels and parts of alarms, which are looked up by their English text.
+
+service-column-backlog = BACKLOG
+service-column-error = LAST ERROR
+service-column-gateway = GATEWAY
+service-column-processes = PROCESSES
+service-failure-credentials = credentials are rejected
+service-failure-rejected = requests are rejected
+service-failure-throttled = quota is exhausted
+service-failure-timeout = requests time out
+service-failure-unreachable = connections fail
+service-limit-gateways = monitored gateways
+service-limit-services = services of a gateway
+service-list-empty = no external services are reported
+service-list-no-gateways = no gateway has reported
+
+## Command-line help. The English must match the command's doc comment.
+
+help-service = Monitor gateways and the external services that they use
+help-service-gateway = The gateway's principal, as shown by `service list`
+help-service-list = List the state of each gateway, PBX, trunk, inbox, CRM, webhook and transcription service
+help-service-retire = Stop monitoring a gateway that was shut down for good

@@ -1,0 +1,44 @@
+### The health of gateways and external services.
+
+service-gateway-reporting = отправляет отчёты
+service-gateway-silent = НЕТ ОТЧЁТОВ
+service-retire-confirm = Вывести шлюз из эксплуатации?
+service-retire-effect = его сервисы исчезнут из списка, а отсутствие отчётов не будет вызывать тревогу, пока он снова не отправит отчёт
+service-retire-plan = вывести шлюз { $gateway } из эксплуатации
+service-state-failing = СБОЙ: { $cause }
+service-state-healthy = исправен
+
+## Explanations of alarms.
+
+advice-gateway-silent = Процесс шлюза не отправляет отчёты уже 30 с, поэтому состояние его сервисов неизвестно. Запустите его или восстановите сеть: `systemctl status quorumcall-gateway`. Если он намеренно удалён или возвращён к старой версии, выполните `quorumcall service retire`.
+advice-pbx-failing = Коннектор не может управлять Asterisk, поэтому площадка не принимает новые звонки. Запустите или перезапустите Asterisk и сверьте [asterisk] в gateway.toml с ari.conf.
+advice-trunk-failing = Исходящие звонки не проходят через транк. Проверьте его регистрацию и учётные данные в Asterisk и счёт у оператора связи. Тревога исчезнет, когда звонок пройдёт.
+advice-inbox-receive-failing = Новые сообщения ждут на почтовом сервере или в мессенджере; Telegram удаляет их через 24 часа. Проверьте сервер и пароль или токен командой `quorumcall gateway check`.
+advice-inbox-send-failing = Ответы ждут в очереди отправки, попытки повторяются. Проверьте квоту отправки, а сервер и учётные данные — командой `quorumcall gateway check`.
+advice-crm-failing = Обращения маршрутизируются без данных CRM. Проверьте CRM, lookup_url очереди и секрет в [lookups]. Тревога исчезнет после успешного поиска.
+advice-webhook-failing = События хранятся три дня и будут доставлены по порядку, когда получатель восстановится. Проверьте, работает ли получатель и есть ли у него секрет вебхука.
+advice-transcription-failing = Записи сохраняются и будут распознаны, когда сервис восстановится. Проверьте сервис, его ключ API и квоту командой `quorumcall gateway check`.
+advice-recording-files-failing = Не удаётся удалить звук, записанный во время пауз. Дайте пользователю шлюза право записи в каталог записей Asterisk и его файлы.
+
+## Labels and parts of alarms, which are looked up by their English text.
+
+service-column-backlog = ОЖИДАЮТ
+service-column-error = ПОСЛЕДНЯЯ ОШИБКА
+service-column-gateway = ШЛЮЗ
+service-column-processes = ПРОЦЕССЫ
+service-failure-credentials = учётные данные отклонены
+service-failure-rejected = запросы отклоняются
+service-failure-throttled = квота исчерпана
+service-failure-timeout = нет ответа на запросы
+service-failure-unreachable = не удаётся подключиться
+service-limit-gateways = шлюзов под мониторингом
+service-limit-services = сервисов шлюза
+service-list-empty = нет отчётов о внешних сервисах
+service-list-no-gateways = ни один шлюз не отправил отчёт
+
+## Command-line help. The English must match the command's doc comment.
+
+help-service = Следить за шлюзами и их внешними сервисами
+help-service-gateway = Учётная запись шлюза из `service list`
+help-service-list = Показать состояние шлюзов, АТС, транков, ящиков, CRM, вебхуков и сервисов распознавания
+help-service-retire = Прекратить мониторинг шлюза, который отключён навсегда

@@ -1,0 +1,44 @@
+### The health of gateways and external services.
+
+service-gateway-reporting = звітує
+service-gateway-silent = НЕ ЗВІТУЄ
+service-retire-confirm = Вивести шлюз з експлуатації?
+service-retire-effect = його сервіси зникнуть зі списку, а відсутність звітів не спричинятиме тривоги, доки він знову не надішле звіт
+service-retire-plan = вивести шлюз { $gateway } з експлуатації
+service-state-failing = ЗБІЙ: { $cause }
+service-state-healthy = справний
+
+## Explanations of alarms.
+
+advice-gateway-silent = Процес шлюзу не звітує вже 30 с, тож стан його сервісів невідомий. Запустіть його або відновіть мережу: `systemctl status quorumcall-gateway`. Якщо його навмисно вилучено чи повернуто до старої версії, виконайте `quorumcall service retire`.
+advice-pbx-failing = Конектор не може керувати Asterisk, тож майданчик не приймає нових дзвінків. Запустіть або перезапустіть Asterisk і звірте [asterisk] у gateway.toml з ari.conf.
+advice-trunk-failing = Вихідні дзвінки не проходять через транк. Перевірте його реєстрацію й облікові дані в Asterisk та рахунок в оператора зв’язку. Тривога зникне, коли дзвінок пройде.
+advice-inbox-receive-failing = Нові повідомлення чекають на поштовому сервері або в месенджері; Telegram видаляє їх через 24 години. Перевірте сервер і пароль або токен командою `quorumcall gateway check`.
+advice-inbox-send-failing = Відповіді чекають у черзі надсилання, спроби повторюються. Перевірте квоту надсилання, а сервер і облікові дані — командою `quorumcall gateway check`.
+advice-crm-failing = Звернення маршрутизуються без даних CRM. Перевірте CRM, lookup_url черги та секрет у [lookups]. Тривога зникне після успішного пошуку.
+advice-webhook-failing = Події зберігаються три дні й будуть доставлені по черзі, коли отримувач відновиться. Перевірте, чи працює отримувач і чи має він секрет вебхука.
+advice-transcription-failing = Записи зберігаються й будуть розпізнані, коли сервіс відновиться. Перевірте сервіс, його ключ API та квоту командою `quorumcall gateway check`.
+advice-recording-files-failing = Не вдається вилучити звук, записаний під час пауз. Надайте користувачеві шлюзу право запису до каталогу записів Asterisk і його файлів.
+
+## Labels and parts of alarms, which are looked up by their English text.
+
+service-column-backlog = ОЧІКУЮТЬ
+service-column-error = ОСТАННЯ ПОМИЛКА
+service-column-gateway = ШЛЮЗ
+service-column-processes = ПРОЦЕСИ
+service-failure-credentials = облікові дані відхилено
+service-failure-rejected = запити відхиляються
+service-failure-throttled = квоту вичерпано
+service-failure-timeout = немає відповіді на запити
+service-failure-unreachable = не вдається з’єднатися
+service-limit-gateways = шлюзів під моніторингом
+service-limit-services = сервісів шлюзу
+service-list-empty = немає звітів про зовнішні сервіси
+service-list-no-gateways = жоден шлюз не надіслав звіту
+
+## Command-line help. The English must match the command's doc comment.
+
+help-service = Стежити за шлюзами та їхніми зовнішніми сервісами
+help-service-gateway = Обліковий запис шлюзу з `service list`
+help-service-list = Показати стан шлюзів, АТС, транків, скриньок, CRM, вебхуків і сервісів розпізнавання
+help-service-retire = Припинити моніторинг шлюзу, який вимкнено назавжди

@@ -1,0 +1,157 @@
+//! The `Services` service: gateways' heartbeats, and the health of external services.
+
+use std::time::Duration;
+
+use acd::features::service_health::GatewayHealth;
+use acd::ids::{PrincipalId, SiteId};
+use acd::level;
+use acd::rejection::Rejection;
+use acd::roles::Role::{Admin, Gateway, Operator};
+use openraft_rt::AsyncRuntime;
+use proto::api::v1 as api;
+use proto::api::v1::services_server::{Services, ServicesServer};
+use proto::peer::v1::RelayServiceReportRequest;
+use proto::stored::v1::submission::Command as Group;
+use tonic::{Request, Response, Status};
+
+use super::StateGauge;
+use crate::api::auth::permissions::AccessRule::AnyOf;
+use crate::api::auth::permissions::ScopePolicy::{Commands, Denied, Irrelevant};
+use crate::api::auth::permissions::{ApiKeyUse, Method, READERS};
+use crate::api::common::intake::{MESSAGE_BYTES_MAX, authenticated_caller};
+use crate::api::context::ServiceContext;
+use crate::api::reads::service::Viewer;
+use crate::peers::service_reports::{ProcessReport, merge_services};
+use crate::raft::NodeId;
+use crate::rpc::Routes;
+use crate::streams::SessionSection;
+
+const RELAY_TIMEOUT: Duration = Duration::from_secs(2);
+
+pub(super) const METHODS: &[Method] = &[
+    Method::new("/quorumcall.api.v1.Services/Report", AnyOf(&[Gateway]), Irrelevant),
+    Method::new("/quorumcall.api.v1.Services/List", READERS, Denied)
+        .read_only()
+        .api_keys(ApiKeyUse::Always),
+    Method::new("/quorumcall.api.v1.Services/Submit", AnyOf(&[Operator, Admin]), Commands)
+        .administrative(),
+];
+pub(super) const SECTIONS: &[SessionSection] = &[];
+pub(super) const GAUGES: &[StateGauge] = &[
+    StateGauge {
+        name: "quorumcall_services_failing",
+        help: "Number of failing external services, counted once per gateway.",
+        read: |centre| {
+            let services = centre.gateways().flat_map(|gateway| &gateway.services);
+            services.filter(|service| service.state.is_failing()).count()
+        },
+    },
+    StateGauge {
+        name: "quorumcall_gateways_silent",
+        help: "Number of gateways with a critical gateway-silent alarm.",
+        read: |centre| {
+            let alarms = centre.alarms().into_iter().filter(|alarm| alarm.critical);
+            alarms.filter(|alarm| alarm.id.as_str().starts_with("gateway-silent:")).count()
+        },
+    },
+];
+
+pub(super) fn add_to<RT: AsyncRuntime>(routes: Routes, context: &ServiceContext<RT>) -> Routes {
+    let server = ServicesServer::new(ServiceHealthApi(context.clone()));
+    routes.add_service(server.max_decoding_message_size(MESSAGE_BYTES_MAX))
+}
+
+struct ServiceHealthApi<RT: AsyncRuntime>(ServiceContext<RT>);
+
+impl<RT: AsyncRuntime> ServiceHealthApi<RT> {
+    fn record(
+        &self,
+        principal: &PrincipalId,
+        report: &api::ReportServicesRequest,
+    ) -> Result<(), Rejection> {
+        let (node, site) = (&self.0.node, SiteId::new(&report.site)?);
+        node.state().view().centre().check_gateway(&site, principal)?;
+        node.own_vitals().service_reports.record::<RT>(principal.clone(), report, node.now())
+    }
+
+    async fn relay(&self, leader: NodeId, request: RelayServiceReportRequest) {
+        let node = &self.0.node;
+        let Some(member) = node.directory().get(leader) else { return };
+        let mut peer = node.peers().urgent_client(leader, &member);
+        // The next heartbeat repeats the report.
+        _ = RT::timeout(RELAY_TIMEOUT, peer.relay_service_report(request)).await;
+    }
+}
+
+#[service_macro::grpc_service]
+impl<RT: AsyncRuntime> Services for ServiceHealthApi<RT> {
+    async fn report(
+        &self,
+        message: Request<api::ReportServicesRequest>,
+    ) -> Result<Response<api::ReportServicesResponse>, Status> {
+        let principal = authenticated_caller(&message)?.principal;
+        let (node, report) = (&self.0.node, message.into_inner());
+        let recorded = self.record(&principal, &report);
+        recorded.map_err(|rejection| Status::invalid_argument(rejection.to_string()))?;
+        let leader = node.freshness().leader.filter(|_| node.has_quorum());
+        let is_leader = leader == Some(node.number());
+        let is_monitored = node.state().view().centre().version() >= level::SERVICE_HEALTH;
+        if let Some(leader) = leader.filter(|_| report.relay && is_monitored && !is_leader) {
+            let (principal, report) = (principal.to_string(), Some(report));
+            self.relay(leader, RelayServiceReportRequest { principal, report }).await;
+        }
+        Ok(Response::new(api::ReportServicesResponse { is_leader }))
+    }
+
+    async fn list(
+        &self,
+        message: Request<api::ListServicesRequest>,
+    ) -> Result<Response<api::ListServicesResponse>, Status> {
+        let linearizable = message.get_ref().linearizable;
+        let read = self.0.reads.read_state(Viewer::Unscoped, linearizable, |centre, _| {
+            let (now, needs) = (centre.version(), level::SERVICE_HEALTH);
+            if now < needs {
+                let rejection = Rejection::NeedsUpgrade { now, needs };
+                return Err(Status::failed_precondition(rejection.to_string()));
+            }
+            Ok(centre.gateways().cloned().collect::<Vec<_>>())
+        });
+        let (freshness, gateways) = read.await?;
+        let mut reports = self.0.node.own_vitals().service_reports.current();
+        let gateways = gateways.iter().map(|gateway| {
+            gateway_status(gateway, &reports.remove(&gateway.key()).unwrap_or_default())
+        });
+        let (freshness, gateways) = (Some(freshness), gateways.collect());
+        Ok(Response::new(api::ListServicesResponse { freshness, gateways }))
+    }
+
+    async fn submit(
+        &self,
+        message: Request<api::SubmitServiceHealthRequest>,
+    ) -> Result<Response<api::Answer>, Status> {
+        let caller = authenticated_caller(&message)?;
+        let api::SubmitServiceHealthRequest { request, reason, command } = message.into_inner();
+        let command = command.map(Group::ServiceHealth);
+        self.0.administration.administer(caller, request, reason, command).await
+    }
+}
+
+/// Adds the errors and backlogs in the heartbeats of `processes` to a gateway's replicated health.
+fn gateway_status(gateway: &GatewayHealth, processes: &[ProcessReport]) -> api::GatewayStatus {
+    let reported = merge_services(processes);
+    let services = gateway.services.iter().map(|health| {
+        let report = reported.get(&(health.kind, health.name.clone()));
+        api::ServiceStatus {
+            health: Some(health.into()),
+            last_error: report.and_then(|it| it.last_error.as_ref()).map(ToString::to_string),
+            backlog: report.and_then(|it| it.backlog),
+        }
+    });
+    api::GatewayStatus {
+        principal: gateway.principal.to_string(),
+        site: gateway.site.to_string(),
+        processes: gateway.processes,
+        silent_since_ms: gateway.silent_since.map(|since| since.0),
+        services: services.collect(),
+    }
+}
