@@ -8,12 +8,14 @@
 //! | `serve` | the main loop, which restarts a failed service |
 //! | `certificates` | renewal, reloading and expiry reports of the gateway's certificates |
 //! | `health`, `metrics` | readiness and Prometheus metrics |
+//! | `heartbeat` | reports of the external services' states to the cluster |
 //! | `island` | partition detection and island mode, decided once for all services |
 
 mod certificates;
 mod config;
 mod error;
 mod health;
+mod heartbeat;
 mod island;
 mod metrics;
 mod references;

@@ -12,6 +12,7 @@ use prometheus_client::collector::Collector;
 use prometheus_client::encoding::DescriptorEncoder;
 use prometheus_client::registry::Registry;
 use transcription::TranscriptionMetrics;
+use upstream::service_health::{ServiceRegistry, ServiceState};
 
 use crate::health::Health;
 
@@ -24,6 +25,7 @@ pub(crate) struct GatewayMetrics {
     pub chat_https: Option<TlsFiles>,
     pub inboxes: Arc<Inboxes>,
     pub transcripts: Arc<TranscriptionMetrics>,
+    pub services: ServiceRegistry,
     pub started: SystemTime,
 }
 
@@ -50,8 +52,17 @@ impl fmt::Debug for GatewayMetrics {
 
 impl Collector for GatewayMetrics {
     fn encode(&self, encoder: DescriptorEncoder<'_>) -> fmt::Result {
-        let Self { health, identity, site, https, chat_https, inboxes, transcripts, started } =
-            self;
+        let Self {
+            health,
+            identity,
+            site,
+            https,
+            chat_https,
+            inboxes,
+            transcripts,
+            services,
+            started,
+        } = self;
         let mut page = MetricsWriter(encoder);
         page.write_info(
             "quorumcall_gateway",
@@ -109,6 +120,20 @@ impl Collector for GatewayMetrics {
                 {
                     if let Some(expires_ms) = expires_ms {
                         out.put([("kind", kind)], expires_ms / 1_000)?;
+                    }
+                }
+                Ok(())
+            },
+        )?;
+        page.gauges(
+            "quorumcall_gateway_service_up",
+            "1 if an external service is healthy, 0 if it is failing. Absent until its first use.",
+            |out| {
+                for service in services.snapshot() {
+                    if service.state != ServiceState::Unknown {
+                        let labels =
+                            [("kind", service.kind.name()), ("name", service.name.as_str())];
+                        out.put(labels, u32::from(!service.state.is_failing()))?;
                     }
                 }
                 Ok(())

@@ -20,11 +20,13 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 use transcription::TranscriptionMetrics;
+use upstream::service_health::ServiceRegistry;
 use upstream::side::SharedSide;
 use web_chat::{ChatConfig, ChatServer};
 
 use crate::certificates::CertificateUpkeep;
 use crate::health::Health;
+use crate::heartbeat::Heartbeat;
 use crate::island::IslandMonitor;
 use crate::metrics::GatewayMetrics;
 use crate::{GatewayError, ServicesConfig};
@@ -52,13 +54,18 @@ pub async fn serve(
         source,
         site,
         mut connector,
-        http,
+        mut http,
         channels,
         transcription,
         metrics,
         references,
     } = served;
+    let registry = ServiceRegistry::default();
+    if let Some(http) = &mut http {
+        http.services = registry.clone();
+    }
     if let Some(connector) = &mut connector {
+        connector.services = registry.clone();
         connector.recordings.upload_journal = Some(upload_journal(&identity_file));
     }
     let numbers = connector.as_ref().map(|connector| &connector.numbers);
@@ -71,6 +78,9 @@ pub async fn serve(
     let health = Arc::new(Health::new(http.is_some(), connector.is_some(), chat.is_some()));
     let chat_https = chat.as_ref().and_then(|chat| chat.tls.clone());
     let https = http.as_ref().and_then(|http| http.tls.clone());
+    // The handle keeps the PBX's state across restarts of the connector.
+    let pbx = connector.as_ref().map(ConnectorConfig::pbx_health);
+    let mut heartbeat = None;
     let serves = async {
         let (started, endpoint) = (SystemTime::now(), bind_metrics(metrics).await?);
         let hangup =
@@ -90,6 +100,7 @@ pub async fn serve(
                 chat_https,
                 inboxes,
                 transcripts,
+                services: registry.clone(),
                 started,
             }
             .publish(endpoint);
@@ -106,12 +117,14 @@ pub async fn serve(
             client: client?,
         };
         tasks.spawn(upkeep.run(hangup));
+        let heartbeat = heartbeat.insert(Heartbeat::new(identity.clone(), site, registry.clone())?);
         let connect = |config| run_connector(config, &identity, &sides, &health);
         let answer = |http| run_http(http, &identity, site, &sides, &health, &inboxes, help_page);
         let serve_chat = |chat| run_chat(chat, &identity, site, &health);
-        let run_inboxes = |()| async { Ok(inboxes.run(&identity, site).await?) };
-        let transcribe =
-            |config| async { Ok(transcription::run(config, &identity, site, &transcripts).await?) };
+        let run_inboxes = |()| async { Ok(inboxes.run(&identity, site, &registry).await?) };
+        let transcribe = |config| async {
+            Ok(transcription::run(config, &identity, site, &transcripts, &registry).await?)
+        };
         let configured = [
             connector.is_some(),
             http.is_some(),
@@ -132,13 +145,21 @@ pub async fn serve(
         };
         tokio::select! {
             ended = services => ended,
+            () = heartbeat.run(sides.current.clone()) => Ok(()),
             error = references.verify(&identity, site) => Err(error),
         }
     };
-    tokio::select! {
+    let ended = tokio::select! {
         ended = serves => ended,
         () = stop => Ok(()),
+    };
+    // A connector that runs alone exits if Asterisk rejects its credentials.
+    let has_pbx_failed = ended.is_err() && pbx.as_ref().is_some_and(|pbx| pbx.confirm_failure());
+    let is_stopping = matches!(ended, Ok(()) | Err(GatewayError::Replaced));
+    if let Some(heartbeat) = heartbeat.filter(|_| is_stopping || has_pbx_failed) {
+        heartbeat.finish(is_stopping).await;
     }
+    ended
 }
 
 /// Loads the gateway's identity and its latest renewal. `source` is the local address of its

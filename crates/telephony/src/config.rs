@@ -8,6 +8,7 @@ use std::time::Duration;
 use acd::ids::SiteId;
 use upstream::numbers::{NumberPlan, is_dialable};
 use upstream::outbound::Secret;
+use upstream::service_health::{ServiceHandle, ServiceKind, ServiceRegistry};
 
 use crate::ari::AriLogin;
 use crate::softphone;
@@ -45,6 +46,15 @@ pub struct ConnectorConfig {
     pub breaks: BTreeMap<String, String>,
     /// The secret used to sign CRM lookup requests, or `None` to leave them unsigned.
     pub lookup_secret: Option<Secret>,
+    /// Receives the state of the PBX, its trunks and the CRMs.
+    pub services: ServiceRegistry,
+}
+
+impl ConnectorConfig {
+    /// Returns the handle that tracks the state of this connector's PBX.
+    pub fn pbx_health(&self) -> ServiceHandle {
+        self.services.register(ServiceKind::Pbx, self.site.as_str())
+    }
 }
 
 /// The dial strings, caller ID and ring timeouts for calls to agents' and customers' phones.

@@ -8,6 +8,7 @@
 //! | [`crm`] | CRM lookups and screen pops |
 //! | [`contact`], [`numbers`] | the contact attributes and telephone numbers that these systems exchange |
 //! | [`originals`] | the full mails and files that stay in a mailbox or messenger |
+//! | [`service_health`] | the state of each external service, which the gateway reports to the cluster |
 //! | [`softphone`] | the SIP user by which Asterisk addresses a browser softphone |
 
 pub mod contact;
@@ -16,5 +17,6 @@ pub mod discovery;
 pub mod numbers;
 pub mod originals;
 pub mod outbound;
+pub mod service_health;
 pub mod side;
 pub mod softphone;

@@ -525,6 +525,7 @@ impl GatewayToml {
             queues: self.queues,
             breaks: self.breaks,
             lookup_secret: None,
+            services: Default::default(),
         })
     }
 }

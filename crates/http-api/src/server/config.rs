@@ -7,6 +7,7 @@ use serde::Deserialize;
 use softphone::SoftphoneConfig;
 use upstream::numbers::NumberPlan;
 use upstream::outbound::Secret;
+use upstream::service_health::ServiceRegistry;
 
 use super::proxies::TrustedProxies;
 use crate::browser::origin::{RawPagesConfig, WebAppConfig};
@@ -29,6 +30,8 @@ pub struct HttpConfig {
     pub numbers: NumberPlan,
     /// The browser softphone's settings, or `None` if it is disabled.
     pub softphone: Option<SoftphoneConfig>,
+    /// Receives the state of the webhook receivers and the CRMs.
+    pub services: ServiceRegistry,
 }
 
 /// The PEM files of a TLS certificate.
@@ -72,6 +75,7 @@ impl HttpToml {
             lookup_secret: None,
             numbers: NumberPlan::default(),
             softphone: None,
+            services: ServiceRegistry::default(),
         })
     }
 }

@@ -24,9 +24,10 @@ use tokio_tungstenite::client_async_with_config;
 use tokio_tungstenite::tungstenite::client::IntoClientRequest;
 use tokio_tungstenite::tungstenite::error::Error as SocketError;
 use tokio_tungstenite::tungstenite::http::header::{AUTHORIZATION, SERVER};
-use tokio_tungstenite::tungstenite::http::{HeaderValue, Request as Handshake};
+use tokio_tungstenite::tungstenite::http::{HeaderValue, Request as Handshake, StatusCode};
 use tokio_tungstenite::tungstenite::protocol::WebSocketConfig;
 use tokio_tungstenite::tungstenite::{Message, Utf8Bytes};
+use upstream::service_health::{FailureKind, ServiceHandle};
 
 use super::event::Event;
 use super::request::{EXPORT_MODULE, Request};
@@ -130,10 +131,19 @@ impl AriLink {
         Self::open_with(login, TIMEOUTS)
     }
 
+    /// Like [`open`](Self::open), and reports the state of the connection to `health`.
+    pub fn open_monitored(login: AriLogin, health: ServiceHandle) -> Self {
+        Self::spawn(login, TIMEOUTS, Some(health))
+    }
+
     fn open_with(login: AriLogin, timeouts: AriTimeouts) -> Self {
+        Self::spawn(login, timeouts, None)
+    }
+
+    fn spawn(login: AriLogin, timeouts: AriTimeouts, health: Option<ServiceHandle>) -> Self {
         let (request_tx, pending) = mpsc::unbounded_channel();
         let (incoming_tx, incoming) = mpsc::channel(EVENT_QUEUE_MAX);
-        tokio::spawn(serve(login, timeouts, pending, incoming_tx));
+        tokio::spawn(serve(login, timeouts, health, pending, incoming_tx));
         Self { asks: request_tx, incoming, last_number: 0 }
     }
 
@@ -172,14 +182,18 @@ impl AriLink {
 async fn serve(
     login: AriLogin,
     timeouts: AriTimeouts,
+    health: Option<ServiceHandle>,
     mut pending: mpsc::UnboundedReceiver<QueuedRequest>,
     incoming_tx: mpsc::Sender<AriMessage>,
 ) {
     let (mut rest, mut earlier) = (BACKOFF_MIN, ConnectionHistory::default());
     loop {
-        let ended = match open(&login, timeouts.connect).await {
+        let opened = open(&login, timeouts.connect).await;
+        let failure = opened.as_ref().err().map_or(FailureKind::Unreachable, ConnectError::kind);
+        let ended = match opened {
             Ok(NewConnection { events, lanes, has_export }) => {
                 rest = BACKOFF_MIN;
+                health.iter().for_each(ServiceHandle::report_success);
                 // Discard requests made while disconnected.
                 while pending.try_recv().is_ok() {}
                 if incoming_tx.send(AriMessage::Connected).await.is_err() {
@@ -195,7 +209,9 @@ async fn serve(
                     None => return,
                 }
             }
-            Err(ConnectError::Rejected(why)) => AriMessage::Rejected { why },
+            Err(ConnectError::Rejected(status)) => {
+                AriMessage::Rejected { why: format!("Asterisk responded with status {status}") }
+            }
             Err(ConnectError::Failed(error)) => {
                 AriMessage::Disconnected { why: error.to_string(), has_exited: is_refused(&error) }
             }
@@ -218,6 +234,11 @@ async fn serve(
                 }
             }
         };
+        if let (Some(health), AriMessage::Disconnected { why, .. } | AriMessage::Rejected { why }) =
+            (&health, &ended)
+        {
+            health.report_failure(failure, why);
+        }
         if incoming_tx.send(ended).await.is_err() {
             return;
         }
@@ -229,7 +250,7 @@ async fn serve(
 /// The reason why an attempt to connect to Asterisk failed.
 enum ConnectError {
     /// Asterisk rejected the credentials, or the address is wrong.
-    Rejected(String),
+    Rejected(StatusCode),
     Failed(SocketError),
     /// Asterisk unregistered the Stasis application during the connection attempt. This happens
     /// when it closes the application's previous websocket.
@@ -240,6 +261,19 @@ enum ConnectError {
         server: String,
     },
     TimedOut,
+}
+
+impl ConnectError {
+    fn kind(&self) -> FailureKind {
+        match self {
+            Self::Rejected(status) => FailureKind::from_http_status(status.as_u16()),
+            Self::Failed(SocketError::Http(_))
+            | Self::ApplicationDropped
+            | Self::Unsupported { .. } => FailureKind::Rejected,
+            Self::Failed(_) => FailureKind::Unreachable,
+            Self::TimedOut => FailureKind::Timeout,
+        }
+    }
 }
 
 /// The websockets and capabilities of a newly opened connection to Asterisk.
@@ -259,10 +293,7 @@ async fn open(login: &AriLogin, step_timeout: Duration) -> Result<NewConnection,
         Ok(Ok(events)) => events,
         // Asterisk answers 503 while it boots.
         Ok(Err(SocketError::Http(answer))) if answer.status().is_client_error() => {
-            return Err(ConnectError::Rejected(format!(
-                "Asterisk responded with status {}",
-                answer.status()
-            )));
+            return Err(ConnectError::Rejected(answer.status()));
         }
         Ok(Err(error)) => return Err(ConnectError::Failed(error)),
         Err(_) => return Err(ConnectError::TimedOut),

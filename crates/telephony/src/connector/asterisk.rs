@@ -66,7 +66,7 @@ impl Asterisk {
     /// Starts connecting to Asterisk.
     pub fn new(config: &ConnectorConfig) -> Self {
         Self {
-            link: AriLink::open(config.asterisk.clone()),
+            link: AriLink::open_monitored(config.asterisk.clone(), config.pbx_health()),
             state: AsteriskState::NeverConnected { is_unreachable: false },
             pending: HashMap::new(),
             queries: PendingQueries::default(),
@@ -130,6 +130,9 @@ impl Connector {
                 self.transfers.on_asterisk_lost();
                 self.phones.on_asterisk_lost();
                 self.queue_lamps.on_asterisk_lost();
+                if let Some(trunk) = &mut self.trunk {
+                    trunk.on_asterisk_lost();
+                }
                 self.calls.values_mut().for_each(Call::on_asterisk_lost);
                 self.reconciliation.on_reconnected();
                 self.reconcile();
@@ -157,6 +160,9 @@ impl Connector {
                     return Ok(());
                 }
                 if let Some((contact, pending)) = self.asterisk.pending.remove(&number) {
+                    if pending == RequestPurpose::CustomerChannel {
+                        self.on_dial_response(&contact, status);
+                    }
                     self.with_call(&contact, |call| call.on_response(pending, status));
                 }
             }
@@ -202,7 +208,13 @@ impl Connector {
                 self.track_customer_channel(&channel);
                 self.track_phone_channel(&channel);
             }
+            Event::Dial { peer, dialstatus } => {
+                if dialstatus == "PROGRESS" {
+                    self.on_dial_progress(&peer, true);
+                }
+            }
             Event::ChannelStateChange { channel } => {
+                self.on_dial_progress(&channel, false);
                 self.track_customer_channel(&channel);
                 self.track_phone_channel(&channel);
                 self.check_phone_busy(&channel);
@@ -226,7 +238,8 @@ impl Connector {
                 // For an agent's channel, the cause arrives when it is destroyed.
                 self.with_owner(&channel.id, |call, id| call.left(id));
             }
-            Event::ChannelDestroyed { channel, cause } => {
+            Event::ChannelDestroyed { channel, cause, tech_cause } => {
+                self.on_dial_ended(&channel.id, tech_cause, cause);
                 tracing::debug!(channel = channel.id, cause, "channel hung up");
                 self.clear_second_call(&channel);
                 self.untrack_phone_channel(&channel.id);

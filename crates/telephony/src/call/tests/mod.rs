@@ -7,6 +7,7 @@ mod campaigns;
 mod causes;
 mod colleagues;
 mod conference;
+mod controls;
 mod external;
 mod hold;
 mod orphaned;
@@ -45,6 +46,7 @@ fn shared() -> Arc<CallContext> {
         asterisk: login,
         has_transfer_fix: false,
         prompts_listen: None,
+        services: Default::default(),
         numbers: NumberPlan::default(),
         phones: PhoneRoutes {
             sites: BTreeMap::new(),
@@ -171,6 +173,10 @@ impl Scenario {
                     }
                     // So is the repeated stopping of music.
                     CallAction::SetTimer(_, CallTimer::MusicStopped) => return None,
+                    // And so are the reports of recording, mute and hold.
+                    CallAction::SendRequest(_, RequestPurpose::ControlsProbe { .. }) => {
+                        return None;
+                    }
                     CallAction::SendRequest(request, _) => {
                         let text = request.describe();
                         let (method, path) = text.split_once(' ')?;
