@@ -29,6 +29,7 @@ const EXPECTED_ROLES: &str = "
     POST   /v1/campaigns/{campaign}/settings supervisor admin
     POST   /v1/campaigns/{campaign}/pause  supervisor admin
     POST   /v1/campaigns/{campaign}/resume supervisor admin
+    POST   /v1/campaigns/{campaign}/reset  supervisor admin
     POST   /v1/campaigns/{campaign}/end    supervisor admin
     POST   /v1/do-not-call/add             supervisor admin
     POST   /v1/do-not-call/remove          supervisor admin
@@ -105,6 +106,7 @@ const EXPECTED_ROLES: &str = "
     POST   /v1/inboxes/{inbox}/lease       ingress gateway
     GET    /v1/curves                      viewer supervisor operator admin gateway wallboard
     GET    /v1/events                      viewer supervisor operator admin gateway
+    GET    /v1/services                    viewer supervisor operator admin gateway
     GET    /v1/announcements               viewer supervisor operator admin gateway
     POST   /v1/announcements               supervisor
     DELETE /v1/announcements/{announcement} supervisor
@@ -526,6 +528,7 @@ fn every_route_admits_only_its_intended_roles() {
                 "POST" if path.starts_with("/v1/reviews/") => r#"{"item":"a"}"#,
                 "PATCH" => "{}",
                 "POST" if path.ends_with("/annotate") || path.ends_with("/survey") => "{}",
+                "POST" if path.ends_with("/reset") => r#"{"result":"busy"}"#,
                 "POST" if path.contains("campaign") => "{}",
                 "POST" if path.contains("callback") => r#"{"number":"12","queue":"support"}"#,
                 "POST" if path.contains("do-not-call") => r#"{"number":"+380670000001"}"#,

@@ -57,7 +57,8 @@ const DIR_PLACEHOLDER: &str = "FOLDER/";
 /// The roles that may read statistics.
 const STATS_ROLES: &[Role] = &[Viewer, Supervisor, Operator, Admin, Gateway, Wallboard];
 const READ_ROLES: &[Role] = &[Viewer, Supervisor, Operator, Admin, Gateway];
-const READS: [(&str, &[Role]); 18] = [
+const READS: [(&str, &[Role]); 20] = [
+    ("recording check", &[Operator, Admin]),
     ("recording search refund", &[Listener]),
     ("review list", READ_ROLES),
     ("inbox list", &[Operator, Admin]),
@@ -67,6 +68,7 @@ const READS: [(&str, &[Role]); 18] = [
     ("plan", READ_ROLES),
     ("schedule adherence", READ_ROLES),
     ("announcement list", READ_ROLES),
+    ("service list", READ_ROLES),
     ("prompt list", READ_ROLES),
     ("queue list", STATS_ROLES),
     ("agent list", STATS_ROLES),
@@ -265,6 +267,20 @@ fn every_access_path_enforces_declared_roles() {
         let roles = command.metadata().roles;
         compare(&format!("{line} --reason test"), &|role| roles.contains(role));
     }
+    // An empty result must not hide that the id is unknown, or that the role cannot check it.
+    let mut warning_count = 0;
+    for role in [Viewer, Listener, Agent] {
+        let identity = world.data_path(&format!("{}.identity", principal_with(role)));
+        let identity = identity.display().to_string();
+        for line in ["recording list nope", "review list --agent nope"] {
+            let args = ["--identity", &identity].into_iter().chain(line.split(' '));
+            let output = world.run_as_operator(&args.collect::<Vec<_>>());
+            let has_warning = text(&output.stderr).contains("does not permit checking");
+            assert!(!output.status.success() || has_warning, "{line}: {role:?}: {output:?}");
+            warning_count += usize::from(has_warning);
+        }
+    }
+    assert!(warning_count > 0);
     let lead = access_paths(&world, "the-lead");
     for (line, allowed) in TEAM_LEAD_COMMANDS {
         for (access_path, options) in &lead {

@@ -34,6 +34,7 @@ mod recording;
 pub(crate) mod report;
 mod review;
 pub mod schedule;
+mod service;
 mod site;
 mod snapshot;
 mod today;
@@ -68,6 +69,7 @@ use self::recording::RecordingVerb;
 use self::report::ReportVerb;
 use self::review::ReviewVerb;
 use self::schedule::ScheduleVerb;
+use self::service::ServiceVerb;
 use self::site::SiteVerb;
 use self::webhook::WebhookVerb;
 use crate::noun::{Effect, Noun};
@@ -164,6 +166,9 @@ nouns! {
     /// List, acknowledge and shelve alarms.
     #[command(subcommand)]
     Alarm(AlarmVerb),
+    /// Monitor gateways and the external services that they use.
+    #[command(subcommand)]
+    Service(ServiceVerb),
     /// Review outages and service-level breaches, and write post-mortems.
     #[command(subcommand)]
     Incident(IncidentVerb),

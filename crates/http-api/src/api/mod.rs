@@ -21,6 +21,7 @@ mod quality;
 mod rebalancing;
 mod recordings;
 mod reports;
+mod services;
 pub(crate) mod supervision;
 mod time_series;
 mod voicemail;
@@ -63,6 +64,7 @@ pub(crate) fn routes() -> impl Iterator<Item = Route> {
         rebalancing::routes(),
         recordings::routes(),
         reports::routes(),
+        services::routes(),
         supervision::routes(),
         time_series::routes(),
         voicemail::routes(),

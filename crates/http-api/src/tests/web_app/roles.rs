@@ -85,6 +85,7 @@ const EXPECTED_ACCESS: &str = "
     GET    /v1/reports/contacts           viewer supervisor operator admin
     GET    /v1/curves                     viewer supervisor operator admin
     GET    /v1/events                     viewer supervisor operator admin
+    GET    /v1/services                   viewer supervisor operator admin
     GET    /v1/announcements              viewer supervisor operator admin
     POST   /v1/announcements              supervisor
     DELETE /v1/announcements/{announcement} supervisor
