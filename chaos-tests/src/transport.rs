@@ -18,9 +18,10 @@ use node::replica::{WatchEnd, WatchToken};
 use node::rpc::{Channel, DialConfig, Timer};
 use node::submit::outcome_from_wire;
 use openraft_rt::{AsyncRuntime, Select2};
-use proto::api::v1::SubmitRequest;
 use proto::api::v1::commands_client::CommandsClient;
+use proto::api::v1::services_client::ServicesClient;
 use proto::api::v1::submit_request::Command as Sent;
+use proto::api::v1::{ReportServicesRequest, SubmitRequest};
 
 use crate::cluster::{Cluster, PORT};
 use crate::history::{Outcome, ResumeToken, contacts_of};
@@ -178,6 +179,18 @@ impl Transport for SimTransport {
         self.submit_batch(node, None, &[submission], &mut outcomes).await;
         let [outcome] = outcomes;
         outcome
+    }
+
+    async fn report_services(
+        &self,
+        node: u64,
+        gateway: &PrincipalId,
+        report: ReportServicesRequest,
+    ) {
+        let origin = "https://quorumcall".parse().expect("a valid address");
+        // Faults are expected, and the next heartbeat replaces a lost one.
+        let _ =
+            ServicesClient::with_origin(self.channel(gateway, node), origin).report(report).await;
     }
 
     async fn watch(&self, node: u64, from: Option<ResumeToken>) -> Option<Self::Watch> {

@@ -130,7 +130,9 @@ pub(super) async fn simulate(
     };
     let admin = PrincipalId::new(ADMIN).expect("a valid principal");
     let busy_phase = mutation.and_then(Mutation::fault_phase).unwrap_or(FAULT_PHASE);
-    let work = Plan { busy_phase, ..Plan::new(seed, nodes, admin) };
+    // No injected bug concerns service health.
+    let reports_services = mutation.is_none();
+    let work = Plan { busy_phase, reports_services, ..Plan::new(seed, nodes, admin) };
     let floor = Workload::open(work, transport, recorder.clone());
     floor.set_up::<NodeRuntime>().await.expect("without faults the centre can be configured");
 

@@ -1,5 +1,5 @@
 //! The workload for a cluster under test: ingresses that enqueue contacts, desktops that handle
-//! them, an administrator, a supervisor and an archivist.
+//! them, an administrator, a supervisor, an archivist and a gateway.
 //!
 //! Clients reach the cluster through a [`Transport`] and run on any runtime. The seed determines
 //! all their random choices. Every call and every watch message is recorded.
@@ -14,6 +14,7 @@ mod archivist;
 mod client;
 mod coverage;
 mod desktop;
+mod gateway;
 mod ingress;
 mod resuming_watch;
 mod rng;
@@ -30,6 +31,7 @@ use acd::command::Submission;
 use acd::event::Event;
 use acd::ids::{NodeId, PrincipalId, SiteId};
 use openraft_rt::AsyncRuntime;
+use proto::api::v1::ReportServicesRequest;
 
 use crate::history::{Contacts, Outcome, Recorder, ResumeToken};
 use client::Client;
@@ -76,6 +78,16 @@ pub trait Transport: Send + Sync + 'static {
     /// [`Plan::timeout`] and treats the outcome as unknown.
     fn submit(&self, node: u64, submission: Submission) -> impl Future<Output = Outcome> + Send;
 
+    /// Sends a gateway's heartbeat to a node. Needed only for [`Plan::reports_services`].
+    fn report_services(
+        &self,
+        _node: u64,
+        _gateway: &PrincipalId,
+        _report: ReportServicesRequest,
+    ) -> impl Future<Output = ()> + Send {
+        async {}
+    }
+
     /// Opens a watch on a node. Returns `None` if the node is unreachable.
     fn watch(
         &self,
@@ -101,6 +113,8 @@ pub struct Plan {
     pub timeout: Duration,
     /// Whether ingresses also update and discard contacts, which requires feature level 5.
     pub updates_contacts: bool,
+    /// Whether a gateway reports the health of its services, which requires feature level 6.
+    pub reports_services: bool,
 }
 
 impl Plan {
@@ -115,6 +129,7 @@ impl Plan {
             arrival_interval_ms: 550,
             timeout,
             updates_contacts: false,
+            reports_services: false,
         }
     }
 }
@@ -193,6 +208,9 @@ impl<T: Transport> Workload<T> {
         }
         let _detached = RT::spawn(supervisor::run_supervisor::<T, RT>(self.client("supervisor")));
         let _detached = RT::spawn(archivist::run_archivist::<T, RT>(self.client("archivist")));
+        if self.plan.reports_services {
+            let _detached = RT::spawn(gateway::run_gateway::<T, RT>(self.client("gateway")));
+        }
         RT::sleep(self.plan.busy_phase).await;
     }
 

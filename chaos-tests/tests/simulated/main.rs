@@ -16,6 +16,7 @@ mod membership;
 mod mutation_gate;
 mod one_centre;
 mod partial_partition;
+mod service_health;
 mod sim_raft;
 mod slow_link;
 mod workload;

@@ -8,6 +8,7 @@ mod agents;
 mod calls;
 mod campaigns;
 mod coturn;
+mod external_services;
 mod faults;
 mod fixture;
 mod gateway_check;

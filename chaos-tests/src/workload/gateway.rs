@@ -1,0 +1,41 @@
+//! Simulated gateway whose PBX fails and recovers, and which an operator sometimes retires.
+
+use acd::command::Command;
+use acd::features::service_health::limits::REPORT_INTERVAL;
+use acd::features::service_health::{ServiceHealthCommand, ServiceKind, ServiceState};
+use acd::ids::PrincipalId;
+use openraft_rt::AsyncRuntime;
+use proto::api::v1::{ReportServicesRequest, ServiceReport};
+
+use super::client::Client;
+use super::{Phase, Transport};
+
+/// Sends heartbeats through random nodes for as long as new contacts arrive.
+pub(super) async fn run_gateway<T: Transport, RT: AsyncRuntime>(mut client: Client<T>) {
+    let plan = client.plan.clone();
+    let (Ok(gateway), Some((_, site))) = (PrincipalId::new("desk"), plan.nodes.first()) else {
+        return;
+    };
+    while client.phase() == Phase::Busy {
+        let is_failing = client.rng.percent(40);
+        let state = if is_failing { ServiceState::Timeout } else { ServiceState::Healthy };
+        let (kind, name, state) = (ServiceKind::Pbx.to_wire(), site.to_string(), state.to_wire());
+        let report = ReportServicesRequest {
+            site: site.to_string(),
+            services: vec![ServiceReport { kind, name, state, ..Default::default() }],
+            relay: true,
+            ..Default::default()
+        };
+        let at = client.rng.below(64) as usize;
+        let sent = client.transport.report_services(client.node_id(at), &gateway, report);
+        // The next heartbeat replaces a lost one.
+        let _ = RT::timeout(plan.timeout, sent).await;
+        RT::sleep(REPORT_INTERVAL).await;
+        if client.rng.percent(15) && client.phase() == Phase::Busy {
+            let retire = Command::from(ServiceHealthCommand::Retire { gateway: gateway.clone() });
+            let submission = client.admin_submission(&plan.admin, retire);
+            // The history records the outcome.
+            let _ = client.submit_once::<RT>(at, submission).await;
+        }
+    }
+}
