@@ -25,6 +25,7 @@ impl Centre {
     /// Between commands no waiting contact matches any available agent, so only the agents and
     /// contacts that changed need to be examined.
     pub(crate) fn settle(&mut self) {
+        self.withdraw_duplicate_callbacks();
         let mut gained = core::mem::take(&mut self.gained);
         self.refresh_touched(&mut gained);
         self.offer_rescues_to_preferred_agents();

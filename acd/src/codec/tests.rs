@@ -54,7 +54,9 @@ fn decoding_matches_previous_release_until_upgrade_is_finalised() {
     later.sort_by_key(|later| variant(&later.command));
     later.dedup_by_key(|later| variant(&later.command));
     let read = |parts: &[&[u8]]| decode_submission_at_level(3, &parts.concat());
-    let commands = older::LATER.iter().filter(|(path, _)| path.len() == 2);
+    let is_new_group = |group| older::LATER.iter().any(|(path, _)| *path == [group]);
+    let commands =
+        older::LATER.iter().filter(|(path, _)| path.len() == 2 && !is_new_group(path[0]));
     assert_eq!(later.len(), commands.count(), "the other rows are fields");
     for Submission { command: later, .. } in later {
         let group = discriminant(later);
@@ -355,9 +357,9 @@ fn oversized_lists_and_duplicates_are_rejected() {
         ),
         (
             within!(Cluster, cluster_command, Checkpoint, checkpoint => {
-                checkpoint.votes = vec![checkpoint.votes[0].clone(); 17];
+                checkpoint.votes = vec![checkpoint.votes[0].clone(); 257];
             }),
-            "no more than 16 votes in a checkpoint",
+            "no more than 256 votes in a checkpoint",
         ),
     ];
     for (message, expected) in refused {

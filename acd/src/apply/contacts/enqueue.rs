@@ -288,6 +288,7 @@ impl Centre {
         let in_line = u32::from(contact.is_customer(self.feature_level));
         let slot = self.contacts.insert(contact);
         self.calls.add(slot, self.contacts.get(slot));
+        self.note_new_callback(slot);
         let entered = self.queues.get_mut(queue);
         entered.length += in_line;
         entered.contacts += 1;

@@ -373,6 +373,7 @@ impl Centre {
         contact.step = 0;
         contact.spilled = false;
         contact.wait_deadline = deadline;
+        self.note_new_callback(slot);
     }
 
     /// Returns whether the contact can become a callback in its queue. Consultations and written
@@ -419,6 +420,7 @@ impl Centre {
         self.sites.get_mut(site).metrics.count(now, settings, count);
         self.emit_contact_event(slot, ContactEvent::BecameCallback { cause });
         self.calls.add(slot, self.contacts.get(slot));
+        self.note_new_callback(slot);
         self.on_customer_disconnected(slot);
     }
 

@@ -7,7 +7,10 @@ use alloc::vec::Vec;
 use proto::stored::v1::{CampaignSettings, RowResult};
 
 use super::progress::Progress;
-use super::{CallListPart, Campaign, CampaignCommand, CampaignStatus, limits, validate_settings};
+use super::{
+    CallListPart, Campaign, CampaignCommand, CampaignStatus, RESETTABLE_RESULTS, limits,
+    validate_settings,
+};
 use crate::apply::configuration::objects::check_revision;
 use crate::apply::unknown_object;
 use crate::channel::Channel;
@@ -93,6 +96,7 @@ impl Centre {
             days: Vec::new(),
             pending_erasure: 0,
             reserved: Vec::new(),
+            rejection_runs: Vec::new(),
             progress,
         };
         self.features.campaigns.by_id.insert(id, campaign);
@@ -145,6 +149,22 @@ impl Centre {
         state.by_id.remove(id);
         state.calls.retain(|_, call| call.campaign != *id);
         state.discard(list);
+        Ok(())
+    }
+
+    pub(super) fn reset_rows(
+        &mut self,
+        id: &CampaignId,
+        result: RowResult,
+    ) -> Result<(), Rejection> {
+        let now = self.now();
+        if self.find_campaign(id)?.has_ended(now) {
+            return Err(Rejection::CampaignEnded { campaign: id.to_string() });
+        }
+        if !RESETTABLE_RESULTS.contains(&result) {
+            return Err(Rejection::InvalidConfig { what: "rows with this result cannot be reset" });
+        }
+        self.revise_campaign(id)?.reset_rows(result, now);
         Ok(())
     }
 

@@ -11,7 +11,7 @@ use crate::channel::Channel;
 use crate::collections::digest::Digest;
 use crate::config::queue::normalise_requirements;
 use crate::config::{PhoneNumber, Priority, Requirement, SkillLevel};
-use crate::contact::Contact;
+use crate::contact::{Contact, Stage};
 use crate::event::OfferEnd;
 use crate::ids::{ContactId, PrincipalId, QueueId, SiteId, SkillId};
 use crate::queue::Queue;
@@ -165,6 +165,31 @@ impl Centre {
         }
         self.close_before_answer(slot, Ending::Withdrawn, OfferEnd::Abandoned);
         Ok(Reply::Done)
+    }
+
+    /// Makes a callback that no agent has accepted wait until `until`.
+    pub(super) fn postpone_callback(
+        &mut self,
+        id: &ContactId,
+        until: LogTime,
+    ) -> Result<(), Rejection> {
+        let slot = self.find_contact(id).ok_or_else(|| self.closed_or_unknown(id))?;
+        let Some(until) = self.checked_callback_time(Some(until))? else { return Ok(()) };
+        let stage = self.contacts.get(slot).stage;
+        match stage {
+            _ if !self.is_pending_callback(slot) => return Err(self.wrong_state(slot)),
+            Stage::Queued => self.stop_waiting(slot),
+            Stage::Offered { with, .. } => self.end_offer(slot, with, OfferEnd::Withdrawn),
+            Stage::Scheduled { .. } | Stage::Stranded { .. } => {}
+            _ => return Err(self.wrong_state(slot)),
+        }
+        // A held callback would become due as soon as its queue opens or its customer hangs up.
+        self.contacts.get_mut(slot).callback_mut().held = false;
+        match stage {
+            Stage::Scheduled { .. } => self.reschedule(slot, until),
+            _ => self.schedule(slot, until),
+        }
+        Ok(())
     }
 
     /// Closes a contact whose customer has hung up unanswered, and creates a callback if its queue

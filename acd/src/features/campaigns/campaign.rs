@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use proto::stored::v1::{CampaignDay, CampaignSettings, DialMode, RowResult};
+use proto::stored::v1::{CampaignDay, CampaignSettings, DialMode, RejectionRun, RowResult};
 
 use super::command::{CallListPart, CampaignStatus};
 use super::progress::{Progress, RowState};
@@ -36,6 +36,8 @@ pub struct Campaign {
     pub reserved: Vec<AgentId>,
     /// The state of each row.
     pub progress: Progress,
+    /// The rejected calls and the suspension of each site whose latest calls were rejected.
+    pub rejection_runs: Vec<RejectionRun>,
 }
 
 impl Campaign {
@@ -106,6 +108,21 @@ impl Campaign {
             row.attempts_that_day += u32::from(dialled);
             row.was_abandoned |= result == RowResult::Abandoned;
         });
+    }
+
+    /// Makes the rows with `result` pending again. Today's attempts still count towards the daily
+    /// limit, and a customer who was abandoned still gets no predictive call.
+    pub(super) fn reset_rows(&mut self, result: RowResult, now: LogTime) {
+        let minute = u32::try_from(now.since(self.first_minute()).0 / 60_000).unwrap_or(u32::MAX);
+        for row in 0..self.progress.untried_from() {
+            if self.progress.get(row).is_some_and(|state| state.result == result) {
+                self.progress.set_cause(row, None);
+                self.progress.update(row, |state| {
+                    (state.result, state.attempts) = (RowResult::Pending, 0);
+                    state.minute = state.minute.min(minute);
+                });
+            }
+        }
     }
 
     /// Returns the counters of the calendar day that begins at `start`.

@@ -3,8 +3,9 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
-use proto::stored::v1::{self, CampaignSettings};
+use proto::stored::v1::{self, CampaignSettings, DialCause, RowResult};
 
+use super::dial_reports::validate_cause;
 use super::settings::validate_settings;
 use crate::asset::Asset;
 use crate::codec::stored::{
@@ -12,7 +13,7 @@ use crate::codec::stored::{
 };
 use crate::command::BridgeFailure;
 use crate::config::PhoneNumber;
-use crate::ids::{CampaignId, ContactId, QueueId, Revision, SiteId, SkillId};
+use crate::ids::{CampaignId, ContactId, OfferToken, QueueId, Revision, SiteId, SkillId};
 use crate::text::Attributes;
 use crate::time::LogTime;
 
@@ -114,6 +115,31 @@ pub enum CampaignCommand {
         /// The callback's contact.
         contact: ContactId,
     },
+    /// Reports an unanswered call to a customer with its cause. Sent by the call's connector.
+    ReportDial {
+        /// The call's contact.
+        contact: ContactId,
+        /// The agent's offer, or `None` for a predictive line.
+        token: Option<OfferToken>,
+        /// The call's result.
+        failure: BridgeFailure,
+        /// The carrier's response.
+        cause: DialCause,
+    },
+    /// Makes the rows with one result pending again, with all their attempts.
+    ResetRows {
+        /// The rows' campaign.
+        campaign: CampaignId,
+        /// One of [`RESETTABLE_RESULTS`](super::RESETTABLE_RESULTS).
+        result: RowResult,
+    },
+    /// Moves a promised callback into its customer's calling hours. Sent by the leader.
+    PostponeCallback {
+        /// The callback's contact.
+        contact: ContactId,
+        /// The start of the next calling hours.
+        until: LogTime,
+    },
 }
 
 /// The status that a supervisor has given to a campaign.
@@ -171,6 +197,9 @@ stored_commands! {
         ReportLine { contact, failure }
         RequestCallback { contact, queue, number, site, skills, attributes; at as at_ms }
         CancelCallback { contact }
+        ReportDial { contact, token, failure, cause }
+        ResetRows { campaign, result }
+        PostponeCallback { contact; until as until_ms }
     }
 }
 
@@ -184,7 +213,7 @@ stored_messages! {
 
 stored_words! { CampaignStatus { Running, Paused, Ended } }
 stored_text!(CampaignId);
-validated!(CampaignSettings by validate_settings);
+validated!(CampaignSettings by validate_settings, DialCause by validate_cause);
 
 impl From<&CampaignCommand> for v1::CampaignCommand {
     fn from(command: &CampaignCommand) -> Self {

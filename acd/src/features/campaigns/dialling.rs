@@ -20,6 +20,7 @@ use crate::config::{Priority, Requirements};
 use crate::contact::Contact;
 use crate::event::SiteState;
 use crate::ids::{CampaignId, ContactId, PrincipalId, SiteId};
+use crate::level;
 use crate::metrics::OutgoingCounters;
 use crate::queue::Queue;
 use crate::record::Outcome as Ending;
@@ -30,6 +31,7 @@ use crate::state::centre::Centre;
 use crate::state::matching::{AgentSelection, named};
 use crate::table::Slot;
 use crate::text::Attributes;
+use crate::time::LogTime;
 
 /// Returns the attributes of an attempt's contact, whose record is the evidence of that attempt.
 fn attributes_of(
@@ -53,8 +55,13 @@ fn attributes_of(
 impl Centre {
     /// Returns the queue of `campaign` if that queue is open.
     pub fn open_campaign_queue(&self, campaign: &Campaign) -> Option<Slot<Queue>> {
+        self.open_campaign_queue_at(campaign, self.now())
+    }
+
+    /// Like [`Self::open_campaign_queue`], at a time after the latest log entry.
+    pub fn open_campaign_queue_at(&self, campaign: &Campaign, now: LogTime) -> Option<Slot<Queue>> {
         let queue = self.queues.find(&campaign.settings.queue)?;
-        (self.next_opening(queue, self.now()) <= self.now()).then_some(queue)
+        (self.next_opening(queue, now) <= now).then_some(queue)
     }
 
     /// Returns whether `contact` is a row of a preview campaign, which its agent must accept by hand.
@@ -66,26 +73,42 @@ impl Centre {
 
     /// Iterates over the connectors that can make campaign calls now, in the order of their ids.
     pub fn campaign_connectors(&self) -> impl Iterator<Item = (&PrincipalId, &SiteId)> {
+        self.campaign_connectors_at(self.now())
+    }
+
+    /// Like [`Self::campaign_connectors`], at a time after the latest log entry.
+    pub fn campaign_connectors_at(
+        &self,
+        now: LogTime,
+    ) -> impl Iterator<Item = (&PrincipalId, &SiteId)> {
         let backoffs = &self.features.campaigns.backoffs;
-        self.connectors().filter(|(_, site)| {
+        self.connectors().filter(move |(_, site)| {
             self.sites.by_key(site.as_str()).is_some_and(|it| it.state == SiteState::Active)
-                && backoffs.get(*site).is_none_or(|until| *until <= self.now())
+                && backoffs.get(*site).is_none_or(|until| *until <= now)
         })
     }
 
-    /// Chooses a connector for `row`: one at the site of `agent`'s phone, and otherwise each in turn.
+    /// Chooses a connector for `row`: one that is due for a probe, then one at the site of
+    /// `agent`'s phone, and otherwise each in turn.
     fn choose_connector(
         &self,
+        campaign: &Campaign,
         agent: Option<Slot<Agent>>,
         row: u32,
     ) -> Option<(PrincipalId, Slot<Site>)> {
+        let working =
+            || self.campaign_connectors().filter(|(_, at)| campaign.next_probe(at).is_none());
+        let probing = self
+            .campaign_connectors()
+            .find(|(_, at)| campaign.next_probe(at).is_some_and(|due| due <= self.now()))
+            .filter(|_| !campaign.was_rejected(row) || working().next().is_none());
         let local = agent.map(|slot| self.agents.get(slot)).and_then(|agent| {
             let works_at = self.sites.get(agent.session?.site).id();
             let site = agent.effective_phone().map_or(works_at, |phone| &phone.site);
-            self.campaign_connectors().find(|(_, at)| *at == site)
+            working().find(|(_, at)| *at == site)
         });
-        let turn = (row as usize).checked_rem(self.campaign_connectors().count())?;
-        let (connector, site) = local.or_else(|| self.campaign_connectors().nth(turn))?;
+        let in_turn = || working().nth((row as usize).checked_rem(working().count())?);
+        let (connector, site) = probing.or(local).or_else(in_turn)?;
         Some((connector.clone(), self.sites.find(site.as_str())?))
     }
 
@@ -122,7 +145,7 @@ impl Centre {
         let idle = self.idle_agents(queue);
         let first = idle.first().copied();
         let (ingress, site) =
-            self.choose_connector(first, order.row).ok_or(Rejection::DialRejected)?;
+            self.choose_connector(campaign, first, order.row).ok_or(Rejection::DialRejected)?;
         let attributes = attributes_of(campaign, order, row)?;
         // Connectors recognise attempts by this form of id.
         let contact = ContactId::new(&format!("campaign-{}-{}", self.last_seq.0, order.row))?;
@@ -131,6 +154,7 @@ impl Centre {
         }
         let is_preview = campaign.settings.mode() == DialMode::Preview;
         let attempts_today = campaign.attempts_on(row, order.customer_day);
+        let site_id = self.sites.get(site).id().clone();
         let (now, is_free) = (self.now(), self.check_customer_free(&order.number).is_ok());
 
         let campaign = self.campaign_mut(id)?;
@@ -140,6 +164,7 @@ impl Centre {
             return Ok(Reply::Done);
         }
         campaign.set_result(order.row, RowResult::InProgress, false, now);
+        campaign.on_attempt_started(&site_id, order.row, now);
         let call = CampaignCall {
             contact: contact.clone(),
             campaign: id.clone(),
@@ -177,7 +202,10 @@ impl Centre {
 
     /// Offers a campaign's contact to `agent`, and accepts on the agent's behalf if `accepts` is set.
     fn assign_campaign_call(&mut self, slot: Slot<Contact>, agent: Slot<Agent>, accepts: bool) {
-        self.count_outbound(self.contacts.get(slot).queue, agent, OutgoingCounters::count_call);
+        // Later levels count a call with its result, when it is known to have been dialled.
+        if !self.supports_level(level::DIAL_RESULTS) {
+            self.count_outbound(self.contacts.get(slot).queue, agent, OutgoingCounters::count_call);
+        }
         let reason = named(agent, slot, self.match_view());
         self.offer(slot, AgentSelection { agent, reason, site_state: None });
         if let Some(with) = self.contacts.get(slot).stage.engagement().filter(|_| accepts) {
@@ -206,6 +234,7 @@ impl Centre {
             return Ok(Reply::Done);
         }
         let id = call.campaign.clone();
+        self.note_call_through(slot);
         let contact = self.contacts.get(slot);
         let mut agents = self.reserved_agents(self.find_campaign(&id)?);
         agents.extend(self.idle_agents(contact.queue));

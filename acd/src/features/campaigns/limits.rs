@@ -6,7 +6,7 @@ use crate::time::Millis;
 pub const CAMPAIGNS_MAX: usize = 100;
 /// Maximum number of rows in one list.
 pub const ROWS_MAX: usize = 2_000_000;
-/// Maximum number of rows in all lists. A row takes 4 bytes of state once it has been tried.
+/// Maximum number of rows in all lists. A row takes up to 8 bytes of state once it has been tried.
 pub const TOTAL_ROWS_MAX: usize = 10_000_000;
 /// Maximum number of parts of one list.
 pub const PARTS_MAX: usize = 200;
@@ -42,3 +42,7 @@ pub const LINE_TIMEOUT: Millis = Millis::seconds(40);
 pub const TRUNK_BACKOFF: Millis = Millis::seconds(15);
 /// How long after its contact has closed a disposition still changes a row's result.
 pub const LATE_DISPOSITION: Millis = Millis::minutes(2);
+/// The number of different rows whose rejection suspends dialling, if no other call is pending.
+pub const REJECTIONS_TO_SUSPEND: usize = 5;
+/// Maximum number of rows in a run of rejections.
+pub const REJECTED_ROWS_MAX: usize = 1_000;

@@ -22,7 +22,9 @@ mod agents;
 mod callbacks;
 mod campaign;
 mod command;
+mod dial_reports;
 mod dialling;
+mod duplicate_callbacks;
 pub mod limits;
 mod progress;
 pub(crate) mod rejections;
@@ -31,6 +33,7 @@ mod results;
 mod samples;
 mod settings;
 mod snapshot;
+mod suspension;
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -51,7 +54,7 @@ use crate::features::dispatch::{hash_items, misrouted};
 use crate::features::{Feature, ItemKey, ItemKind, Merged, Sender};
 use crate::ids::{CampaignId, ContactId, NodeId, PrincipalId, QueueId, SiteId};
 use crate::island::{Island, IslandMerge};
-use crate::level::CAMPAIGNS;
+use crate::level::{CAMPAIGNS, DIAL_RESULTS};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::roles::{CUSTOMER_ACTION_ROLES, Role, Roles};
@@ -64,6 +67,7 @@ pub use self::agents::Staffing;
 pub use self::campaign::Campaign;
 pub use self::command::{CallListPart, CampaignCommand, CampaignStatus, DialOrder};
 pub use self::progress::{Progress, RowState};
+pub(crate) use self::results::is_unanswered_attempt;
 pub use self::settings::{default_settings, validate_settings};
 
 /// The contact attribute that names a call's campaign.
@@ -75,6 +79,21 @@ pub const CONSENT_ATTRIBUTE: &str = "consent";
 /// The attributes that the cluster sets or dials, and that therefore cannot be columns of a list.
 pub const RESERVED_COLUMNS: [&str; 5] =
     ["to", "from", "callback", CAMPAIGN_ATTRIBUTE, ATTEMPT_ATTRIBUTE];
+/// The contact attribute with the final SIP status of the latest unanswered call.
+pub const SIP_STATUS_ATTRIBUTE: &str = "dial.sip_status";
+/// The contact attribute with the Q.850 cause of the latest unanswered call.
+pub const Q850_CAUSE_ATTRIBUTE: &str = "dial.q850_cause";
+/// The results whose rows a supervisor can reset.
+pub const RESETTABLE_RESULTS: &[RowResult] = &[
+    RowResult::NoAnswer,
+    RowResult::Busy,
+    RowResult::InvalidNumber,
+    RowResult::AnsweringMachine,
+    RowResult::CallAgain,
+    RowResult::Abandoned,
+    RowResult::Failed,
+    RowResult::Skipped,
+];
 /// The roles that manage campaigns and the do-not-call list.
 pub const MANAGERS: &[Role] = &[Role::Supervisor, Role::Admin];
 
@@ -103,6 +122,8 @@ pub(crate) struct Campaigns {
     backoffs: BTreeMap<SiteId, LogTime>,
     /// Replaced or deleted list assets, oldest first.
     discarded: Vec<Asset>,
+    /// The callbacks that the current command has added to a queue. Empty between commands.
+    new_callbacks: Vec<ContactId>,
 }
 
 impl Campaigns {
@@ -180,6 +201,17 @@ impl Feature for Campaigns {
             C::SetStatus { campaign, status: CampaignStatus::Ended } => ("campaign end", campaign),
             C::Delete { campaign } => ("campaign delete", campaign),
             C::Export { campaign, .. } => ("campaign export", campaign),
+            C::ResetRows { campaign, .. } => {
+                return scoped_admin_metadata("campaign reset", DIAL_RESULTS, MANAGERS)
+                    .with_subject(Subject::Other(campaign.as_str()));
+            }
+            C::PostponeCallback { .. } => {
+                return node_only_metadata(DIAL_RESULTS, "only nodes send this command");
+            }
+            C::ReportDial { .. } => {
+                return unaudited_metadata(DIAL_RESULTS, Roles::of(&[Role::Gateway]))
+                    .via_dedicated_method(USAGE);
+            }
             C::Dial { .. } | C::Exclude { .. } | C::ReplaceList { .. } => {
                 return node_only_metadata(CAMPAIGNS, "only nodes send this command");
             }
@@ -220,6 +252,11 @@ impl Feature for Campaigns {
             C::ReplaceList { campaign, erasure, list } => {
                 centre.replace_list(&campaign, erasure, list)
             }
+            C::ResetRows { campaign, result } => centre.reset_rows(&campaign, result),
+            C::PostponeCallback { contact, until } => centre.postpone_callback(&contact, until),
+            C::ReportDial { contact, token, failure, cause } => {
+                return centre.on_dial_report(principal, &contact, token, failure, cause);
+            }
             C::Dial { campaign, order } => return centre.dial_row(&campaign, &order),
             C::ReportLine { contact, failure } => {
                 return centre.on_line_report(principal, &contact, failure);
@@ -248,9 +285,10 @@ impl Feature for Campaigns {
             C::Create { campaign, settings, .. } | C::Configure { campaign, settings, .. } => {
                 (campaign, Some(&**settings))
             }
-            C::SetStatus { campaign, .. } | C::Delete { campaign } | C::Export { campaign, .. } => {
-                (campaign, None)
-            }
+            C::SetStatus { campaign, .. }
+            | C::Delete { campaign }
+            | C::Export { campaign, .. }
+            | C::ResetRows { campaign, .. } => (campaign, None),
             _ => return false,
         };
         let mut settings = centre.campaign(campaign).map(|it| &it.settings).into_iter().chain(new);
@@ -333,6 +371,7 @@ impl Feature for Campaigns {
         let calls = centre.features.campaigns.calls.keys();
         let gone: Vec<_> = calls.filter(|id| centre.contact(id).is_none()).cloned().collect();
         gone.iter().for_each(|contact| centre.finish_campaign_call(contact, None));
+        centre.note_all_callbacks();
     }
 
     fn on_erasure(centre: &mut Centre, _: &[u128], contacts: &[ContactId]) {
@@ -354,7 +393,12 @@ impl Feature for Campaigns {
         let state = &mut centre.features.campaigns;
         match kind {
             ObjectKind::Queue => state.pause_where(|campaign| campaign.settings.queue == id),
-            ObjectKind::Site => state.backoffs.retain(|site, _| site.as_str() != id),
+            ObjectKind::Site => {
+                state.backoffs.retain(|site, _| site.as_str() != id);
+                for campaign in state.by_id.values_mut() {
+                    campaign.rejection_runs.retain(|run| run.site != id);
+                }
+            }
             ObjectKind::Agent => {
                 state
                     .by_id

@@ -1,9 +1,9 @@
-//! The progress of a list's rows, in 4 bytes per row and without personal data.
+//! The progress of a list's rows, in up to 8 bytes per row and without personal data.
 
 use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 
-use proto::stored::v1::RowResult;
+use proto::stored::v1::{DialCause, RowResult};
 
 use crate::collections::digest::Digest;
 use crate::table::HashMode;
@@ -55,6 +55,8 @@ pub struct Progress {
     rows: u32,
     /// Chunks without a tried row are absent.
     pub(super) chunks: BTreeMap<u32, Arc<[u32; CHUNK_ROWS]>>,
+    /// The packed cause of each row's latest call, or 0. Chunks without any cause are absent.
+    pub(super) causes: BTreeMap<u32, Arc<[u32; CHUNK_ROWS]>>,
     /// The number of rows by their low byte, which holds the result and the attempts.
     counts: [u32; 256],
     /// The wrapping sum of the rows' hashes.
@@ -68,11 +70,24 @@ fn row_hash(row: u32, bits: u32) -> u128 {
     }
 }
 
+fn cause_hash(row: u32, bits: u32) -> u128 {
+    // The inverted index keeps the input apart from those of `row_hash`.
+    match bits {
+        0 => 0,
+        _ => xxhash_rust::xxh3::xxh3_128(&(u64::from(!row) << 32 | u64::from(bits)).to_le_bytes()),
+    }
+}
+
+pub(super) fn unpack_cause(bits: u32) -> Option<DialCause> {
+    let fault = (bits & 3).cast_signed();
+    (bits != 0).then_some(DialCause { sip_status: bits >> 9, q850_cause: bits >> 2 & 127, fault })
+}
+
 impl Progress {
     pub(super) fn new(rows: u32) -> Self {
         let mut counts = [0; 256];
         counts[RowState::PENDING as usize] = rows;
-        Self { rows, chunks: BTreeMap::new(), counts, sum: 0 }
+        Self { rows, chunks: BTreeMap::new(), causes: BTreeMap::new(), counts, sum: 0 }
     }
 
     /// Returns the number of rows in the list.
@@ -105,6 +120,26 @@ impl Progress {
         self.sum = self.sum.wrapping_sub(row_hash(row, old)).wrapping_add(row_hash(row, new));
     }
 
+    /// Returns how the latest call to `row` ended, if it was unanswered and its cause is known.
+    pub fn cause(&self, row: u32) -> Option<DialCause> {
+        unpack_cause(self.causes.get(&(row / CHUNK_ROWS as u32))?[row as usize % CHUNK_ROWS])
+    }
+
+    pub(super) fn set_cause(&mut self, row: u32, cause: Option<DialCause>) {
+        if self.cause(row) == cause {
+            return;
+        }
+        let new = cause.map_or(0, |it| it.sip_status << 9 | it.q850_cause << 2 | it.fault() as u32);
+        let at = row / CHUNK_ROWS as u32;
+        let chunk = self.causes.entry(at).or_insert_with(|| Arc::new([0; CHUNK_ROWS]));
+        let old = core::mem::replace(&mut Arc::make_mut(chunk)[row as usize % CHUNK_ROWS], new);
+        // Backwards, because a reset clears the rows in ascending order.
+        if new == 0 && chunk.iter().rev().all(|bits| *bits == 0) {
+            self.causes.remove(&at);
+        }
+        self.sum = self.sum.wrapping_sub(cause_hash(row, old)).wrapping_add(cause_hash(row, new));
+    }
+
     /// Counts the rows whose result and number of attempts satisfy `predicate`, in constant time.
     pub fn count(&self, predicate: impl Fn(RowResult, u32) -> bool) -> u32 {
         let groups = (0..).map(RowState::unpack).zip(self.counts);
@@ -118,6 +153,10 @@ impl Progress {
         }
         let rows =
             self.chunks.iter().flat_map(|(at, it)| (at * CHUNK_ROWS as u32..).zip(it.iter()));
-        out.u128(rows.map(|(row, bits)| row_hash(row, *bits)).fold(0, u128::wrapping_add));
+        let causes =
+            self.causes.iter().flat_map(|(at, it)| (at * CHUNK_ROWS as u32..).zip(it.iter()));
+        let rows = rows.map(|(row, bits)| row_hash(row, *bits));
+        let causes = causes.map(|(row, bits)| cause_hash(row, *bits));
+        out.u128(rows.chain(causes).fold(0, u128::wrapping_add));
     }
 }

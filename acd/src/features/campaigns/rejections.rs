@@ -29,6 +29,9 @@ macro_rules! campaign_rejections {
             /// The number is already waiting for a callback from the same queue.
             #[error("a callback to this number is already pending")]
             CallbackPending = "callback-pending",
+            /// A callback cannot be promised for a time outside its campaign's calling hours.
+            #[error("the time is outside the customer's calling hours")]
+            OutsideCallingHours = "outside-calling-hours",
         }
     };
 }

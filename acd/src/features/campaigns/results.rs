@@ -3,10 +3,15 @@
 use proto::stored::v1::{CampaignDay, CampaignSettings, RowResult};
 
 use super::limits::{LATE_DISPOSITION, TRUNK_BACKOFF};
+use crate::agent::Agent;
+use crate::channel::Channel;
 use crate::command::BridgeFailure;
 use crate::contact::{Contact, Stage};
 use crate::event::OfferEnd;
+use crate::event_history::{HistoryEvent, SimpleEvent};
 use crate::ids::ContactId;
+use crate::level;
+use crate::metrics::OutgoingCounters;
 use crate::record::{ContactRecord, Outcome};
 use crate::state::centre::Centre;
 use crate::table::Slot;
@@ -41,7 +46,53 @@ fn count(day: &mut CampaignDay, result: RowResult, change: i32) {
     }
 }
 
+/// Returns whether `record` is a campaign's attempt without a conversation. Such an attempt counts
+/// as a dialled call unless it was withdrawn, with or without an agent.
+pub(crate) fn is_unanswered_attempt(record: &ContactRecord) -> bool {
+    record.channel == Channel::Outgoing
+        && record.contact.as_str().starts_with("campaign-")
+        && record.passages.is_none()
+        && record.way.iter().all(|it| it.what != HistoryEvent::Plain(SimpleEvent::Connected))
+}
+
 impl Centre {
+    /// Counts an answered outbound call as dialled, if the call belongs to a campaign.
+    pub(crate) fn on_campaign_call_connected(&mut self, slot: Slot<Contact>, agent: Slot<Agent>) {
+        let contact = self.contacts.get(slot);
+        if self.supports_level(level::DIAL_RESULTS) && self.campaign_of_call(&contact.id).is_some()
+        {
+            self.count_outbound(contact.queue, agent, OutgoingCounters::count_call);
+            self.note_call_through(slot);
+        }
+    }
+
+    fn count_unanswered_attempt(&mut self, record: &ContactRecord) {
+        let queue = self.queues.find(record.queue.as_str());
+        let agent = record.agent.as_ref().and_then(|agent| self.agents.find(agent.as_str()));
+        let of_queue = queue.map(|slot| &mut self.queues.get_mut(slot).outgoing);
+        let of_agent = agent.map(|slot| &mut self.agents.get_mut(slot).outgoing);
+        for block in of_queue.into_iter().chain(of_agent) {
+            let block = block.get_or_insert_default();
+            block.count(self.clocks.now, &self.settings, OutgoingCounters::count_call);
+        }
+    }
+
+    /// Withdraws a pending call to a number that was added to the do-not-call list, and closes its
+    /// row if the call belongs to a campaign.
+    pub(crate) fn withdraw_listed_call(&mut self, contact: &ContactId) {
+        let call = self.features.campaigns.calls.get(contact);
+        let is_unanswered = self.contact(contact).is_some_and(Contact::is_outgoing);
+        let call = call.filter(|_| is_unanswered).cloned();
+        self.withdraw_pending_call(contact);
+        if self.supports_level(level::DIAL_RESULTS)
+            && self.contact(contact).is_none()
+            && let Some(call) = call
+            && let Some(campaign) = self.features.campaigns.by_id.get_mut(&call.campaign)
+        {
+            campaign.set_result(call.row, RowResult::DoNotCall, false, self.clocks.now);
+        }
+    }
+
     /// Notes why an outbound call is about to close, if the call belongs to a campaign.
     pub(crate) fn on_campaign_call_failure(
         &mut self,
@@ -113,6 +164,9 @@ impl Centre {
         };
         let dialled = !matches!(result, RowResult::Deferred | RowResult::Skipped);
         campaign.set_result(call.row, result, dialled, now);
+        if dialled {
+            campaign.progress.set_cause(call.row, None);
+        }
         let day = campaign.day_mut(call.day);
         day.attempts += u32::from(dialled);
         count(day, result, 1);
@@ -134,6 +188,12 @@ impl Centre {
             call.closed.is_none_or(can_change)
         });
         self.release_surplus_agents(&id);
+        if self.supports_level(level::DIAL_RESULTS)
+            && let Some(record) = record.filter(|it| is_unanswered_attempt(it))
+            && record.outcome != Outcome::Withdrawn
+        {
+            self.count_unanswered_attempt(record);
+        }
     }
 
     /// Applies a disposition that an agent has set after the wrap-up time.

@@ -4,13 +4,13 @@ use alloc::boxed::Box;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use proto::stored::v1::CampaignSettings;
+use proto::stored::v1::{CampaignSettings, DialCause, DialFault, RowResult};
 
 use super::{CallListPart, CampaignCommand as C, CampaignStatus, DialOrder, default_settings};
 use crate::asset::{Asset, AssetId};
 use crate::command::{BridgeFailure, Command};
 use crate::config::PhoneNumber;
-use crate::ids::{CampaignId, ContactId, QueueId, Revision, SiteId, SkillId};
+use crate::ids::{CampaignId, ContactId, OfferToken, QueueId, Revision, SiteId, SkillId};
 use crate::text::Attributes;
 use crate::time::LogTime;
 
@@ -58,6 +58,14 @@ pub(super) fn commands() -> Vec<Command> {
             attributes: attributes(),
         },
         C::CancelCallback { contact: contact() },
+        C::ReportDial {
+            contact: contact(),
+            token: Some(OfferToken(7)),
+            failure: BridgeFailure::NoLine,
+            cause: DialCause { sip_status: 403, q850_cause: 21, fault: DialFault::Carrier.into() },
+        },
+        C::ResetRows { campaign: id(), result: RowResult::InvalidNumber },
+        C::PostponeCallback { contact: contact(), until: LogTime(5_000) },
     ];
     commands.map(Command::from).into()
 }

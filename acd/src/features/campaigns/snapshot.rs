@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use proto::stored::v1::snapshot_item::Item;
 use proto::stored::v1::{self, RowResult};
 
-use super::progress::CHUNK_ROWS;
+use super::progress::{CHUNK_ROWS, unpack_cause};
 use super::{CallListPart, Campaign, CampaignCall, Campaigns, RowState, limits};
 use crate::asset::Asset;
 use crate::codec::stored::{Stored, malformed, stored_messages, unknown_enum_value};
@@ -47,6 +47,7 @@ impl From<&Campaign> for v1::Campaign {
             days: campaign.days.clone(),
             pending_erasure: campaign.pending_erasure,
             reserved: campaign.reserved.to_stored(),
+            rejection_runs: campaign.rejection_runs.clone(),
         }
     }
 }
@@ -57,8 +58,15 @@ pub(super) fn write(state: &Campaigns, kind: ItemKind, out: &mut impl FnMut(Item
         ItemKind::CampaignProgress => {
             for (id, campaign) in &state.by_id {
                 for (&chunk, rows) in &campaign.progress.chunks {
+                    let causes = campaign.progress.causes.get(&chunk);
+                    let causes = causes.map(|causes| causes.to_vec()).unwrap_or_default();
                     let (campaign, rows) = (id.to_string(), rows.to_vec());
-                    out(Item::CampaignProgress(v1::CampaignProgress { campaign, chunk, rows }));
+                    out(Item::CampaignProgress(v1::CampaignProgress {
+                        campaign,
+                        chunk,
+                        rows,
+                        causes,
+                    }));
                 }
             }
         }
@@ -82,14 +90,17 @@ pub(super) fn write(state: &Campaigns, kind: ItemKind, out: &mut impl FnMut(Item
 pub(super) fn restore(centre: &mut Centre, item: Item) -> Result<ItemKey, Rejection> {
     match item {
         Item::Campaign(stored) => restore_campaign(centre, stored),
-        Item::CampaignProgress(v1::CampaignProgress { campaign, chunk, rows }) => {
+        Item::CampaignProgress(v1::CampaignProgress { campaign, chunk, rows, causes }) => {
             let progress = &mut centre.campaign_mut(&CampaignId::new(&campaign)?)?.progress;
             let first = chunk.saturating_mul(CHUNK_ROWS as u32);
-            if rows.len() != CHUNK_ROWS || first >= progress.rows() {
+            if rows.len() != CHUNK_ROWS || causes.len() > CHUNK_ROWS || first >= progress.rows() {
                 return Err(malformed("CampaignProgress.rows".into()));
             }
             for (row, bits) in (first..).zip(rows) {
                 progress.update(row, |state| *state = RowState::unpack(bits));
+            }
+            for (row, bits) in (first..).zip(causes) {
+                progress.set_cause(row, unpack_cause(bits));
             }
             Ok(ItemKey::Text(format!("{campaign} {chunk:010}")))
         }
@@ -128,6 +139,7 @@ fn restore_campaign(centre: &mut Centre, stored: v1::Campaign) -> Result<ItemKey
         created_index: stored.created_index,
         days: stored.days,
         pending_erasure: stored.pending_erasure,
+        rejection_runs: stored.rejection_runs,
         reserved: Stored::from_stored(stored.reserved, "Campaign.reserved")?,
     };
     for agent in &campaign.reserved {

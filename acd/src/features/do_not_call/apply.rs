@@ -72,7 +72,7 @@ impl Centre {
             }
             DoNotCallCommand::Withdraw { contacts } => {
                 limit("contacts", contacts.len(), limits::WITHDRAWN_AT_ONCE_MAX)?;
-                contacts.iter().for_each(|contact| self.withdraw_pending_call(contact));
+                contacts.iter().for_each(|contact| self.withdraw_listed_call(contact));
             }
         }
         self.features.do_not_call.state = Some(state);
@@ -119,7 +119,7 @@ impl Centre {
             let calls =
                 self.pending_calls().into_iter().filter(|(_, it)| hash_number(key, it) == hash);
             let contacts: Vec<_> = calls.map(|(contact, _)| contact.id.clone()).collect();
-            contacts.iter().for_each(|contact| self.withdraw_pending_call(contact));
+            contacts.iter().for_each(|contact| self.withdraw_listed_call(contact));
         }
         Ok(())
     }

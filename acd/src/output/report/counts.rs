@@ -6,6 +6,7 @@ use super::replay::HistoryReplay;
 use super::responses::ResponseCounters;
 use crate::config::ServiceTarget;
 use crate::event_history::{CarryOver, HistoryChunk};
+use crate::features::campaigns::is_unanswered_attempt;
 use crate::ids::{AgentId, QueueId, SiteId};
 use crate::metrics::{OutgoingCounters, QueueCounters};
 use crate::record::{ContactRecord, Outcome};
@@ -36,6 +37,12 @@ pub(crate) trait StatsAccumulator: Sized {
 
     /// Returns whether contacts that arrived at a closed queue are counted separately.
     fn knows_closed(&self) -> bool {
+        true
+    }
+
+    /// Returns whether a campaign's unanswered calls count if they were dialled, rather than if
+    /// they had an agent.
+    fn counts_dialled_attempts(&self) -> bool {
         true
     }
 
@@ -86,6 +93,15 @@ pub(crate) trait StatsAccumulator: Sized {
     /// chunks are not included, and consultations are skipped.
     fn count_contact(&mut self, record: &ContactRecord) {
         if record.consult_of.is_some() {
+            return;
+        }
+        if self.counts_dialled_attempts() && is_unanswered_attempt(record) {
+            if record.outcome != Outcome::Withdrawn {
+                let (at, queue, agent) = (record.closed, &record.queue, record.agent.as_ref());
+                let site = record.agent_site.as_ref().or(Some(&record.site));
+                let attribution = Attribution { at, queue, site, agent };
+                self.count_outgoing(attribution, OutgoingCounters::count_call);
+            }
             return;
         }
         if let Some(responses) = ResponseCounters::of(record) {

@@ -91,6 +91,7 @@ struct StatsAdder<'a, T> {
     rows: [u32; 3],
     separates_closed: bool,
     counts_demand: bool,
+    counts_dialled_attempts: bool,
 }
 
 impl IntervalStats {
@@ -370,11 +371,16 @@ impl<'a, T> StatsAdder<'a, T> {
             rows: [u32::MAX; 3],
             separates_closed: true,
             counts_demand: false,
+            counts_dialled_attempts: false,
         }
     }
 
     fn at_level(self, level: u32) -> Self {
-        Self { counts_demand: level >= level::DEMAND_STATISTICS, ..self }
+        Self {
+            counts_demand: level >= level::DEMAND_STATISTICS,
+            counts_dialled_attempts: level >= level::DIAL_RESULTS,
+            ..self
+        }
     }
 
     fn add(&mut self, attribution: Attribution<'_>, add: impl Fn(&mut Sums)) {
@@ -412,6 +418,10 @@ impl<'a, T> StatsAdder<'a, T> {
 }
 
 impl<T: Fn(&QueueId) -> ServiceTarget> StatsAccumulator for StatsAdder<'_, T> {
+    fn counts_dialled_attempts(&self) -> bool {
+        self.counts_dialled_attempts
+    }
+
     fn knows_closed(&self) -> bool {
         self.separates_closed
     }

@@ -5,6 +5,7 @@ use acd::config::{Phone, PhoneName, PhoneNumber};
 use acd::event::OfferEnd;
 use acd::ids::{AgentId, ContactId, SiteId};
 use acd::limits;
+use acd::record::Outcome;
 use acd::rejection::Rejection;
 use acd::time::Millis;
 
@@ -52,6 +53,39 @@ impl Model {
         let own = names(self.c(id));
         let is_same = |c: &&Contact| c.id != *id && names(c).iter().any(|name| own.contains(name));
         self.contacts.values().filter(is_same).collect()
+    }
+
+    pub fn note_new_callback(&mut self, id: &ContactId) {
+        if self.feature_level >= 6 && self.c(id).channel == Channel::Callback {
+            self.new_callbacks.push(id.clone());
+        }
+    }
+
+    /// Leaves one pending callback for the number and queue of each new callback.
+    pub fn withdraw_duplicate_callbacks(&mut self) {
+        let key = |c: &Contact| {
+            let number = c.attributes.value("callback").or_else(|| c.attributes.value("from"))?;
+            let number = acd::customer_id::plain(&number).into_owned();
+            (is_pending_callback(c) && !c.is_live()).then(|| (c.queue.clone(), number))
+        };
+        let is_dialled = |c: &Contact| c.callback.unwrap_or_default().called_until.0 > 0;
+        let is_due = |c: &Contact| {
+            !matches!(c.stage, Stage::Scheduled { .. }) || c.callback.unwrap_or_default().held
+        };
+        for id in std::mem::take(&mut self.new_callbacks) {
+            while let Some(new) =
+                self.contacts.get(&id).filter(|c| key(c).is_some() && !is_dialled(c))
+            {
+                let mut others = self.other_calls(&id);
+                others.retain(|old| key(old) == key(new) && (is_due(new) || !is_dialled(old)));
+                let Some(old) = others.into_iter().min_by_key(|old| old.seq) else { break };
+                let is_ahead =
+                    is_due(old) && is_due(new) && old.queue_position() < new.queue_position();
+                let duplicate =
+                    if is_ahead || is_dialled(old) { id.clone() } else { old.id.clone() };
+                self.close_before_answer(&duplicate, Outcome::Discarded, OfferEnd::Withdrawn);
+            }
+        }
     }
 
     fn is_on_another_call(&self, id: &ContactId) -> bool {

@@ -48,6 +48,7 @@ enum SitePolicyState {
 
 impl Model {
     pub fn settle(&mut self) {
+        self.withdraw_duplicate_callbacks();
         loop {
             let freed = self.take_newly_available();
             if freed.is_empty() && self.to_match.is_empty() {

@@ -159,6 +159,8 @@ pub struct Model {
     /// Contacts for which an agent must be sought, because they started waiting or their routing
     /// requirements changed.
     to_match: Vec<ContactId>,
+    /// Callbacks that the current command has added to a queue.
+    new_callbacks: Vec<ContactId>,
 }
 
 pub fn unknown_object(kind: &'static str, id: &str) -> Rejection {

@@ -181,6 +181,7 @@ impl Model {
     /// Moves a contact to the queue `to`. Its routing steps and waiting time restart, but it keeps
     /// the effective arrival time that determines its queue position.
     pub fn enter_queue(&mut self, id: &ContactId, to: &QueueId) {
+        self.note_new_callback(id);
         let deadline = self.wait_deadline(to, self.c(id).queueing_channel());
         let now = self.now;
         let contact = self.cm(id);
@@ -229,6 +230,7 @@ impl Model {
             if count_site { self.count_site(&site, add) } else { self.count_queue(&queue, add) }
         }
         self.emit_contact_event(id, ContactEvent::BecameCallback { cause });
+        self.note_new_callback(id);
         self.on_possible_hang_up(id);
     }
 

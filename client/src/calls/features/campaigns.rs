@@ -4,7 +4,9 @@ use acd::features::campaigns::limits::PART_BYTES_MAX;
 use proto::api::v1 as api;
 use proto::api::v1::campaigns_client::CampaignsClient;
 use proto::stored::v1 as stored;
-use proto::stored::v1::campaign_command::{CancelCallback, ReportLine, RequestCallback};
+use proto::stored::v1::campaign_command::{
+    CancelCallback, ReportDial, ReportLine, RequestCallback,
+};
 use tonic::transport::Channel;
 use tonic::{Response, Status};
 
@@ -45,6 +47,16 @@ impl Client {
         let send = |channel| async move {
             let request = request.clone();
             explain_missing_service(CampaignsClient::new(channel).report_line(request).await)
+        };
+        self.command(send).await
+    }
+
+    /// Reports an unanswered call to a customer with its cause. Sent by connectors. Needs feature
+    /// level 6.
+    pub async fn report_dial(&self, request: &ReportDial) -> Result<Committed, ClientError> {
+        let send = |channel| async move {
+            let request = request.clone();
+            explain_missing_service(CampaignsClient::new(channel).report_dial(request).await)
         };
         self.command(send).await
     }

@@ -1,6 +1,7 @@
 //! Requested callbacks, and callbacks for abandoned calls.
 
-use acd::command::Put;
+use acd::channel::Channel;
+use acd::command::{Enqueue, Put, WorkCommand};
 use acd::config::{QueueOptions, WholeQueue};
 use acd::record::Outcome;
 
@@ -53,4 +54,59 @@ fn abandoned_call_is_returned_once_unless_the_caller_gets_through() {
     s.set_ready("anna");
     s.connect("third");
     assert!(s.centre.pending_calls().is_empty());
+}
+
+fn pending(s: &Scene) -> Vec<&str> {
+    s.centre.pending_calls().into_iter().map(|(contact, _)| contact.id.as_str()).collect()
+}
+
+#[test]
+fn every_kind_of_request_leaves_one_callback_per_queue() {
+    let mut s = scene(DialMode::Progressive);
+    let from_flow = |id| Enqueue { channel: Channel::Callback, ..caller(id, 0) };
+    s.not_ready("anna", "lunch");
+    s.enqueue(from_flow("first"), "kyiv");
+    s.enqueue(from_flow("second"), "lviv");
+    s.enqueue(caller("key", 0), "kyiv");
+    s.apply_ok(
+        "edge-kyiv",
+        ContactCommand::RequestCallback { contact: contact("key"), not_before: None },
+    );
+    s.put_queue(queue_config("billing"));
+    s.enqueue(Enqueue { queue: queue("billing"), ..from_flow("other") }, "kyiv");
+    assert_eq!(pending(&s), ["first", "other"]);
+    s.apply_ok("olena", ContactCommand::Move { contact: contact("other"), to: queue("sales") });
+    assert_eq!(pending(&s), ["first"]);
+
+    s.enqueue(caller("call", 0), "kyiv");
+    s.set_ready("anna");
+    s.connect("call");
+    for (id, hours) in [("today", 1), ("tomorrow", 24)] {
+        let (callback, at) = (contact(id), LogTime(s.now).plus(Millis::hours(hours)));
+        s.work("call", |contact, token| WorkCommand::CallBackAt {
+            contact,
+            token,
+            callback,
+            at,
+            number: None,
+        });
+        assert_eq!(pending(&s), [id]);
+    }
+    s.enqueue(from_flow("now"), "kyiv");
+    assert_eq!(pending(&s), ["now"]);
+}
+
+#[test]
+fn postponed_callback_leaves_its_offer_or_queue() {
+    let mut s = scene(DialMode::Progressive);
+    s.apply_ok("desk", request("offered", 0, None));
+    s.apply_ok("desk", request("queued", 1, None));
+    for id in ["queued", "offered"] {
+        assert_eq!(s.state(id), id);
+        let until = LogTime(s.now).plus(Millis::hours(1));
+        s.apply_ok("node-1", CampaignCommand::PostponeCallback { contact: contact(id), until });
+        assert_eq!(s.state(id), "scheduled");
+    }
+    s.advance(Millis::hours(1));
+    assert_eq!(s.state("offered"), "offered");
 }

@@ -37,8 +37,10 @@ fn entry_stops_campaigns_programs_and_agents_but_not_inbound_calls() {
     assert_eq!(s.refused("anna", add(1)).code(), "not-permitted");
     s.apply_ok("anna", add(0));
     assert!(s.centre.pending_calls().is_empty());
+    assert_eq!(row(&s, 0).0, RowResult::DoNotCall);
     s.centre = restored(&s.centre);
     s.advance(Millis::days(1));
+    s.apply_ok("olena", add(1));
     let manual = AgentCommand::Call {
         agent: agent("anna"),
         epoch: None,
@@ -49,7 +51,7 @@ fn entry_stops_campaigns_programs_and_agents_but_not_inbound_calls() {
     };
     let own_callback = Enqueue { channel: Channel::Callback, ..caller("own", 0) };
     let calls: [(_, Command); 4] = [
-        ("node-1", order(&s, 0, false).into()),
+        ("node-1", order(&s, 1, false).into()),
         ("desk", request("web-2", 0, None).into()),
         ("anna", manual.into()),
         ("edge-dnipro", ContactCommand::Enqueue(own_callback).into()),

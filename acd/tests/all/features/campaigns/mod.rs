@@ -2,6 +2,7 @@
 
 mod attempts;
 pub mod callbacks;
+mod dial_results;
 mod do_not_call;
 mod guard;
 

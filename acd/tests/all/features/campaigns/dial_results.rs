@@ -1,0 +1,90 @@
+//! The causes of unanswered calls, suspensions, and the reset of rows.
+
+use proto::stored::v1::{DialCause, DialFault};
+
+use super::*;
+use crate::state_machine::snapshots::restored;
+
+const NOT_FOUND: DialCause =
+    DialCause { sip_status: 404, q850_cause: 1, fault: DialFault::Number as i32 };
+
+fn reject(s: &mut Scene, row: u32) -> String {
+    let call = dial(s, row, false);
+    s.accept(&call);
+    let (contact, token) = (contact(&call), Some(s.token(&call)));
+    let failure = BridgeFailure::CustomerWrongNumber;
+    s.apply_ok(
+        "edge-kyiv",
+        CampaignCommand::ReportDial { contact, token, failure, cause: NOT_FOUND },
+    );
+    call
+}
+
+#[test]
+fn suspended_site_returns_its_rows_and_makes_only_probes() {
+    for mode in [DialMode::Preview, DialMode::Progressive] {
+        let mut s = scene(mode);
+        for at in 0..5 {
+            reject(&mut s, at);
+        }
+        s.centre = restored(&s.centre);
+        assert!((0..5).all(|at| row(&s, at) == (RowResult::Deferred, 0)));
+        for (at, connector, suspensions) in [(5, "edge-lviv", 1), (6, "edge-kyiv", 0)] {
+            let call = dial(&mut s, at, false);
+            assert_eq!(s.contact(&call).ingress.as_str(), connector);
+            s.connect(&call);
+            assert_eq!(campaign(&s).suspensions().count(), suspensions);
+            s.complete(&call);
+            s.advance(seconds(15));
+        }
+    }
+}
+
+#[test]
+fn cause_is_recorded_until_the_row_is_reset() {
+    let mut s = scene(DialMode::Progressive);
+    let call = reject(&mut s, 2_000);
+    let codes = ["dial.sip_status", "dial.q850_cause"]
+        .map(|it| s.record(&call).attributes.value(it).unwrap());
+    assert_eq!(codes, ["404", "1"]);
+    s.centre = restored(&s.centre);
+    assert_eq!(
+        (row(&s, 2_000), campaign(&s).progress.cause(2_000)),
+        ((RowResult::InvalidNumber, 1), Some(NOT_FOUND))
+    );
+
+    let reset = |result| CampaignCommand::ResetRows { campaign: id(), result };
+    for result in
+        [RowResult::DoNotCall, RowResult::Erased, RowResult::InProgress, RowResult::Reached]
+    {
+        assert_eq!(s.refused("olena", reset(result)).code(), "invalid-config");
+    }
+    assert_eq!(Scene::at_level(5).refused("olena", reset(RowResult::Busy)).code(), "needs-upgrade");
+    s.apply_ok("olena", reset(RowResult::InvalidNumber));
+    assert_eq!(
+        (row(&s, 2_000), campaign(&s).progress.cause(2_000)),
+        ((RowResult::Pending, 0), None)
+    );
+    reject(&mut s, 2_000);
+    s.apply_ok("olena", reset(RowResult::InvalidNumber));
+    assert_eq!(dial_error(&mut s, 2_000, false), "dial-rejected", "the daily limit is 2");
+}
+
+#[test]
+fn queue_counts_the_calls_that_were_dialled() {
+    let mut s = scene(DialMode::Predictive);
+    for at in 0..20 {
+        let call = dial(&mut s, at, false);
+        s.bridge(&call);
+        s.complete(&call);
+    }
+    for at in 20..23 {
+        let (contact, failure) =
+            (contact(&dial(&mut s, at, true)), Some(BridgeFailure::CustomerBusy));
+        s.apply_ok("edge-kyiv", CampaignCommand::ReportLine { contact, failure });
+    }
+    let undialled = dial(&mut s, 23, false);
+    fail(&mut s, &undialled, BridgeFailure::AgentNoAnswer);
+    let counted = s.centre.queue(&queue("sales")).unwrap().outgoing.as_ref().unwrap().today;
+    assert_eq!((counted.calls, counted.reached), (23, 20));
+}
