@@ -3,6 +3,7 @@
 use acd::rejection::Rejection;
 use acd::time::{LogTime, Millis};
 use hours::Zone;
+use jiff::civil::Time;
 use jiff::{Timestamp, Zoned};
 use proto::stored::v1::CampaignSettings;
 
@@ -42,4 +43,17 @@ pub(crate) fn is_open(
             && (settings.from_minute..settings.to_minute).contains(&minute)
     };
     [now, now.plus(lead_time)].into_iter().all(|at| local(zone, at).is_some_and(is_within))
+}
+
+/// Returns the next start of the calling hours after `at`.
+pub(crate) fn next_start(settings: &CampaignSettings, zone: &Zone, at: LogTime) -> Option<LogTime> {
+    let (hour, minute) = (settings.from_minute / 60, settings.from_minute % 60);
+    let time = Time::new(hour.try_into().ok()?, minute.try_into().ok()?, 0, 0).ok()?;
+    // Two weeks, in case a change of the clocks skips the only calling day's hours.
+    let dates = std::iter::successors(Some(local(zone, at)?.date()), |day| day.tomorrow().ok());
+    dates.take(15).find_map(|date| {
+        let start = date.to_datetime(time).to_zoned(zone.time_zone().clone()).ok()?;
+        let start = LogTime(start.timestamp().as_millisecond().try_into().ok()?);
+        (start > at && is_open(settings, zone, start, Millis::ZERO)).then_some(start)
+    })
 }

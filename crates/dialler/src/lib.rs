@@ -9,6 +9,7 @@
 //! | `list` | the format of list assets; removal of erased customers |
 //! | `calling_hours` | calling hours and calendar days in a time zone |
 //! | `planner`, `pacing` | which rows to dial next; how many lines |
+//! | `promises` | the calling hours of callbacks that agents promise |
 //! | `report` | a campaign's progress and activity |
 //! | `do_not_call` | the format and the lookup of do-not-call assets |
 
@@ -17,6 +18,7 @@ pub mod do_not_call;
 pub mod list;
 mod pacing;
 mod planner;
+pub mod promises;
 mod report;
 
 pub use calling_hours::parse_zone;

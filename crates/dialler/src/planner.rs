@@ -16,6 +16,7 @@ use proto::stored::v1::RowResult;
 use crate::calling_hours::{day_start, is_open};
 use crate::list::CallList;
 use crate::pacing::wants_line;
+use crate::promises::with_hours;
 
 /// Maximum number of due rows that one scan of the list collects.
 const CANDIDATES_MAX: usize = 500;
@@ -34,30 +35,39 @@ pub struct Situation {
     staffing: Staffing,
     now: LogTime,
     lead_time: Millis,
+    /// Whether dialling is suspended at every site, so that only one call may start.
+    is_probe: bool,
 }
 
 /// Returns the longest time from an order until the customer's phone rings, or `None` if the
 /// campaign's queue is closed.
-pub(crate) fn lead_time(centre: &Centre, campaign: &Campaign) -> Option<Millis> {
-    let queue = centre.tables().queue(centre.open_campaign_queue(campaign)?);
+pub(crate) fn lead_time(centre: &Centre, campaign: &Campaign, now: LogTime) -> Option<Millis> {
+    let queue = centre.tables().queue(centre.open_campaign_queue_at(campaign, now)?);
     Some(Millis(ORDER_LIFETIME.0 + queue.config.offer_timeout.0 + CALLING_FOR.0))
 }
 
 impl Situation {
-    /// Returns `None` if the campaign cannot start a call now.
-    pub fn of(centre: &Centre, campaign: &Campaign) -> Option<Self> {
-        let now = centre.now();
+    /// Returns `None` if the campaign cannot start a call at `now`, the leader's estimate of log
+    /// time. The state's own time stands still between log entries.
+    pub fn of(centre: &Centre, campaign: &Campaign, now: LogTime) -> Option<Self> {
+        let now = now.max(centre.now());
         if !campaign.is_running(now) || campaign.pending_erasure != 0 {
             return None;
         }
-        centre.campaign_connectors().next()?;
+        // The minimum is `None` if any site is working.
+        let probe =
+            centre.campaign_connectors_at(now).map(|(_, at)| campaign.next_probe(at)).min()?;
+        if probe.is_some_and(|due| now < due) {
+            return None;
+        }
         let (lead_time, staffing) =
-            (lead_time(centre, campaign)?, centre.campaign_staffing(campaign));
+            (lead_time(centre, campaign, now)?, centre.campaign_staffing(campaign));
         (staffing.available + staffing.reserved + staffing.busy > 0).then(|| Self {
             campaign: campaign.clone(),
             staffing,
             now,
             lead_time,
+            is_probe: probe.is_some(),
         })
     }
 }
@@ -90,7 +100,7 @@ impl Planner {
         situation: &Situation,
         is_blocked: impl Fn(&str) -> bool,
     ) -> Vec<CampaignCommand> {
-        let Situation { ref campaign, mut staffing, now, lead_time } = *situation;
+        let Situation { ref campaign, mut staffing, now, lead_time, is_probe } = *situation;
         let Some(campaign_day) = day_start(&self.list.zones[0], now) else { return Vec::new() };
         let open_day = |zone| {
             day_start(zone, now).filter(|_| is_open(&campaign.settings, zone, now, lead_time))
@@ -109,7 +119,14 @@ impl Planner {
             (true, false) => IDLE_SCAN_INTERVAL,
             (true, true) => Millis::ZERO,
         };
-        if now.since(self.last_scan) >= interval {
+        if is_probe {
+            if !staffing.has_spare_agent() || now.since(self.last_scan) < IDLE_SCAN_INTERVAL {
+                return Vec::new();
+            }
+            let probe = choose_probe(campaign, now, |row| due(row).is_some());
+            (self.candidates, self.has_more, self.last_scan) =
+                (probe.into_iter().collect(), true, now);
+        } else if now.since(self.last_scan) >= interval {
             self.candidates = scan(&campaign.progress, |row| Some(due(row)?.0));
             self.has_more = self.candidates.len() == CANDIDATES_MAX;
             self.last_scan = now;
@@ -131,6 +148,10 @@ impl Planner {
                 blocked.push(row);
                 continue;
             };
+            let zone = &self.list.zones[self.list.row_zones[row as usize] as usize];
+            // The limits on a row leave room for these attributes.
+            let attributes =
+                with_hours(&attributes, &campaign.settings, zone).unwrap_or(attributes);
             let predictive = has_line && !state.was_abandoned;
             if predictive {
                 staffing.ringing += 1;
@@ -159,6 +180,17 @@ impl Planner {
         }
         commands
     }
+}
+
+/// Chooses a due row to test a suspended trunk, preferably one that has not been rejected. The
+/// search starts at a pseudo-random row, because dead numbers are often adjacent in a list.
+fn choose_probe(campaign: &Campaign, now: LogTime, is_due: impl Fn(u32) -> bool) -> Option<u32> {
+    let rows = campaign.progress.rows();
+    // Fibonacci hashing.
+    let start =
+        (((now.0.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32) * u64::from(rows)) >> 32) as u32;
+    let due = || (start..rows).chain(0..start).filter(|row| is_due(*row));
+    due().find(|row| !campaign.was_rejected(*row)).or_else(|| due().next())
 }
 
 /// Collects the first rows for which `due` returns a state. Retries come before new rows.

@@ -85,6 +85,9 @@ impl<RT: AsyncRuntime, Q, M: Send + 'static> StreamLoop<RT, Q, M> {
     ) -> Result<u64, Answer> {
         let bytes: Bytes = submission.encode_to_vec().into();
         let decoded = decode_submission(&bytes).map_err(|why| Answer::refused(0, &why))?;
+        self.arrivals
+            .check_calling_hours(&decoded.command)
+            .map_err(|why| Answer::refused(0, &why))?;
         let completed = self.arrivals.complete_numbers(&decoded);
         let bytes = completed.map_or(bytes, |completed| encode_submission(&completed).into());
         let Submission { principal, command, .. } = decoded;

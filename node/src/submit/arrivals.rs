@@ -16,6 +16,7 @@ use acd::config::NumberSource;
 use acd::customer_id::lacks_country;
 use acd::ids::{PrincipalId, Seq};
 use acd::level;
+use acd::rejection::Rejection;
 use acd::reply::Reply;
 use acd::text::Attributes;
 use i18n::numbers::to_e164;
@@ -48,6 +49,23 @@ impl ArrivalChecks {
     pub fn complete_numbers(&self, submission: &Submission) -> Option<Submission> {
         let completed = with_completed_numbers(&self.state, submission);
         with_screening(&self.state, completed.as_ref().unwrap_or(submission)).or(completed)
+    }
+
+    /// Rejects a callback that an agent promises outside its campaign's calling hours. The state
+    /// machine cannot, because it has no time zone data.
+    pub fn check_calling_hours(&self, command: &Command) -> Result<(), Rejection> {
+        let Command::Work(WorkCommand::CallBackAt { contact, callback, at, .. }) = command else {
+            return Ok(());
+        };
+        let view = self.state.view();
+        let centre = view.centre();
+        // A retry gets the original response.
+        let contact = centre.contact(contact).filter(|_| centre.contact(callback).is_none());
+        let at = centre.now().max(*at);
+        match contact.and_then(|contact| dialler::promises::closed_until(centre, contact, at)) {
+            Some(_) => Err(Rejection::OutsideCallingHours),
+            None => Ok(()),
+        }
     }
 
     /// Returns the sequence number of the contact that a command enqueues, if this node knows that

@@ -157,6 +157,11 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
         self.arrivals.complete_numbers(submission)
     }
 
+    /// See [`ArrivalChecks::check_calling_hours`].
+    pub(super) fn check_calling_hours(&self, submission: &Submission) -> Result<(), Rejection> {
+        self.arrivals.check_calling_hours(&submission.command)
+    }
+
     /// Returns the age of a contact as of entry `index`, waiting briefly for a follower to apply
     /// it.
     pub async fn age_at(&self, index: u64, arrived: LogTime) -> Millis {
@@ -197,6 +202,9 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
     pub async fn call(&self, submission: &Submission) -> Answer {
         if let Some(refused) = self.check_leader_level(submission) {
             return refused;
+        }
+        if let Err(why) = self.check_calling_hours(submission) {
+            return Answer::refused(0, &why);
         }
         let completed = self.complete_numbers(submission);
         self.submit_and_wait(completed.as_ref().unwrap_or(submission), Self::submit).await

@@ -222,6 +222,9 @@ impl<RT: AsyncRuntime> CommandStream<RT> {
             let why = "an agent's command must specify its session";
             return turn_away(reply_to, Answer::refused(0, &Rejection::SessionMissing { why }));
         }
+        if let Err(why) = self.router.check_calling_hours(&decoded) {
+            return turn_away(reply_to, Answer::refused(0, &why));
+        }
         self.reenqueues.insert(number, self.router.closed_seq(&decoded));
         let terms = decoded.command.metadata();
         let is_reencoded = terms.is_administration() || terms.since > level::BASE;

@@ -27,7 +27,7 @@ fn leader_changes_neither_repeat_nor_skip_a_row() {
     let excluded = [0, 1].map(|row| sim.campaign().progress.get(row).unwrap().result);
     assert_eq!(excluded, [RowResult::Erased, RowResult::DoNotCall]);
     assert_eq!(
-        dialler::report(&sim.centre, sim.campaign()).activity(),
+        dialler::report(&sim.centre, sim.campaign(), sim.centre.now()).activity(),
         CampaignActivity::Completed
     );
 }
@@ -51,6 +51,16 @@ fn rows_are_called_in_their_own_hours() {
             sim.dialled
         );
     }
+}
+
+#[test]
+fn dialling_starts_on_time_in_an_idle_cluster() {
+    let settings = CampaignSettings { from_minute: 9 * 60 + 1, ..settings(DialMode::Progressive) };
+    let mut sim = Simulation::new(1, 1, settings, &list(1));
+    sim.run(Millis::seconds(30));
+    sim.now += 30_000;
+    sim.dial();
+    assert_eq!(sim.dialled, [(0, START_MS + 60_000)]);
 }
 
 #[test]

@@ -16,7 +16,9 @@ use acd::config::{AgentConfig, Assignment, Grade, QueueConfig};
 use acd::event::{ContactEvent, Event};
 use acd::features::campaigns::{CallListPart, Campaign, CampaignCommand, default_settings};
 use acd::features::prompts::{PromptAudio, PromptCommand};
-use acd::ids::{AgentId, CampaignId, ContactId, NodeId, PrincipalId, PromptId, QueueId, SiteId};
+use acd::ids::{
+    AgentId, CampaignId, ContactId, NodeId, OfferToken, PrincipalId, PromptId, QueueId, SiteId,
+};
 use acd::rejection::Rejection;
 use acd::reply::Reply;
 use acd::roles::{Role, Roles};
@@ -24,7 +26,9 @@ use acd::text::Label;
 use acd::time::{LogTime, Millis};
 use dialler::{Planner, Situation};
 use prost::Message;
-use proto::stored::v1::{CallListRow, CallListRows, CampaignSettings, DialMode};
+use proto::stored::v1::{
+    CallListRow, CallListRows, CampaignSettings, DialCause, DialFault, DialMode,
+};
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 
@@ -61,6 +65,8 @@ pub struct Simulation {
     pub answer_rate: f64,
     pub inbound_per_hour: f64,
     pub blocked: Vec<String>,
+    /// Returns the carrier's immediate rejection of a row, if any.
+    pub carrier: fn(u32) -> Option<DialFault>,
     /// The row and time of each attempt.
     pub dialled: Vec<(u32, u64)>,
     pub inbound_waits: Vec<Millis>,
@@ -78,6 +84,7 @@ impl Simulation {
             answer_rate: 0.3,
             inbound_per_hour: 0.0,
             blocked: Vec::new(),
+            carrier: |_| None,
             dialled: Vec::new(),
             inbound_waits: Vec::new(),
         };
@@ -181,24 +188,38 @@ impl Simulation {
         }
     }
 
+    /// Dials a customer for the offer `token` or on a predictive line, and returns the report.
+    fn call_customer(&mut self, contact: ContactId, token: Option<OfferToken>) -> (u64, Command) {
+        let fault = (self.carrier)(contact.as_str().rsplit('-').next().unwrap().parse().unwrap());
+        let (delay, failure) = match fault {
+            Some(DialFault::Number) => (100, Some(BridgeFailure::CustomerWrongNumber)),
+            Some(_) => (100, Some(BridgeFailure::NoLine)),
+            None => self.ring(),
+        };
+        let cause = DialCause { fault: fault.unwrap_or_default().into(), ..DialCause::default() };
+        let report = match (failure, token) {
+            (Some(failure), _) => {
+                CampaignCommand::ReportDial { contact, token, failure, cause }.into()
+            }
+            (None, Some(token)) => ContactCommand::Bridged { contact, token }.into(),
+            (None, None) => CampaignCommand::ReportLine { contact, failure }.into(),
+        };
+        (delay, report)
+    }
+
     fn reaction(&mut self, contact: ContactId, event: &ContactEvent) -> Option<(u64, Command)> {
         let live = self.centre.contact(&contact)?;
         let (is_outbound, is_new) = (live.is_outgoing(), live.arrived.0 == self.now);
         Some(match *event {
-            ContactEvent::Scheduled { .. } => {
-                let (delay, failure) = self.ring();
-                (delay, CampaignCommand::ReportLine { contact, failure }.into())
-            }
+            ContactEvent::Scheduled { .. } if is_outbound => self.call_customer(contact, None),
             ContactEvent::Offered { token, .. } if !is_outbound => {
                 (0, WorkCommand::Accept { contact, token }.into())
             }
+            ContactEvent::Accepted { token, .. } if is_outbound && is_new => {
+                self.call_customer(contact, Some(token))
+            }
             ContactEvent::Accepted { token, .. } => {
-                match if is_outbound && is_new { self.ring() } else { (0, None) } {
-                    (delay, None) => (delay, ContactCommand::Bridged { contact, token }.into()),
-                    (delay, Some(why)) => {
-                        (delay, ContactCommand::BridgeFailedBecause { contact, token, why }.into())
-                    }
-                }
+                (0, ContactCommand::Bridged { contact, token }.into())
             }
             ContactEvent::Connected { token, waited, .. } => {
                 self.inbound_waits.extend((!is_outbound).then_some(waited));
@@ -235,8 +256,12 @@ impl Simulation {
         }
     }
 
-    fn dial(&mut self) {
-        let Some(situation) = Situation::of(&self.centre, self.campaign()) else { return };
+    /// Applies one plan, without a preceding log entry.
+    pub fn dial(&mut self) {
+        let Some(situation) = Situation::of(&self.centre, self.campaign(), LogTime(self.now))
+        else {
+            return;
+        };
         let is_blocked = |number: &str| self.blocked.iter().any(|it| it == number);
         for command in self.planner.as_mut().unwrap().plan(&situation, is_blocked) {
             if let CampaignCommand::Dial { order, .. } = &command {

@@ -10,7 +10,7 @@ use std::time::Duration;
 use acd::agent::Agent;
 use acd::board::Board;
 use acd::ids::{AgentId, QueueId};
-use acd::metrics::AgentCounters;
+use acd::metrics::{AgentCounters, OutgoingCounters};
 use acd::report::Row;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::api::v1 as api;
@@ -96,6 +96,14 @@ impl AgentTotals {
     }
 }
 
+/// Adds an agent's outbound conversations to the counters that [`AgentTotals`] reads.
+fn with_outbound(mut today: AgentCounters, outbound: Option<OutgoingCounters>) -> AgentCounters {
+    let outbound = outbound.unwrap_or_default();
+    today.handled += outbound.reached;
+    today.talk_ms += outbound.handling_ms;
+    today
+}
+
 fn mean(sum: u64, count: u64) -> Option<u64> {
     (sum + count / 2).checked_div(count)
 }
@@ -126,7 +134,8 @@ impl DailyStats {
             let breaks = row.not_ready.iter().filter(|(reason, _)| is_break(reason));
             let breaks_ms = breaks.map(|(_, time)| time.0).sum();
             let mut sums = AgentTotals { agents: 1, breaks_ms, ..AgentTotals::default() };
-            sums.set_handling(&board.agent_row(agent).metrics.today);
+            let live = board.agent_row(agent);
+            sums.set_handling(&with_outbound(live.metrics.today, live.outgoing.map(|it| it.today)));
             day.agents.insert(agent.id().clone(), sums);
         }
         for (agent, score) in csat_scores.iter() {
@@ -176,6 +185,9 @@ impl<RT: AsyncRuntime> WorkspaceService<RT> {
         let found = centre.agent(&agent);
         let found = found.ok_or_else(|| Status::not_found(format!("there is no agent {agent}")))?;
         let counted = found.metrics.at(centre.now(), centre.settings()).today;
+        let outbound =
+            found.outgoing.as_ref().map(|it| it.at(centre.now(), centre.settings()).today);
+        let counted = with_outbound(counted, outbound);
         Ok(day.of(&agent, &queues_of(found), &counted))
     }
 
@@ -245,7 +257,9 @@ mod tests {
             .into(),
             incomplete: true,
         };
-        let today = AgentCounters { handled: 11, talk_ms: 1_000, ..AgentCounters::default() };
+        let inbound = AgentCounters { handled: 9, talk_ms: 700, ..AgentCounters::default() };
+        let outbound = OutgoingCounters { calls: 5, reached: 2, handling_ms: 300, talk_ms: 200 };
+        let today = with_outbound(inbound, Some(outbound));
         let response = day.of(&agent("anna"), &[billing, sales], &today);
         let own = Numbers { handled: 11, average_ms: Some(91), breaks_ms: 0, csat: None };
         assert_eq!(response.own, Some(own), "the handled count reflects the current state");

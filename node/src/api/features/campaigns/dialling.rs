@@ -72,11 +72,15 @@ async fn dial<RT: AsyncRuntime>(
     planners: &mut BTreeMap<CampaignId, CachedPlanner>,
 ) -> Result<(), Failure> {
     let index = node.state().do_not_call_index();
+    let now = node.now();
     let (situation, recent) = {
         let view = node.state().view();
         let centre = view.centre();
         let campaign = centre.campaign(id).filter(|_| index.is_current(centre.do_not_call()));
-        (campaign.and_then(|it| Situation::of(centre, it)), centre.recent_do_not_call().clone())
+        (
+            campaign.and_then(|it| Situation::of(centre, it, now)),
+            centre.recent_do_not_call().clone(),
+        )
     };
     let Some(situation) = situation else { return Ok(()) };
     let Campaign { created_index, list, .. } = &situation.campaign;

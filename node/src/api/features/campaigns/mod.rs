@@ -2,6 +2,7 @@
 
 mod dialling;
 mod erasure;
+mod promises;
 
 use std::sync::Arc;
 
@@ -52,6 +53,7 @@ pub(super) const METHODS: &[Method] = &[
     Method::new("/quorumcall.api.v1.Campaigns/ListRows", AnyOf(MANAGERS), Commands)
         .api_keys(ApiKeyUse::WithQuorum),
     Method::new("/quorumcall.api.v1.Campaigns/ReportLine", AnyOf(&[Gateway]), Commands),
+    Method::new("/quorumcall.api.v1.Campaigns/ReportDial", AnyOf(&[Gateway]), Commands),
     Method::new(
         "/quorumcall.api.v1.Campaigns/RequestCallback",
         AnyOf(&[Ingress, Gateway]),
@@ -71,6 +73,11 @@ pub(super) const GAUGES: &[StateGauge] = &[
         name: "quorumcall_campaigns_running",
         help: "Number of campaigns that are neither paused, ended nor complete.",
         read: |centre| running(centre).count(),
+    },
+    StateGauge {
+        name: "quorumcall_campaigns_suspended",
+        help: "Number of running campaigns that are suspended at a site whose carrier rejects their calls.",
+        read: |centre| running(centre).filter(|it| it.suspensions().next().is_some()).count(),
     },
     StateGauge {
         name: "quorumcall_campaign_rows_remaining",
@@ -100,6 +107,7 @@ pub(super) fn add_to<RT: AsyncRuntime>(routes: Routes, context: &ServiceContext<
     let node = &context.node;
     drop(RT::spawn(node.shutdown().cancel_on_shutdown::<RT>(dialling::run(node.clone()))));
     drop(RT::spawn(node.shutdown().cancel_on_shutdown::<RT>(erasure::run(node.clone()))));
+    drop(RT::spawn(node.shutdown().cancel_on_shutdown::<RT>(promises::run(node.clone()))));
     let (reads, administration) = (context.reads.clone(), context.administration.clone());
     let server =
         CampaignsServer::new(CampaignService { node: node.clone(), reads, administration });
@@ -198,13 +206,24 @@ impl<RT: AsyncRuntime> Campaigns for CampaignService<RT> {
         let (principal, request) = (caller(&message)?, message.into_inner());
         let is_wanted =
             |it: &&Campaign| request.campaign.as_ref().is_none_or(|id| id == it.id.as_str());
+        let now = self.node.now();
         let read = self.reads.read_state(
             Viewer::Caller(&principal),
             request.linearizable,
             |centre, scope| {
                 let campaigns =
                     centre.campaigns().filter(is_wanted).filter(|it| is_in_scope(it, scope));
-                Ok((campaigns.map(|it| dialler::report(centre, it)).collect(), number_plan(centre)))
+                // Connectors read a campaign before every call, which must not scan the contacts.
+                let lists_callbacks = request.campaign.is_some()
+                    && MANAGERS.iter().any(|role| centre.roles_of(&principal).contains(*role));
+                let report = |campaign: &Campaign| {
+                    let mut report = dialler::report(centre, campaign, now);
+                    if lists_callbacks {
+                        report.callbacks = dialler::promises::promised_in(centre, &campaign.id);
+                    }
+                    report
+                };
+                Ok((campaigns.map(report).collect(), number_plan(centre)))
             },
         );
         let (freshness, (campaigns, plan)) = read.await?;
@@ -251,12 +270,15 @@ impl<RT: AsyncRuntime> Campaigns for CampaignService<RT> {
                 eraser.apply(&mut list);
             }
             let first: u32 = campaign.list[..part as usize].iter().map(|it| it.rows).sum();
-            let describe = |row: RowState| Progress {
+            let describe = |(at, row): (u32, RowState)| Progress {
+                cause: campaign.progress.cause(at),
                 result: row.result.into(),
                 attempts: row.attempts,
                 at_ms: (row.result != RowResult::Pending).then(|| campaign.result_time(row).0),
             };
-            let rows = (first..).take(list.rows.len()).filter_map(|row| campaign.progress.get(row));
+            let rows = (first..)
+                .take(list.rows.len())
+                .filter_map(|at| Some((at, campaign.progress.get(at)?)));
             Ok(api::ListCampaignRowsResponse {
                 progress: rows.map(describe).collect(),
                 list: Some(list),
@@ -270,6 +292,18 @@ impl<RT: AsyncRuntime> Campaigns for CampaignService<RT> {
         message: Request<wire::ReportLine>,
     ) -> Result<Response<api::Answer>, Status> {
         self.submit_unaudited(message, Command::ReportLine).await
+    }
+
+    async fn report_dial(
+        &self,
+        message: Request<wire::ReportDial>,
+    ) -> Result<Response<api::Answer>, Status> {
+        // Until the upgrade is finalised, every unanswered call would log a rejected command.
+        let (now, needs) = (self.node.state().view().centre().version(), acd::level::DIAL_RESULTS);
+        if now < needs {
+            return Ok(Failure::from(Rejection::NeedsUpgrade { now, needs }).response());
+        }
+        self.submit_unaudited(message, Command::ReportDial).await
     }
 
     async fn request_callback(
