@@ -65,7 +65,7 @@ impl Operation {
 
     /// Builds the row of a campaign. Returns `None` if the campaign has ended.
     pub(crate) fn for_campaign(campaign: &CampaignRow, now_ms: u64) -> Option<Self> {
-        use api::CampaignActivity::{Completed, Dialling, Ended, NoTrunk, Paused};
+        use api::CampaignActivity::{Completed, Dialling, Ended, NoTrunk, Paused, Suspended};
         let (id, ends_ms) = (&campaign.id, campaign.ends_ms());
         let is_running = !matches!(campaign.activity, Paused | Completed);
         Some(Self {
@@ -78,7 +78,7 @@ impl Operation {
                 Ended => return None,
                 _ if campaign.is_over_limit() => Tone::Critical,
                 Dialling => Tone::Good,
-                NoTrunk => Tone::Warning,
+                NoTrunk | Suspended => Tone::Warning,
                 Paused | Completed => Tone::Dim,
                 _ => Tone::Plain,
             },

@@ -7,7 +7,7 @@ use spreadsheet::text_table::normalise_heading;
 
 use crate::FileError;
 use crate::layout::{Layout, is_one_of};
-use crate::results::RESULT_COLUMNS;
+use crate::results::{CAUSE_COLUMNS, RESULT_COLUMNS};
 
 const TIME_ZONE: &str = "time_zone";
 /// The columns with a meaning, and their headings without spaces.
@@ -47,6 +47,7 @@ impl Columns {
             if RESERVED_COLUMNS
                 .iter()
                 .chain(&RESULT_COLUMNS)
+                .chain(&CAUSE_COLUMNS)
                 .any(|it| name.eq_ignore_ascii_case(it))
             {
                 name.insert_str(0, "list_");

@@ -21,7 +21,7 @@ mod source;
 
 pub use import::{CallList, NumberList, read_call_list, read_numbers};
 pub use problem::{FileError, ProblemKind, RowProblem};
-pub use results::{fill_consent, result_code, write_results_csv};
+pub use results::{fill_consent, parse_resettable_result, result_code, write_results_csv};
 
 /// Maximum size of an imported file.
 pub const FILE_BYTES_MAX: usize = 128 << 20;

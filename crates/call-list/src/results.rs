@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use acd::features::campaigns::CONSENT_ATTRIBUTE;
+use acd::features::campaigns::{CONSENT_ATTRIBUTE, RESETTABLE_RESULTS};
 use jiff::Timestamp;
 use proto::api::v1::ListCampaignRowsResponse;
 use proto::stored::v1::RowResult;
@@ -12,9 +12,17 @@ use spreadsheet::escape::escape_formulas;
 pub(crate) const RESULT_COLUMNS: [&str; 6] =
     ["line", "number", "result", "attempts", "result_at", "time_zone"];
 
+/// The columns that follow the list's own.
+pub(crate) const CAUSE_COLUMNS: [&str; 2] = ["sip_status", "q850_cause"];
+
 /// Returns the machine-readable name of `result`, such as `no-answer`.
 pub fn result_code(result: RowResult) -> String {
     result.as_str_name().trim_start_matches("ROW_RESULT_").to_ascii_lowercase().replace('_', "-")
+}
+
+/// Parses the name of a result whose rows can be reset.
+pub fn parse_resettable_result(code: &str) -> Option<RowResult> {
+    RESETTABLE_RESULTS.iter().copied().find(|result| result_code(*result) == code)
 }
 
 /// Gives the campaign's `consent` to the rows without their own, and adds the column if necessary.
@@ -51,7 +59,7 @@ pub fn write_results_csv(
     let mut csv = csv::WriterBuilder::new().terminator(csv::Terminator::CRLF).from_writer(out);
     if with_header {
         let names = RESULT_COLUMNS.into_iter().chain(list.columns.iter().map(String::as_str));
-        csv.write_record(names.map(escape_formulas))?;
+        csv.write_record(names.chain(CAUSE_COLUMNS).map(escape_formulas))?;
     }
     for (row, progress) in list.rows.iter().zip(&part.progress) {
         // The API rounds up, which could give a time in the future.
@@ -65,7 +73,11 @@ pub fn write_results_csv(
             at.map(|at| at.to_string()).unwrap_or_default(),
             row.time_zone.clone(),
         ];
-        csv.write_record(fixed.iter().chain(&row.values).map(|text| escape_formulas(text)))?;
+        let cause = progress.cause.unwrap_or_default();
+        let codes = [cause.sip_status, cause.q850_cause]
+            .map(|code| if code == 0 { String::new() } else { code.to_string() });
+        let cells = fixed.iter().chain(&row.values).chain(&codes);
+        csv.write_record(cells.map(|text| escape_formulas(text)))?;
     }
     csv.flush()
 }

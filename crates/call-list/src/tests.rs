@@ -174,13 +174,18 @@ fn refused_consent_and_qualified_zone_heading_are_recognised() {
 #[test]
 fn export_is_safe_in_spreadsheets_and_can_be_imported() {
     let list = read("phone,=note\n0671234567,=1+1\x1b").parts.pop();
-    let progress =
-        vec![Progress { result: RowResult::NoAnswer.into(), attempts: 2, at_ms: Some(120_000) }];
+    let cause = Some(proto::stored::v1::DialCause { sip_status: 480, q850_cause: 19, fault: 0 });
+    let progress = vec![Progress {
+        result: RowResult::NoAnswer.into(),
+        attempts: 2,
+        at_ms: Some(120_000),
+        cause,
+    }];
     let (mut part, mut csv) = (ListCampaignRowsResponse { list, progress }, Vec::new());
     fill_consent(&mut part, "contract");
     write_results_csv(&part, true, &mut csv).expect("writable");
-    let expected = "\u{feff}line,number,result,attempts,result_at,time_zone,'=note,consent\r\n\
-        2,'+380671234567,no-answer,2,1970-01-01T00:01:00Z,,'=1+1\u{fffd},contract\r\n";
+    let expected = "\u{feff}line,number,result,attempts,result_at,time_zone,'=note,consent,sip_status,q850_cause\r\n\
+        2,'+380671234567,no-answer,2,1970-01-01T00:01:00Z,,'=1+1\u{fffd},contract,480,19\r\n";
     assert_eq!(String::from_utf8_lossy(&csv), expected);
     assert_eq!(read(csv).parts[0].rows[0].number, "+380671234567");
 }

@@ -67,6 +67,7 @@ pub(crate) fn activity_name(activity: Activity) -> &'static str {
         Activity::OutsideHours => tr!("campaign-activity-outside-hours"),
         Activity::QueueClosed => tr!("campaign-activity-queue-closed"),
         Activity::NoTrunk => tr!("campaign-activity-no-trunk"),
+        Activity::Suspended => tr!("campaign-activity-suspended"),
         Activity::NoAgents => tr!("campaign-activity-no-agents"),
         Activity::Waiting => tr!("campaign-activity-waiting"),
         Activity::Unspecified => i18n::localise_static(super::labels::UNKNOWN),

@@ -136,6 +136,7 @@ rejection-campaign-active = campaign { $campaign } is running or has calls in pr
 rejection-campaign-ended = campaign { $campaign } has ended
 rejection-campaign-exists = campaign { $campaign } already exists
 rejection-dial-rejected = the row cannot be dialled now
+rejection-outside-calling-hours = the time is outside the customer's calling hours
 rejection-do-not-call = the number is on the do-not-call list
 rejection-do-not-call-stale = the do-not-call list is being loaded; try again in a few seconds
 rejection-incomplete-number = not a complete telephone number: write it with + and its country code

@@ -15,6 +15,7 @@ const EXPLAINED = [
   'cut-off',
   'no-connector',
   'queue-closed',
+  'outside-calling-hours',
   'channel-not-taken',
   'not-permitted',
   'number-not-callable',

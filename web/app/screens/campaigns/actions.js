@@ -1,15 +1,18 @@
-/** The dialogs that create, edit, pause, resume, end and delete campaigns. */
+/** The dialogs that create, edit, pause, resume, reset, end and delete campaigns. */
 import {FieldError, openDialog} from '../../components/dialog.js'
+import {field} from '../../components/field.js'
 import {confirmPlan} from '../../components/plan-dialog.js'
 import {toast, toastError} from '../../components/toast.js'
 import {ApiError, change, get, now} from '../../core/api.js'
+import {h} from '../../core/dom.js'
+import {formatNumber} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {navigate} from '../../core/router.js'
 import {hasRole} from '../../core/store.js'
 import {switchField} from '../admin/config/form.js'
 import {formValue, urlOf} from '../dashboard/shared.js'
 import {listFileFields} from './list-file.js'
-import {campaignPath} from './model.js'
+import {campaignPath, resettableResults} from './model.js'
 import {readSettings, settingsFields} from './settings-form.js'
 
 /**
@@ -85,8 +88,24 @@ export async function editCampaign(context, {id, settings, revision, created_at}
   })
 }
 
-/** @param {Action} action @param {string} id @param {AbortSignal} signal */
-export async function confirmAction(action, id, signal) {
+/** @param {import('./model.js').Campaign} campaign @param {AbortSignal} signal */
+export function resetRows(campaign, signal) {
+  const options = resettableResults(campaign).map(value => ({value, label: t(`campaigns-result-${value}`)}))
+  return confirmPlan({
+    title: t('campaigns-reset'),
+    subtitle: campaign.id,
+    fields: field({label: t('campaigns-reset-result'), name: 'result', options}),
+    submitLabel: t('campaigns-reset'),
+    done: t('campaigns-done-reset'),
+    signal,
+    plan: form => t('campaigns-effect-reset', {count: formatNumber(campaign.results[formValue(form, 'result')] ?? 0)}),
+    apply: ({form, reason}) =>
+      change('POST', `/v1${campaignPath(campaign.id)}/reset`, {result: formValue(form, 'result'), reason}),
+  })
+}
+
+/** @param {Action} action @param {import('./model.js').Campaign} campaign @param {AbortSignal} signal */
+export async function confirmAction(action, {id, callbacks}, signal) {
   const path = `${campaignPath(id)}/${action}`
   const isApplied = await confirmPlan({
     title: t(`campaigns-confirm-${action}`),
@@ -95,7 +114,12 @@ export async function confirmAction(action, id, signal) {
     danger: action === 'end' || action === 'delete',
     done: t(`campaigns-done-${action}`),
     signal,
-    plan: () => t(`campaigns-effect-${action}`),
+    plan: () => [
+      t(`campaigns-effect-${action}`),
+      callbacks &&
+        action !== 'resume' &&
+        h('p', null, t('campaigns-promised', {count: formatNumber(callbacks.length)})),
+    ],
     apply: ({reason}) =>
       action === 'delete' ? change('POST', urlOf(`/seat${path}`, {reason})) : change('POST', `/v1${path}`, {reason}),
   })

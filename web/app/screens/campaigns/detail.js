@@ -8,7 +8,7 @@ import {LOCALE, t} from '../../core/i18n.js'
 import {download} from '../../core/transfer.js'
 import {saveFile} from '../admin/section.js'
 import {factList, plainTable, ratio, urlOf} from '../dashboard/shared.js'
-import {canManage, confirmAction, editCampaign} from './actions.js'
+import {canManage, confirmAction, editCampaign, resetRows} from './actions.js'
 import {
   abandonRate,
   activityOf,
@@ -16,6 +16,7 @@ import {
   connectRate,
   isOverLimit,
   progressOf,
+  resettableResults,
   resultsOf,
   weekdayName,
 } from './model.js'
@@ -77,6 +78,22 @@ function pacingBanner(campaign) {
     title: t(isOver ? 'campaigns-over-limit' : 'campaigns-guarded'),
     detail: t('campaigns-guarded-hint'),
   })
+}
+
+/** @param {Campaign} campaign */
+function suspensionBanners({suspensions = []}) {
+  return suspensions.map(({site, since, sip_status, q850_cause}) =>
+    banner({
+      key: `suspension-${site}`,
+      tone: 'bad',
+      title: t('campaigns-suspended', {site, since: formatDateTime(since)}),
+      detail: joinParts([
+        sip_status ? `SIP ${sip_status}` : '',
+        q850_cause ? `Q.850 ${q850_cause}` : '',
+        t('campaigns-suspended-hint'),
+      ]),
+    }),
+  )
 }
 
 /** @param {Campaign} campaign */
@@ -155,7 +172,7 @@ export function showCampaign(context, id) {
     const action = (name, options) =>
       button(t(`campaigns-action-${name}`), {
         key: name,
-        onclick: () => confirmAction(name, id, signal).then(refresh),
+        onclick: () => confirmAction(name, campaign, signal).then(refresh),
         ...options,
       })
     return [
@@ -163,6 +180,9 @@ export function showCampaign(context, id) {
         (status === 'paused' ? action('resume', {icon: 'play', kind: 'primary'}) : action('pause', {icon: 'hold'})),
       status !== 'ended' &&
         button(t('campaigns-edit'), {key: 'edit', onclick: () => editCampaign(context, campaign).then(refresh)}),
+      activity !== 'ended' &&
+        resettableResults(campaign).length > 0 &&
+        button(t('campaigns-reset'), {key: 'reset', onclick: () => resetRows(campaign, signal).then(refresh)}),
       isOpen && action('end'),
       (!isOpen || status === 'paused') && action('delete'),
     ]
@@ -195,6 +215,7 @@ export function showCampaign(context, id) {
         h('span', {class: 'muted grow'}, advice),
         canManage() && h('div', {class: 'row row--wrap'}, actions(campaign)),
       ),
+      suspensionBanners(campaign),
       pacingBanner(campaign),
       figures(campaign),
       h(

@@ -9,7 +9,14 @@ import {hasMessage, LOCALE, t} from '../../core/i18n.js'
  */
 
 /** @type {Record<string, Tone>} */
-const ACTIVITY_TONES = {dialling: 'good', completed: 'accent', paused: 'warn', 'no-agents': 'warn', 'no-trunk': 'bad'}
+const ACTIVITY_TONES = {
+  dialling: 'good',
+  completed: 'accent',
+  paused: 'warn',
+  'no-agents': 'warn',
+  'no-trunk': 'bad',
+  suspended: 'bad',
+}
 /** @type {Record<string, Tone>} */
 const RESULT_TONES = {
   converted: 'good',
@@ -23,6 +30,7 @@ const RESULT_TONES = {
   failed: 'bad',
   'invalid-number': 'bad',
 }
+const RESETTABLE = 'invalid-number failed no-answer busy answering-machine call-again abandoned skipped'.split(' ')
 const WEEKDAY = new Intl.DateTimeFormat(LOCALE, {weekday: 'short', timeZone: 'UTC'})
 
 /** @param {string} id */
@@ -47,6 +55,9 @@ export const resultsOf = ({results}) =>
       tone: RESULT_TONES[code] ?? 'neutral',
     }))
     .sort((one, other) => other.value - one.value)
+
+/** Returns the results that have rows and can be reset. @param {Campaign} campaign */
+export const resettableResults = ({results}) => RESETTABLE.filter(code => results[code])
 
 /** Returns the share of finished rows, rounded down so that only a finished list shows 100%. @param {Campaign} campaign */
 export const progressOf = ({rows, remaining}) => Math.floor((100 * (rows - remaining)) / rows) / 100

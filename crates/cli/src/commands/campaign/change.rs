@@ -1,13 +1,15 @@
-//! `quorumcall campaign set`, `pause`, `resume`, `end` and `delete`.
+//! `quorumcall campaign set`, `pause`, `resume`, `reset`, `end` and `delete`.
 
 use std::io;
 
 use acd::command::Command;
-use acd::features::campaigns::{CampaignCommand, CampaignStatus};
+use acd::features::campaigns::{CampaignCommand, CampaignStatus, RESETTABLE_RESULTS};
 use acd::ids::{CampaignId, Revision};
 use acd::time::LogTime;
+use call_list::{parse_resettable_result, result_code};
 use clap::Args;
 use i18n::tr;
+use proto::stored::v1::RowResult;
 use serde::Serialize;
 
 use super::read::find;
@@ -25,6 +27,7 @@ use crate::options::Options;
 use crate::options::values::parse_campaign;
 use crate::output::print;
 use crate::terminal::Terminal;
+use crate::text::campaign::result_name;
 
 /// Arguments of `quorumcall campaign set`.
 #[derive(Debug, Args)]
@@ -46,6 +49,26 @@ pub struct CampaignChangeArgs {
     campaign: CampaignId,
     #[command(flatten)]
     pub(super) consent: Consent,
+}
+
+/// Arguments of `quorumcall campaign reset`.
+#[derive(Debug, Args)]
+pub struct CampaignResetArgs {
+    /// Campaign id.
+    #[arg(value_name = "CAMPAIGN", value_parser = parse_campaign)]
+    campaign: CampaignId,
+    /// Latest result of the rows, such as invalid-number, no-answer or failed.
+    #[arg(long, value_name = "RESULT", value_parser = parse_result)]
+    result: RowResult,
+    #[command(flatten)]
+    pub(super) consent: Consent,
+}
+
+fn parse_result(text: &str) -> Result<RowResult, String> {
+    parse_resettable_result(text).ok_or_else(|| {
+        let results: Vec<_> = RESETTABLE_RESULTS.iter().copied().map(result_code).collect();
+        tr!("campaign-expected-result", results = results.join(", "))
+    })
 }
 
 #[derive(Debug, Serialize)]
@@ -116,7 +139,16 @@ pub(super) fn set_status(
         }
         CampaignStatus::Paused => (tr!("campaign-pause-plan", campaign), vec![calls]),
         CampaignStatus::Ended => {
-            (tr!("campaign-end-plan", campaign), vec![tr!("campaign-end-effect", count), calls])
+            let mut effects = vec![tr!("campaign-end-effect", count), calls];
+            if let Some(list) = current.callback_list() {
+                let callbacks = tr!("campaign-end-callbacks", list);
+                // With `--yes`, the plan is not shown.
+                if consent.yes && !consent.dry_run {
+                    terminal.say(&callbacks);
+                }
+                effects.push(callbacks);
+            }
+            (tr!("campaign-end-plan", campaign), effects)
         }
     };
     let confirmation = match status {
@@ -125,6 +157,29 @@ pub(super) fn set_status(
     };
     let plan = ChangePlan { campaign: current.id, consequences, name };
     let command = CampaignCommand::SetStatus { campaign: campaign.clone(), status };
+    let flow = ChangeFlow { options, consent, terminal, out: &mut io::sink() };
+    flow.send(connection, plan, plan_command(connection, command, confirmation, consent))
+}
+
+pub(super) fn reset(
+    options: &Options,
+    connection: &ClusterConnection,
+    args: &CampaignResetArgs,
+    terminal: &mut dyn Terminal,
+) -> Result<CommandOutput, Failure> {
+    let CampaignResetArgs { campaign, result, consent } = args;
+    let (_, current) = find(connection, campaign, true)?;
+    let count = current.results.iter().find(|it| it.result() == *result).map_or(0, |it| it.rows);
+    let plan = ChangePlan {
+        campaign: current.id,
+        consequences: vec![
+            tr!("campaign-reset-effect", result = result_name(*result), count),
+            tr!("campaign-reset-limits").into(),
+        ],
+        name: tr!("campaign-reset-plan", campaign),
+    };
+    let confirmation = Confirmation::YesOrNo(tr!("campaign-reset-confirm").into());
+    let command = CampaignCommand::ResetRows { campaign: campaign.clone(), result: *result };
     let flow = ChangeFlow { options, consent, terminal, out: &mut io::sink() };
     flow.send(connection, plan, plan_command(connection, command, confirmation, consent))
 }

@@ -14,7 +14,7 @@ use acd::features::campaigns::CampaignStatus;
 use clap::Subcommand;
 use proto::files;
 
-use self::change::{CampaignChangeArgs, CampaignSetArgs};
+use self::change::{CampaignChangeArgs, CampaignResetArgs, CampaignSetArgs};
 use self::create::{CampaignCheckArgs, CampaignCreateArgs};
 use self::export::CampaignExportArgs;
 use self::read::CampaignShowArgs;
@@ -46,6 +46,8 @@ pub enum CampaignVerb {
     Pause(CampaignChangeArgs),
     /// Resume a paused campaign.
     Resume(CampaignChangeArgs),
+    /// Call the rows with one result again.
+    Reset(CampaignResetArgs),
     /// End a campaign permanently, and keep its results.
     End(CampaignChangeArgs),
     /// Save each row with its consent, attempts and result as CSV.
@@ -62,6 +64,7 @@ impl Noun for CampaignVerb {
             }
             Self::Create(args) => &args.consent,
             Self::Set(args) => &args.consent,
+            Self::Reset(args) => &args.consent,
             Self::Pause(args) | Self::Resume(args) | Self::End(args) | Self::Delete(args) => {
                 &args.consent
             }
@@ -88,6 +91,7 @@ impl Noun for CampaignVerb {
             Self::Set(args) => change::set(options, connection, args, terminal),
             Self::Pause(args) => change::set_status(options, connection, args, Paused, terminal),
             Self::Resume(args) => change::set_status(options, connection, args, Running, terminal),
+            Self::Reset(args) => change::reset(options, connection, args, terminal),
             Self::End(args) => change::set_status(options, connection, args, Ended, terminal),
             Self::Export(args) => export::export(options, connection, args, terminal),
             Self::Delete(args) => change::delete(options, connection, args, terminal),

@@ -138,6 +138,12 @@ pub(super) fn describe(it: &CampaignRow) -> String {
     if it.settings.0.mode() == DialMode::Predictive && !it.can_overdial && it.calls > 0 {
         progress.fact(tr!("campaign-fact-pacing"), tr!("campaign-pacing-guarded"));
     }
+    for suspension in &it.suspensions {
+        progress.fact(tr!("campaign-fact-suspended"), suspension.text());
+    }
+    if let Some(callbacks) = it.callback_list() {
+        progress.fact(tr!("campaign-fact-callbacks"), callbacks);
+    }
     let mut results = Table::new([left("LATEST RESULT"), right("ROWS")]);
     for count in &it.results {
         results.row([result_name(count.result()).into(), count.rows.to_string()]);

@@ -5,12 +5,15 @@ use call_list::result_code;
 use i18n::tr;
 use proto::api::v1::campaign_report::RowCount;
 use proto::api::v1::{CampaignActivity, CampaignReport};
-use proto::stored::v1::CampaignDay;
+use proto::stored::v1::{CampaignDay, RejectionRun};
 use serde::{Serialize, Serializer};
 
 use super::settings_view::SettingsView;
-use crate::output::percent;
+use crate::output::{percent, time};
 use crate::text::campaign::{activity_name, enum_code};
+
+/// Maximum number of callbacks that a line of text names.
+const NAMED_CALLBACKS_MAX: usize = 10;
 
 /// A campaign with its progress.
 #[derive(Clone, Debug, Serialize)]
@@ -32,6 +35,10 @@ pub struct CampaignRow {
     pub(super) calls: u32,
     ringing: u32,
     pub(super) can_overdial: bool,
+    pub(super) suspensions: Vec<Suspension>,
+    /// The ids of the pending promised callbacks.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    callbacks: Vec<String>,
     pub(super) today: AttemptCounts,
     pub(super) total: AttemptCounts,
     pub(super) days: Vec<AttemptCounts>,
@@ -57,6 +64,8 @@ impl From<CampaignReport> for CampaignRow {
             calls: report.calls,
             ringing: report.ringing,
             can_overdial: report.can_overdial,
+            suspensions: campaign.rejection_runs.into_iter().filter_map(Suspension::of).collect(),
+            callbacks: report.callbacks,
             today: report.today.unwrap_or_default().into(),
             total: report.total.unwrap_or_default().into(),
             days: campaign.days.into_iter().map(Into::into).collect(),
@@ -85,9 +94,41 @@ impl CampaignRow {
         }
     }
 
+    /// Counts the pending promised callbacks and names the first, or returns `None` without any.
+    pub(super) fn callback_list(&self) -> Option<String> {
+        let named = self.callbacks.chunks(NAMED_CALLBACKS_MAX).next()?;
+        let more = if named.len() < self.callbacks.len() { ", …" } else { "" };
+        Some(format!("{} ({}{more})", self.callbacks.len(), named.join(", ")))
+    }
+
     /// Returns the number of rows that will not be dialled again.
     pub(super) fn done(&self) -> u32 {
         self.rows.saturating_sub(self.remaining)
+    }
+}
+
+/// A site whose carrier rejects the campaign's calls.
+#[derive(Clone, Debug, Serialize)]
+pub(super) struct Suspension {
+    site: String,
+    since_ms: u64,
+    sip_status: Option<u32>,
+    q850_cause: Option<u32>,
+}
+
+impl Suspension {
+    fn of(run: RejectionRun) -> Option<Self> {
+        let suspension = run.suspension?;
+        let cause = suspension.cause.unwrap_or_default();
+        let [sip_status, q850_cause] =
+            [cause.sip_status, cause.q850_cause].map(|code| (code > 0).then_some(code));
+        Some(Self { site: run.site, since_ms: suspension.since_ms, sip_status, q850_cause })
+    }
+
+    pub fn text(&self) -> String {
+        let [status, cause] = [self.sip_status, self.q850_cause]
+            .map(|code| code.map_or("–".into(), |it| it.to_string()));
+        tr!("campaign-suspension", site = self.site, since = time(self.since_ms), status, cause)
     }
 }
 

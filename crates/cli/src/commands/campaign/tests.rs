@@ -4,7 +4,9 @@ use acd::features::campaigns::default_settings;
 use acd::time::LogTime;
 use clap::Parser;
 use proto::api::v1::CampaignReport;
-use proto::stored::v1::{Campaign, CampaignDay, CampaignSettings};
+use proto::stored::v1::{
+    Campaign, CampaignDay, CampaignSettings, DialCause, DialSuspension, RejectionRun,
+};
 
 use super::settings::SettingsArgs;
 use crate::text::campaign::setting_options;
@@ -88,4 +90,18 @@ fn details_compare_abandonment_with_the_limit() {
     ] {
         assert!(describe(abandoned).contains(expected), "{}", describe(abandoned));
     }
+}
+
+#[test]
+fn details_name_suspensions_and_promised_callbacks() {
+    let cause = Some(DialCause { sip_status: 403, q850_cause: 21, fault: 0 });
+    let suspension = Some(DialSuspension { cause, ..Default::default() });
+    let rejection_runs = vec![RejectionRun { site: "lviv".into(), suspension, rows: Vec::new() }];
+    let campaign = Some(Campaign { settings: Some(base()), rejection_runs, ..Default::default() });
+    let report = CampaignReport { campaign, callbacks: vec!["later".into()], ..Default::default() };
+    let text = super::read::describe(&report.into());
+    assert!(
+        ["lviv", "SIP 403, Q.850 21", "1 (later)"].iter().all(|it| text.contains(it)),
+        "{text}"
+    );
 }

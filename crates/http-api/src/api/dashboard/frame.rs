@@ -63,7 +63,7 @@ struct DashboardAgent {
     agent: Agent,
     /// The time from which the current activity counts as unusually long; null if it never does.
     long_from: Option<Time>,
-    /// Contacts handled today; null unless the agent is wholly within the caller's scope.
+    /// Contacts handled today, with outbound conversations; null unless the agent is wholly within the caller's scope.
     handled: Option<u32>,
 }
 
@@ -113,7 +113,8 @@ struct AgentRow {
 impl AgentRow {
     fn new(mut status: api::AgentStatus) -> Self {
         let metrics = status.metrics.take();
-        let handled = metrics.map(|metrics| metrics.today.map_or(0, |today| today.handled));
+        let outbound = status.outgoing.as_ref().and_then(|it| it.today).map_or(0, |it| it.reached);
+        let handled = metrics.map(|it| it.today.map_or(0, |today| today.handled) + outbound);
         Self { status: api::AgentStatus { outgoing: None, ..status }, handled }
     }
 

@@ -17,7 +17,7 @@ pub(super) struct Campaign {
     /// `running`, `paused` or `ended`.
     status: String,
     /// `dialling`, or the reason why not: `paused`, `ended`, `completed`, `outside-hours`,
-    /// `queue-closed`, `no-trunk`, `no-agents` or `waiting`.
+    /// `queue-closed`, `no-trunk`, `suspended`, `no-agents` or `waiting`.
     activity: String,
     /// Changes with the settings, the status and the list.
     revision: u64,
@@ -36,11 +36,43 @@ pub(super) struct Campaign {
     ringing: u32,
     /// Whether today's abandonment leaves room for more lines than agents.
     can_overdial: bool,
+    /// The sites whose carriers reject the campaign's calls.
+    suspensions: Vec<CampaignSuspension>,
+    /// The IDs of the pending callbacks that agents have promised. Omitted if there are none, from
+    /// the list of campaigns, and for roles other than supervisor and admin.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    callbacks: Option<Vec<String>>,
     today: CampaignCounts,
     total: CampaignCounts,
     /// Each calendar day, oldest first. Omitted from the list of campaigns.
     #[serde(skip_serializing_if = "Option::is_none")]
     days: Option<Vec<CampaignCounts>>,
+}
+
+/// A site at which a campaign makes only test calls, until one gets through.
+#[derive(Serialize, JsonSchema)]
+struct CampaignSuspension {
+    site: String,
+    since: Option<Time>,
+    /// The carrier's final response; null if there was none.
+    sip_status: Option<u32>,
+    /// The hang-up cause; null if Asterisk could not use the trunk.
+    q850_cause: Option<u32>,
+}
+
+impl CampaignSuspension {
+    fn of(run: stored::RejectionRun) -> Option<Self> {
+        let suspension = run.suspension?;
+        let cause = suspension.cause.unwrap_or_default();
+        let [sip_status, q850_cause] =
+            [cause.sip_status, cause.q850_cause].map(|code| (code > 0).then_some(code));
+        Some(Self {
+            site: run.site,
+            since: format_time(suspension.since_ms),
+            sip_status,
+            q850_cause,
+        })
+    }
 }
 
 /// A campaign's finished attempts in a period.
@@ -103,6 +135,12 @@ impl From<api::CampaignReport> for Campaign {
             calls: report.calls,
             ringing: report.ringing,
             can_overdial: report.can_overdial,
+            suspensions: campaign
+                .rejection_runs
+                .into_iter()
+                .filter_map(CampaignSuspension::of)
+                .collect(),
+            callbacks: Some(report.callbacks).filter(|ids| !ids.is_empty()),
             today: report.today.unwrap_or_default().into(),
             total: report.total.unwrap_or_default().into(),
             days: Some(campaign.days.into_iter().map(Into::into).collect()),

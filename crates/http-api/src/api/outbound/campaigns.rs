@@ -7,13 +7,17 @@ use acd::asset::{Asset, AssetId};
 use acd::features::campaigns::default_settings;
 use acd::rejection::Rejection;
 use axum::extract::{Request, State};
-use call_list::{CallList, fill_consent, read_call_list, write_results_csv};
+use call_list::{
+    CallList, fill_consent, parse_resettable_result, read_call_list, write_results_csv,
+};
 use futures::{StreamExt, TryFutureExt, stream};
 use hyper::header::{CONTENT_DISPOSITION, HeaderValue};
 use hyper::{Response, StatusCode};
 use proto::api::v1 as api;
 use proto::stored::v1::any_command::Command as Group;
-use proto::stored::v1::campaign_command::{Command, Configure, Create, Delete, SetStatus};
+use proto::stored::v1::campaign_command::{
+    Command, Configure, Create, Delete, ResetRows, SetStatus,
+};
 use proto::stored::v1::{self as stored, CampaignStatus};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -97,6 +101,20 @@ struct CampaignStatusChange {
     reason: Option<String>,
 }
 
+/// A request to call the rows with one result again.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct CampaignReset {
+    /// The rows' latest result.
+    #[schemars(extend("enum" = [
+        "no-answer", "busy", "invalid-number", "answering-machine", "call-again", "abandoned",
+        "failed", "skipped",
+    ]))]
+    result: String,
+    /// Reason for the audit log.
+    reason: Option<String>,
+}
+
 pub(super) fn routes() -> Vec<Route> {
     let audited = |route: Route, id, summary| {
         let route = route.calls("Campaigns/Submit").with_header(Header::IDEMPOTENCY_KEY);
@@ -156,6 +174,13 @@ pub(super) fn routes() -> Vec<Route> {
             "resumeCampaign",
             "Resume a campaign",
         ),
+        audited(
+            Route::post("/v1/campaigns/{campaign}/reset", Access::KeyOrSession, reset),
+            "resetCampaignRows",
+            "Give the rows with one result all their attempts back",
+        )
+        .with_body::<CampaignReset>()
+        .with_response::<Done>(&[(200, "Success.")]),
         status_route(
             "/v1/campaigns/{campaign}/end",
             CampaignStatus::Ended,
@@ -283,6 +308,17 @@ async fn set_status(
     status: CampaignStatus,
 ) -> Result<Response<Body>, Problem> {
     let command = Command::SetStatus(SetStatus { campaign, status: status.into() });
+    context.submit_change(&idempotency, change.reason, wrap(command)).await
+}
+
+async fn reset(
+    context: RequestContext,
+    ResourceId(campaign): ResourceId,
+    Change(idempotency, change): Change<CampaignReset>,
+) -> Result<Response<Body>, Problem> {
+    // The node rejects any other result.
+    let result = parse_resettable_result(&change.result).unwrap_or_default().into();
+    let command = Command::ResetRows(ResetRows { campaign, result });
     context.submit_change(&idempotency, change.reason, wrap(command)).await
 }
 

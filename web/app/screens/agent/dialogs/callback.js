@@ -6,7 +6,8 @@ import {toast} from '../../../components/toast.js'
 import {now} from '../../../core/api.js'
 import {h, icon} from '../../../core/dom.js'
 import {dayOf, formatDateTime, formatPhone, instantOf, timeZone} from '../../../core/format.js'
-import {t} from '../../../core/i18n.js'
+import {LOCALE, t} from '../../../core/i18n.js'
+import {weekdayName} from '../../campaigns/model.js'
 import {codeOf} from '../errors.js'
 import {addressOf, parseNumber} from '../model.js'
 import {contactIds, numberOf, orFieldError} from './submit.js'
@@ -17,12 +18,40 @@ const NUMBER_REJECTIONS = ['number-not-callable', 'incomplete-number', 'do-not-c
 /** Returns `HH:MM` in the centre's zone, as a time field takes it. @param {number} at */
 const timeOf = at => new Intl.DateTimeFormat('en-GB', {timeStyle: 'short', timeZone: timeZone()}).format(at)
 
+/** @param {FormData} data */
+const chosenTime = data => instantOf(String(data.get('day')), String(data.get('time')))
+
+/** Describes `at` and the calling hours for a campaign's customer. @param {Record<string, string>} attributes @param {number} at */
+function describeCustomerTime({'campaign.time_zone': zone, 'campaign.hours': schedule = ''}, at) {
+  const [hours, weekdays = ''] = schedule.split(' ')
+  const days = (weekdays.match(/[1-7]/g) ?? []).map(day => weekdayName(Number(day))).join(', ')
+  let time = '–'
+  try {
+    time = new Intl.DateTimeFormat(LOCALE, {
+      weekday: 'short',
+      hour: '2-digit',
+      minute: '2-digit',
+      hourCycle: 'h23',
+      timeZone: zone,
+    }).format(at)
+  } catch {
+    // The fields are incomplete, or the browser lacks the zone. The node checks the time anyway.
+  }
+  return `${t('agent-callback-local', {time, zone})} ${t('agent-callback-hours', {hours, days})}`
+}
+
 /** @param {import('../interaction.js').Interaction} interaction */
 export function scheduleCallback(interaction) {
   const known = parseNumber(addressOf(interaction.contact))
   const nextHour = (Math.floor(now() / HOUR_MS) + 1) * HOUR_MS
   const {promised} = interaction.saved
   const contactId = contactIds()
+  const {attributes} = interaction.contact
+  const customerTime = h('p', {class: 'callout is-accent', role: 'status'}, describeCustomerTime(attributes, nextHour))
+  const oninput = () => {
+    const form = customerTime.closest('form')
+    if (form) customerTime.textContent = describeCustomerTime(attributes, chosenTime(new FormData(form)))
+  }
   return openDialog({
     title: t('agent-schedule-callback'),
     subtitle: t('agent-callback-routing'),
@@ -31,7 +60,7 @@ export function scheduleCallback(interaction) {
         h('p', {class: 'callout is-warn'}, icon('alert'), t('agent-callback-exists', {time: formatDateTime(promised)})),
       h(
         'div',
-        {class: 'field-pair'},
+        {class: 'field-pair', oninput},
         field({
           label: t('agent-date'),
           name: 'day',
@@ -50,6 +79,7 @@ export function scheduleCallback(interaction) {
           hint: timeZone(),
         }),
       ),
+      'campaign.time_zone' in attributes && customerTime,
       field({
         label: t('agent-number'),
         name: 'number',
@@ -62,7 +92,7 @@ export function scheduleCallback(interaction) {
     submitLabel: t('agent-schedule'),
     async onSubmit(form) {
       const data = new FormData(form)
-      const at = instantOf(String(data.get('day')), String(data.get('time')))
+      const at = chosenTime(data)
       if (!(at > now())) throw new FieldError('time', t('agent-callback-past'))
       const callback = {at: new Date(at).toISOString(), number: numberOf(data)}
       const fieldOf = (/** @type {unknown} */ error) => (NUMBER_REJECTIONS.includes(codeOf(error)) ? 'number' : 'time')
