@@ -2,6 +2,8 @@
 
 use alloc::{boxed::Box, format};
 
+use proto::stored::v1::SetAsideReason;
+
 use super::messages::NewMessage;
 use super::{
     Conversation, ConversationRoute, ConversationSlots, INBOX_ATTRIBUTE, InboxProgress,
@@ -87,6 +89,9 @@ impl Centre {
             }
         };
         let author = if is_notice { MessageAuthor::System } else { MessageAuthor::Customer };
+        // A notice that is not automatic, such as an edit, needs reading like any other message.
+        let is_customers_notice =
+            self.is_marked_as_notice(&content) && content.set_aside() == SetAsideReason::Other;
         let arrived_at_ms = self.source_arrival(&content);
         let content = content.without_marks(arrived_at_ms);
         if author == MessageAuthor::Customer {
@@ -94,6 +99,10 @@ impl Centre {
         }
         let message = NewMessage { author, id, content, is_outbound: false, receipt: Some(key) };
         let reply = self.post_message(slots, message);
+        if is_customers_notice {
+            let conversation = self.features.conversations.live.get_mut(slots.conversation);
+            conversation.customer_seq = conversation.last_seq;
+        }
         if let Some(acknowledgement) = acknowledgement {
             self.post_message(slots, acknowledgement);
         }

@@ -43,7 +43,7 @@ function contactItem(workspace, found, isOwn) {
       {class: 'lines found__outcome'},
       h('span', null, h('bdi', null, outcomeName(found, workspace.choices.dispositions))),
       found.notes && h('small', {class: 'note', dir: 'auto'}, found.notes),
-      hasTranscript && transcriptLink(workspace, found.contact, name),
+      hasTranscript && h('span', null, transcriptLink(workspace, found.contact, name)),
     ),
     h(
       'div',

@@ -38,6 +38,19 @@ fn notice_joins_its_conversation_or_is_stored_once() {
 }
 
 #[test]
+fn unread_edit_outlasts_the_handling_timeout() {
+    use v1::SetAsideReason::{AutomaticReply, Other};
+    for (reason, stays_open) in [(Other, true), (AutomaticReply, false)] {
+        let (mut s, id) = answered(Channel::Message);
+        s.apply_ok("anna", reply(&s, &id, "hi", Some(1)));
+        let notice = v1::MessageContent { set_aside: reason.into(), ..Default::default() };
+        post(&mut s, mail("t", notice));
+        s.advance(support().handle_max);
+        assert_eq!(open_contact(&s).is_some(), stays_open, "{reason:?}");
+    }
+}
+
+#[test]
 fn level_5_routes_a_notice() {
     let (mut s, _) = answered_at(5, Channel::Email);
     let (id, _) = post(&mut s, automatic_reply("other"));

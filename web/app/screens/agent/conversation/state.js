@@ -56,7 +56,9 @@ export class ConversationState {
   }
 
   get unreadCount() {
-    const unread = this.messages.filter(message => isIncoming(message) && message.seq > this.readSeq)
+    // The customer's last message may be a notice, such as an edit.
+    const incoming = this.messages.filter(it => isIncoming(it) || it.seq === this.status.last_customer_seq)
+    const unread = incoming.filter(message => message.seq > this.readSeq)
     return unread.length + Number(this.#hasUnseenFailure)
   }
 
