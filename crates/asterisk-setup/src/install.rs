@@ -13,7 +13,7 @@ use crate::plan::Plan;
 use crate::record::{RECORD_FILE, Record};
 use crate::samples::{self, DIAL_PLAN, Environment, HTTP, SAMPLES, Sample};
 use crate::softphone::{self, SoftphoneFile, SoftphoneSetup};
-use crate::{SetupArgs, dial_plan, includes, rejected};
+use crate::{SetupArgs, dial_plan, includes, rejected, rtp_filter};
 
 const DIRECTORY: Access = Access { mode: 0o755, uid: None, gid: None };
 
@@ -55,6 +55,7 @@ pub(crate) fn plan(args: &SetupArgs, console: &dyn Console) -> Result<Plan, Fail
     planner.add_includes()?;
     planner.divert_moved_queues(queues.as_ref())?;
     planner.configure_softphone()?;
+    planner.write_rtp_filter()?;
     planner.hand_over_gateway_files();
     planner.check_environment()?;
 
@@ -378,6 +379,23 @@ impl Planner<'_> {
                 self.plan.warnings.push(tr!("setup-softphone-file-outdated", path, name));
             }
         }
+    }
+
+    /// Plans the packet filter for Asterisk's RTP ports. An edited file is kept.
+    fn write_rtp_filter(&mut self) -> Result<(), Failure> {
+        let (path, ports) =
+            (rtp_filter::path(&self.layout), rtp_filter::query_ports(self.console)?);
+        let (current, text) = (read_lossy(&path)?, rtp_filter::render(&ports));
+        self.record.add_generated(&path, &text);
+        if current.as_ref().is_some_and(|current| self.record.is_edited(&path, current)) {
+            self.plan.summary.push(tr!("setup-file-kept", path = path.display()));
+            return Ok(());
+        }
+        self.plan.summary.push(tr!("setup-rtp-filter", ports));
+        if !rtp_filter::is_nft_installed() {
+            self.plan.warnings.push(tr!("setup-rtp-filter-needs-nft").to_owned());
+        }
+        self.write(path, current.as_deref(), text, Access { mode: 0o644, ..Access::PRIVATE })
     }
 
     /// Plans to give the gateway's account its existing configuration and identity.

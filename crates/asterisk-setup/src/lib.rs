@@ -32,6 +32,7 @@ mod layout;
 mod moved;
 mod plan;
 mod record;
+mod rtp_filter;
 mod samples;
 mod softphone;
 mod undo;

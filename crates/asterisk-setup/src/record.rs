@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::layout::{Layout, read, read_lossy};
 use crate::samples::{self, ARI, DIAL_PLAN};
-use crate::{SetupArgs, dial_plan, moved, rejected};
+use crate::{SetupArgs, dial_plan, moved, rejected, rtp_filter};
 
 /// The record's file name, in the gateway's directory.
 pub(crate) const RECORD_FILE: &str = "asterisk-setup.json";
@@ -101,6 +101,10 @@ impl Record {
         }
         if let Some(text) = read_lossy(&layout.asterisk_dir.join(moved::FILE))? {
             record.moved = dial_plan::queue_routes(&text).collect();
+        }
+        let filter = rtp_filter::path(layout);
+        if let Some(text) = read_lossy(&filter)?.filter(|text| rtp_filter::is_generated(text)) {
+            record.add_generated(&filter, &text);
         }
         let gateway = samples::read_gateway_config(layout)?;
         if let Some(site) = gateway.get("site").and_then(toml::Value::as_str) {

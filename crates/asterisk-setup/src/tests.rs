@@ -61,7 +61,8 @@ impl Console for Host {
             Some(number) => self.dial_plan.get(number).cloned().unwrap_or_default(),
             None => format!(
                 "  Version:  {}\n  Configuration directory:  {root}/etc\n  \
-                 Spool directory:  {root}/spool\n  PID file:  {root}\n",
+                 Spool directory:  {root}/spool\n  PID file:  {root}\n  \
+                 Port start:  12000\n  Port end:  13000\n",
                 self.version
             ),
         })
@@ -437,6 +438,16 @@ fn invalid_options_are_rejected() {
         let line = std::iter::once("setup").chain(options.split(' '));
         assert!(TestCli::try_parse_from(line).is_err(), "{options}");
     }
+}
+
+#[test]
+fn rtp_filter_covers_the_ports_of_asterisk_unless_edited() {
+    let host = Host::new(&PLAIN);
+    host.run("--site=kyiv");
+    assert!(host.read("gateway/stale-rtp.nft").contains("rtp_ports = 12000-13000\n"));
+    host.write("gateway/stale-rtp.nft", "");
+    host.run("");
+    assert_eq!(host.read("gateway/stale-rtp.nft"), "");
 }
 
 #[test]

@@ -70,6 +70,16 @@ fn drop_packets(packets: &[String]) {
     nft(&format!("{chain}{}", rules.collect::<String>()));
 }
 
+/// Loads the shipped filter for crashed calls' audio, with the lab's range of RTP ports.
+///
+/// # Panics
+///
+/// Panics outside a test network, so that no other firewall is modified.
+pub fn filter_stale_rtp() {
+    let sample = include_str!("../../../deploy/asterisk/stale-rtp.nft");
+    nft(&sample.replace("10000-20000", "10000-29999"));
+}
+
 /// Restores all network links that the test has cut.
 ///
 /// # Panics

@@ -18,10 +18,10 @@ mod agent;
 mod caller;
 mod tracker;
 
+use std::env;
 use std::sync::Arc;
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
-use std::{env, fs};
 
 use phone_lab::{Asterisk, Config, Phone, with_asterisk};
 use tokio::task::JoinSet;
@@ -49,9 +49,6 @@ const CLEAN_UP_TIMEOUT: Duration = Duration::from_secs(60);
 /// machine. By default they return to the dial plan after 15 s, and this test's dial plan has no
 /// fallback queue.
 const WAITING_SETTINGS: &str = "patience = \"2m\"";
-
-/// An `rtp.conf` whose port range is disjoint from the one with which an Asterisk first boots.
-const RTP_PORTS_AFTER_RESTART: &str = "[general]\nrtpstart = 30000\nrtpend = 49999\n";
 
 /// Queue configuration with a short offer timeout.
 const QUEUE: &str = r#"
@@ -148,6 +145,7 @@ impl LoadRun {
                 agents.spawn(agent.take_calls(tracker.clone()));
             }
         }
+        phone_lab::network::filter_stale_rtp();
         let supervisor = supervise(centre.operator(), tracker.clone());
         centre.wait_for_ready_count(2 * size.agents);
 
@@ -213,10 +211,6 @@ impl LoadRun {
         self.tracker.record_failure_start();
         self.asterisks[1].kill();
         self.tracker.record_pbx_down(1);
-        // The other site keeps sending the lost calls' audio until its `rtp_timeout`. A new call that
-        // reused one of their ports would receive that audio.
-        let rtp_config = self.asterisks[1].config_dir().join("rtp.conf");
-        fs::write(rtp_config, RTP_PORTS_AFTER_RESTART).expect("a writable configuration");
         self.asterisks[1].boot();
         self.tracker.record_pbx_up(1);
         self.tracker.record_failure_end();

@@ -121,6 +121,9 @@ fn start_connector(machine: &Machine, run_asterisk_cli: impl Fn(&str)) {
             machine.run(line);
         }
     }
+    wait_for("filter for stale RTP", || {
+        machine.run("nft list tables").contains("quorumcall_rtp").then_some(())
+    });
 }
 
 fn wait_for_connector_log(machine: &Machine, text: &str) {

@@ -32,8 +32,8 @@ fn wait_for<T>(description: &str, mut probe: impl FnMut() -> Option<T>) -> T {
     }
 }
 
-/// Returns a cached archive of a minimal Debian with systemd and sshd, built from the host's apt
-/// release and mirror.
+/// Returns a cached archive of a minimal Debian with systemd, sshd and nftables, built from the
+/// host's apt release and mirror.
 fn minimal_debian() -> PathBuf {
     let ask_apt = || {
         run(Command::new("apt-get").args([
@@ -55,7 +55,7 @@ fn minimal_debian() -> PathBuf {
         .find(|(release, _)| !release.contains('-')) // not bookworm-updates
         .expect("apt has a mirror of Debian");
     let dir = test_support::cache_dir();
-    let archive = dir.join(format!("debian-{release}-ssh.tar"));
+    let archive = dir.join(format!("debian-{release}-ssh-nftables.tar"));
     if !archive.exists() {
         fs::create_dir_all(&dir).unwrap();
         let unfinished = dir.join(format!("debian-{release}.{}.tar", std::process::id()));
@@ -63,7 +63,7 @@ fn minimal_debian() -> PathBuf {
         // supports none above 9.
         run(Command::new("sh")
             .args(["-c", r#"exec "$0" "$@" 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-"#, "mmdebstrap"])
-            .args(["--quiet", "--variant=apt", "--include=systemd-sysv,openssh-server"])
+            .args(["--quiet", "--variant=apt", "--include=systemd-sysv,openssh-server,nftables"])
             .args(["--dpkgopt=force-unsafe-io", release])
             .arg(&unfinished)
             .arg(mirror));

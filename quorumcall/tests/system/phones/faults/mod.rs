@@ -11,3 +11,4 @@ mod rescue;
 mod restarted_transfers;
 mod restarts;
 mod site_loss;
+mod stale_audio;
