@@ -11,9 +11,11 @@
 //! |---|---|
 //! | `session` | the state machine |
 //! | `progress` | the part of a session that survives a connector's restart, and follows the caller into a queue |
+//! | `secrets` | sensitive input, and its detection in a CRM's response |
 //! | `speech` | numbers, amounts and dates as sequences of utterances |
 
 mod progress;
+mod secrets;
 mod session;
 mod speech;
 #[cfg(test)]

@@ -1,5 +1,7 @@
 //! The serialisable part of a session.
 
+use std::collections::BTreeMap;
+
 use acd::features::ivr::PATH_ATTRIBUTE;
 use serde::{Deserialize, Serialize};
 
@@ -19,6 +21,8 @@ pub struct Progress {
     pub(crate) language: Option<String>,
     /// The attributes from inputs and lookups.
     pub(crate) attributes: Attributes,
+    /// The lookups whose results are in `attributes`, oldest first. At most one per step.
+    lookups: Vec<AppliedLookup>,
     /// The steps that were left by a choice, each with that choice.
     pub(crate) choices: Vec<(String, String)>,
     pub(crate) is_served: bool,
@@ -26,7 +30,63 @@ pub struct Progress {
     pub(crate) has_voicemail: bool,
 }
 
+/// What is needed to discard a lookup's result.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+struct AppliedLookup {
+    step: String,
+    /// The names of the attributes that the CRM received.
+    sent: Vec<String>,
+    /// The earlier values of the attributes that the CRM returned.
+    replaced: BTreeMap<String, Option<String>>,
+}
+
 impl Progress {
+    /// Returns the progress with which the caller starts another flow: only the attributes remain.
+    pub fn into_next_flow(self) -> Self {
+        Self { attributes: self.attributes, lookups: self.lookups, ..Self::default() }
+    }
+
+    /// Adds the result of the current step's lookup, which received the attributes `sent`. An empty
+    /// value removes an earlier lookup's attribute, but not the caller's input.
+    pub(crate) fn add_lookup(&mut self, sent: Vec<String>, found: Attributes) {
+        let mut replaced = BTreeMap::new();
+        for (name, value) in found {
+            let earlier = if !value.is_empty() {
+                self.attributes.insert(name.clone(), value)
+            } else if self.lookups.iter().any(|lookup| lookup.replaced.contains_key(&name)) {
+                self.attributes.remove(&name)
+            } else {
+                continue;
+            };
+            replaced.insert(name, earlier);
+        }
+        self.lookups.push(AppliedLookup { step: self.step.clone(), sent, replaced });
+    }
+
+    /// Discards the result of the current step's earlier lookup, if any.
+    pub(crate) fn discard_repeated_lookup(&mut self) {
+        self.discard_lookups_from(self.lookups.iter().position(|lookup| lookup.step == self.step));
+    }
+
+    /// Discards the results that belong to the previous value of `attribute`.
+    pub(crate) fn discard_lookups_with(&mut self, attribute: &str) {
+        let uses_it = |lookup: &AppliedLookup| {
+            lookup.sent.iter().chain(lookup.replaced.keys()).any(|name| name == attribute)
+        };
+        self.discard_lookups_from(self.lookups.iter().position(uses_it));
+    }
+
+    /// Undoes the lookup at `first`, and all later ones, because they received its result.
+    fn discard_lookups_from(&mut self, first: Option<usize>) {
+        let Some(first) = first else { return };
+        for (name, earlier) in self.lookups.drain(first..).rev().flat_map(|it| it.replaced) {
+            match earlier {
+                Some(value) => self.attributes.insert(name, value),
+                None => self.attributes.remove(&name),
+            };
+        }
+    }
+
     /// Returns the attributes that the session adds to a contact: the caller's choices, inputs and
     /// the results of lookups.
     pub fn contact_attributes(&self) -> Vec<(String, String)> {

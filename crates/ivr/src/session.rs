@@ -15,6 +15,7 @@ use acd::text::Label;
 use acd::time::Millis;
 
 use crate::progress::Progress;
+use crate::secrets::Secrets;
 use crate::speech::{self, Utterance};
 
 /// Attribute values by name.
@@ -100,13 +101,13 @@ pub struct Session {
     /// The attributes that the call had on arrival, such as `from`.
     call_attributes: Attributes,
     /// Sensitive input, which only lookups receive.
-    secrets: Attributes,
+    secrets: Secrets,
     position: usize,
     phase: Phase,
     /// The number of the current attempt at a menu or an input, from 1.
     attempt: u32,
     digits: String,
-    /// Whether the last key completed an input. Callers often add `#` nevertheless.
+    /// Whether the last key completed a menu or an input. Callers often add `#` nevertheless.
     ignores_hash: bool,
 }
 
@@ -126,7 +127,7 @@ impl Session {
             flow,
             progress,
             call_attributes,
-            secrets: Attributes::new(),
+            secrets: Secrets::default(),
             position: 0,
             phase: Phase::Playing,
             attempt: 1,
@@ -142,7 +143,13 @@ impl Session {
         let flow = self.flow.clone();
         let action = &flow.steps[self.position].action;
         let transition = match (input, self.phase, action) {
-            (Input::Played, Phase::Playing, _) => self.act(action, is_open),
+            (Input::Played, Phase::Playing, _) => {
+                // A caller who has heard a menu offer `#` means that option.
+                if let Action::Menu { keys, .. } = action {
+                    self.ignores_hash &= keys.iter().all(|case| case.value.as_str() != "#");
+                }
+                self.act(action, is_open)
+            }
             (Input::Key(key), ..) => self.on_key(key, action)?,
             (Input::Timeout, Phase::Waiting, _) => self.end_attempt(action, false)?,
             (
@@ -150,8 +157,11 @@ impl Session {
                 Phase::Requesting,
                 Action::Lookup { next, otherwise, on_error, .. },
             ) => match result {
-                LookupResult::Found(attributes) => {
-                    self.progress.attributes.extend(attributes);
+                LookupResult::Found(mut attributes) => {
+                    attributes.retain(|name, _| !self.is_sensitive(name));
+                    self.secrets.remove_from(&mut attributes);
+                    let sent = self.lookup_attributes().into_keys().collect();
+                    self.progress.add_lookup(sent, attributes);
                     self.choose("found", next)
                 }
                 LookupResult::NotFound => self.choose("not-found", otherwise),
@@ -211,8 +221,13 @@ impl Session {
 
     /// Returns all attributes that a CRM lookup receives, including sensitive input.
     pub fn lookup_attributes(&self) -> Attributes {
-        let all = [&self.call_attributes, &self.progress.attributes, &self.secrets];
+        let all = [&self.call_attributes, &self.progress.attributes, &self.secrets.latest];
         all.into_iter().flat_map(Clone::clone).collect()
+    }
+
+    /// Returns whether the caller has entered the attribute `name` as sensitive input.
+    pub fn is_sensitive(&self, name: &str) -> bool {
+        self.secrets.latest.contains_key(name)
     }
 
     /// Returns the session for the statistics, under the idempotency key `id`. Unless the flow has
@@ -287,6 +302,7 @@ impl Session {
                 }
             }
             Action::Lookup { queue, .. } => {
+                self.progress.discard_repeated_lookup();
                 self.instruct(Phase::Requesting, Instruction::Lookup(queue.clone()))
             }
             Action::Callback { queue, .. } => {
@@ -310,6 +326,7 @@ impl Session {
         }
         match action {
             Action::Menu { keys, .. } => {
+                self.ignores_hash = key != '#';
                 match keys.iter().find(|case| case.value.as_str().starts_with(key)) {
                     Some(case) => Some(self.choose(case.value.as_str(), &case.next)),
                     None => self.repeat(action, true),
@@ -335,9 +352,15 @@ impl Session {
             Action::Input { attribute, digits_min, is_sensitive, next, .. }
                 if self.digits.len() >= *digits_min as usize =>
             {
-                let store =
-                    if *is_sensitive { &mut self.secrets } else { &mut self.progress.attributes };
-                store.insert(attribute.to_string(), std::mem::take(&mut self.digits));
+                let (name, digits) = (attribute.to_string(), std::mem::take(&mut self.digits));
+                self.progress.discard_lookups_with(&name);
+                if *is_sensitive {
+                    self.progress.attributes.remove(&name);
+                    self.secrets.insert(name, digits);
+                } else {
+                    self.secrets.latest.remove(&name);
+                    self.progress.attributes.insert(name, digits);
+                }
                 Some(self.choose("entered", next))
             }
             _ => self.repeat(action, is_ended_by_key || !self.digits.is_empty()),

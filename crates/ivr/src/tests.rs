@@ -218,6 +218,59 @@ fn sensitive_input_reaches_only_the_lookup() {
 }
 
 #[test]
+fn crm_can_neither_store_nor_replace_sensitive_input() {
+    let mut caller = Caller::new();
+    caller.press("1432187").find(&[("pin", "**"), ("code", "8-7"), ("balance", "5")]);
+    assert_eq!([caller.attribute("pin"), caller.attribute("code")], [None, None]);
+    caller.send(Input::Played).press("1432196");
+    assert_eq!(caller.session.lookup_attributes()["pin"], "96");
+    assert_eq!(caller.find(&[("previous", "87")]).attribute("previous"), None);
+}
+
+#[test]
+fn new_input_discards_the_previous_customers_data_even_after_a_restart() {
+    let mut caller = Caller::new();
+    caller.press("1432187").find(&[("balance", "5"), ("account", "A-4321")]).send(Input::Played);
+    let saved = serde_json::to_string(caller.session.progress()).unwrap();
+    let mut caller = Caller::resume(serde_json::from_str(&saved).unwrap(), true);
+    caller.press("15555").stay_silent().stay_silent();
+    assert_eq!(caller.end().1, IvrOutcome::Queued);
+    let attributes = [caller.attribute("account"), caller.attribute("balance")];
+    assert_eq!(attributes, [Some("5555".into()), None]);
+}
+
+#[test]
+fn repeated_lookup_discards_its_result_but_other_lookups_add_to_it() {
+    let lookup = |step| {
+        let [next, otherwise, on_error] = ["menu"; 3].map(id);
+        silent(step, Action::Lookup { queue: support(), next, otherwise, on_error })
+    };
+    let (keys, retry) = (cases(&[("1", "who"), ("2", "order")]), InputRetry::default());
+    let menu = spoken("menu", Action::Menu { keys, retry, otherwise: id("end") });
+    let steps = vec![menu, lookup("who"), lookup("order"), silent("end", Action::HangUp {})];
+    let flow = Arc::new(flow_of(steps));
+    let empty = LookupResult::Found(Attributes::new());
+    for result in [empty, LookupResult::NotFound, LookupResult::Failed] {
+        let (progress, attributes) = Default::default();
+        let (session, instruction) = Session::start(flow.clone(), progress, attributes, &|_| true);
+        let mut caller = Caller { session, instruction };
+        caller.press("1").find(&[("verified", "yes"), ("due", "7")]);
+        caller.press("2").find(&[("status", "sent"), ("due", "")]);
+        let names: Vec<_> = caller.session.lookup_attributes().into_keys().collect();
+        assert_eq!(names, ["status", "verified"]);
+        caller.press("1").send(Input::Lookup(result));
+        assert_eq!(caller.session.lookup_attributes(), Attributes::new());
+    }
+}
+
+#[test]
+fn hash_after_a_menu_choice_does_not_answer_the_next_question() {
+    Caller::new().press("1#").assert_hears(&["account"]);
+    Caller::new().press("9#").assert_hears(&["menu"]);
+    Caller::new().press("5#").assert_hears(&["invalid", "menu"]);
+}
+
+#[test]
 fn lookup_result_selects_the_step() {
     let looking_up = || {
         let mut caller = Caller::new();

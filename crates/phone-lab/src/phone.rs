@@ -384,6 +384,11 @@ impl Call {
         })
     }
 
+    /// Returns the number of audio packets received so far, including silent ones.
+    pub fn packets_received(&self) -> u64 {
+        self.device.state().stream(&self.id).map_or(0, |stream| stream.packets_received)
+    }
+
     /// Starts measuring the interruptions of `voice`, for [`Self::silence`].
     pub fn measure_silence(&self, voice: &str) {
         let mut state = self.device.state();

@@ -237,6 +237,7 @@ impl Session {
     /// Records until the user presses `#`.
     async fn record(&mut self) -> Result<(), Interruption> {
         let duration_max = Duration::from_millis(DURATION_MAX.0);
+        self.send(Request::send_silence(&self.channel));
         let request = Request::record_until_hash(&self.channel, &self.channel, duration_max);
         self.essential_request = self.send(request);
         while !matches!(self.next_event().await?, Event::RecordingFinished { .. }) {}

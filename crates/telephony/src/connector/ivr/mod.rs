@@ -35,6 +35,8 @@ pub(super) const FLOW_CALLER: &str = "flow";
 /// The interval at which stopping a playback is retried. Asterisk cannot stop a playback that it is
 /// just starting, or that is reading a number.
 const STOP_RETRY_INTERVAL: Duration = Duration::from_millis(100);
+/// The longest wait for a key without RTP. Carriers' media timeouts are longer.
+const WAIT_WITHOUT_RTP_MAX_MS: u64 = 5_000;
 
 /// The flows, and the callers who are in them.
 #[derive(Default)]
@@ -59,6 +61,8 @@ struct IvrCaller {
     /// Identifies the current instruction, so that the results of earlier ones are ignored.
     turn: u64,
     is_playing: bool,
+    /// Whether the emergency message is playing, during which keys are discarded.
+    hears_emergency_message: bool,
     /// The instruction to execute once an interrupted playback or the emergency message has ended.
     deferred: Option<Instruction>,
     /// How often the caller has waited for the download of a prompt.
@@ -126,8 +130,11 @@ impl Connector {
             return;
         }
         let id = args.get(1).map_or("", String::as_str);
+        // Results of lookups must not become the call's own attributes, which are never discarded.
+        let mut without_state = channel.clone();
+        without_state.channelvars.remove(STATE_VARIABLE);
         let (Some(flow), Some(arrival)) =
-            (self.ivr.catalogue.flow(id), Arrival::new(&self.context, args, channel))
+            (self.ivr.catalogue.flow(id), Arrival::new(&self.context, args, &without_state))
         else {
             tracing::error!(flow = id, "unknown IVR flow; returning the caller to the dial plan");
             return self.request(Request::return_to_dialplan(&channel.id));
@@ -136,8 +143,9 @@ impl Connector {
             Some(state) if !state.has_ended && channel.variable(FLOW_VARIABLE) == Some(id) => {
                 (state, true)
             }
-            Some(FlowState { visit, playback, .. }) => {
-                (FlowState { visit: visit.wrapping_add(1), playback, ..Default::default() }, false)
+            Some(FlowState { visit, playback, progress, .. }) => {
+                let (visit, progress) = (visit.wrapping_add(1), progress.into_next_flow());
+                (FlowState { visit, playback, progress, ..Default::default() }, false)
             }
             None => (FlowState::default(), false),
         };
@@ -152,6 +160,7 @@ impl Connector {
             state,
             turn: 0,
             is_playing: false,
+            hears_emergency_message: false,
             deferred: None,
             download_checks: 0,
             voicemail: None,
@@ -170,7 +179,7 @@ impl Connector {
         self.request(Request::set_variable(channel, FLOW_VARIABLE, id));
         let emergency_message = self.context.prompts.emergency_message().map(Utterance::Prompt);
         if self.play_to_caller(&mut caller, emergency_message.as_slice()) {
-            // Keys do not interrupt a playback that already has a deferred instruction.
+            caller.hears_emergency_message = true;
             caller.deferred = Some(instruction);
             self.ivr.callers.insert(channel.clone(), caller);
         } else {
@@ -207,6 +216,9 @@ impl Connector {
 
     /// Passes an input to the session on `channel`, if there is one.
     pub(super) fn on_flow_input(&mut self, channel: &str, input: Input) {
+        if self.ivr.callers.get(channel).is_some_and(|caller| caller.hears_emergency_message) {
+            return;
+        }
         let Some(mut caller) = self.ivr.callers.remove(channel) else { return };
         let catalogue = &self.ivr.catalogue;
         let mut interrupted = None;
@@ -234,7 +246,7 @@ impl Connector {
     pub(super) fn on_flow_playback_finished(&mut self, playback: &str) {
         let Some(channel) = self.ivr.channel_playing(playback) else { return };
         let Some(mut caller) = self.ivr.callers.remove(channel) else { return };
-        caller.is_playing = false;
+        (caller.is_playing, caller.hears_emergency_message) = (false, false);
         match caller.deferred.take() {
             Some(instruction) => self.instruct(caller, instruction),
             None => self.complete(caller, Input::Played),
@@ -306,6 +318,9 @@ impl Connector {
                 }
             }
             Instruction::Wait(timeout) => {
+                if timeout.0 > WAIT_WITHOUT_RTP_MAX_MS {
+                    self.request_for(&channel, Request::send_silence(&channel));
+                }
                 let (channel, turn, input) = (channel.clone(), caller.turn, Input::Timeout);
                 let timer = Scheduled::Ivr(IvrEvent::Input { channel, turn, input });
                 self.timeline.schedule(Instant::now() + Duration::from_millis(timeout.0), timer);

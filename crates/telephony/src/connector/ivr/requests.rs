@@ -42,7 +42,8 @@ impl Connector {
         let arrival = self.flow_arrival(caller, queue);
         let mut contact = arrival.to_enqueue(&caller.channel.id, site);
         let mut sent = caller.session.lookup_attributes();
-        sent.extend(decode_attributes(&contact.attributes));
+        let of_contact = decode_attributes(&contact.attributes).into_iter();
+        sent.extend(of_contact.filter(|(name, _)| !caller.session.is_sensitive(name)));
         let items = sent.clone().into_iter().map(|(name, value)| stored::Attribute { name, value });
         contact.attributes = stored::Attributes { items: items.collect() }.encode_to_vec().into();
         let (crm, channel, turn) =
@@ -51,7 +52,7 @@ impl Connector {
         self.spawn_request(async move {
             let result = match crm.look_up_for_step(contact, step.as_str()).await {
                 Ok(Some(mut found)) => {
-                    // An unchanged attribute may be sensitive input, which must not be stored.
+                    // The result includes the request's own attributes.
                     found.retain(|name, value| sent.get(name) != Some(value));
                     LookupResult::Found(found)
                 }

@@ -42,6 +42,7 @@ impl Connector {
             let message = RecordedMessage::new(&contact, queue.as_str(), attributes);
             caller.state.recording = Some(message.name.clone());
             self.request(Request::set_variable(&channel, STATE_VARIABLE, &caller.state.encode()));
+            self.request_for(&channel, Request::send_silence(&channel));
             let duration_max = Duration::from_millis(DURATION_MAX.0);
             let record = Request::record_until_hash(&channel, &message.name, duration_max);
             caller.voicemail = Some(VoicemailPhase::Recording { message, has_hung_up: false });

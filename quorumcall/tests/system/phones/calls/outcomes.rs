@@ -42,7 +42,7 @@ fn caller_gets_announcement_survey_and_fallback_without_connector() {
         call.until_hears("anna").await;
         rings.hang_up();
         call.until_hears("how-was-it").await;
-        call.send_dtmf("4");
+        call.send_dtmf("4#");
         call.until_hears("recommend-us").await;
         call.send_dtmf("10");
         call.until_ended().await;

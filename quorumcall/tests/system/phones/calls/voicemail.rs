@@ -91,6 +91,8 @@ fn message_ends_with_hash_or_hang_up_and_survives_a_restore() {
 
         let call = dial(&ann);
         wait_for_speech(&kyiv, 1);
+        let packets = call.packets_received();
+        poll_until("RTP continues during the message", || call.packets_received() > packets + 5);
         call.send_dtmf("#");
         call.until_hears("thanks").await;
         call.hang_up();
