@@ -176,11 +176,12 @@ export function reload(elsewhere) {
  */
 export async function act(act) {
   const [passed, before] = [stopwatch(), ended]
-  const isWritten = WRITTEN.includes(act.do)
-  const left = () => (isWritten ? REPEATED_FOR_MS : COUNTS_FOR_MS) - passed()
+  // An acceptance needs no deadline: its token expires with the offer.
+  const hasNoDeadline = WRITTEN.includes(act.do) || act.do === 'accept'
+  const left = () => (hasNoDeadline ? REPEATED_FOR_MS : COUNTS_FOR_MS) - passed()
   // The browser and the line may hold it up, too, so the gateway is told by its own clock.
   const until = () =>
-    isWritten || !seat.dropsLate ? {} : {until: new Date(Date.now() + seat.ahead + left()).toISOString()}
+    hasNoDeadline || !seat.dropsLate ? {} : {until: new Date(Date.now() + seat.ahead + left()).toISOString()}
   /** Why it may have been done. @type {unknown} */
   let doubt
   for (let isRepeated = false; ; isRepeated = true) {

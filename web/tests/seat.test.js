@@ -188,6 +188,19 @@ test('a button counts for 5 s, and its gateway is told so by its own clock, but 
   await noted
 })
 
+test('one press of Answer outlasts a slow gateway', async () => {
+  source.on.beat({now: new Date(Date.now()).toISOString(), drops_late: true})
+  answers = [undefined, 200]
+  const accepted = act({do: 'accept', token: 7})
+  await settle()
+  const now = Date.now
+  const later = mock.method(Date, 'now', () => now() + 6_000)
+  mock.timers.tick(300)
+  await accepted
+  later.mock.restore()
+  assert.match(asked.at(-1), /{"do":"accept","token":7}$/)
+})
+
 test('a page names the session it had, unless it wants another one', () => {
   source.on.state({...state, session: 5})
   source.onerror()
