@@ -11,6 +11,7 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use tokio::time::{Instant, timeout};
 
+use super::reads::read_with_retries;
 use crate::call::QueueEstimate;
 use crate::recordings::RetentionPeriods;
 use crate::softphone::is_softphone;
@@ -96,7 +97,11 @@ impl Directory {
         let fresh_for = if is_new { CACHE_TTL } else { KNOWN_QUEUE_TTL };
         let rules = match timeout(RECORDING_RULES_TIMEOUT, self.rules(fresh_for)).await {
             Ok(Ok(rules)) => rules,
-            _ => self.cached_rules()?.1,
+            _ => match self.cached_rules() {
+                Some((_, rules)) => rules,
+                // A late recording is better than none.
+                None => read_with_retries("recording rules", || self.rules(fresh_for)).await?,
+            },
         };
         rules.recordings.iter().find(|of| of.queue == queue)?.rules
     }

@@ -12,6 +12,7 @@
 
 use std::collections::HashSet;
 
+use client::ClientError;
 use proto::api::v1::ContactStatus;
 use proto::stored::v1::transfer_target::Target;
 
@@ -19,6 +20,7 @@ use super::Connector;
 use super::background_requests::BackgroundResult;
 use crate::ari::{Channel, Request, is_customer_channel, phone_of};
 use crate::call::{Call, Inventory};
+use crate::cluster::reads::READ_RETRY_DELAY;
 
 /// The name of the channel variable that records an agent's second call, such as a consultation. It
 /// is set on the customer's channel.
@@ -66,10 +68,17 @@ pub(super) enum OrphanAction {
     /// transfer target, and a fallback queue id. The queue is used if the target cannot be
     /// identified.
     Transfer(SecondCall, String),
+    /// Repeat the lookup, because the contact's state is unknown.
+    Retry,
 }
 
 impl OrphanAction {
-    fn new(live: Option<ContactStatus>, token: u64, saved: Option<&str>) -> Self {
+    fn new(
+        live: Result<Option<ContactStatus>, ClientError>,
+        token: u64,
+        saved: Option<&str>,
+    ) -> Self {
+        let Ok(live) = live else { return Self::Retry };
         let has_customer = |live: &ContactStatus| {
             let is_live = matches!(live.stage.as_str(), "connected" | "held");
             is_live && live.with.as_ref().is_some_and(|with| with.token == token)
@@ -110,8 +119,15 @@ impl Connector {
         );
         let phone_channel = phone_channel.id.clone();
         self.spawn_request(async move {
-            if there.await.ok().flatten() != Some(agent) {
-                return None;
+            match there.await {
+                Ok(found) if found.as_ref() != Some(&agent) => return None,
+                Ok(_) => {}
+                // The call may be another agent's, on a shared trunk. A held customer is requeued
+                // even without this record.
+                Err(error) => {
+                    tracing::warn!(agent, ?error, "failed to attribute an agent's second call");
+                    return None;
+                }
             }
             let answered_by = answered_by.await.unwrap_or_default();
             let saved = format!("{token},{to},{}", phone_of(&answered_by).unwrap_or_default());
@@ -165,8 +181,11 @@ impl Connector {
         });
         let contact = contact.to_owned();
         self.spawn_lookup(|directory| async move {
-            // If the lookup fails, assume that the agent hung up.
-            let live = directory.contact(&contact, true).await.unwrap_or_default();
+            let live = directory.contact(&contact, true).await;
+            if let Err(error) = &live {
+                tracing::warn!(contact, %error, "failed to look up a call without an agent; will retry");
+                tokio::time::sleep(READ_RETRY_DELAY).await;
+            }
             let saved = match saved {
                 Some(saved) => saved.await,
                 None => None,
@@ -184,6 +203,12 @@ impl Connector {
     ) {
         let to = match orphan_action {
             OrphanAction::End => None,
+            OrphanAction::Retry => {
+                if self.calls.get(&contact).and_then(Call::line).is_some() {
+                    self.look_up_agentless_handling(&contact, token);
+                }
+                return;
+            }
             OrphanAction::Requeue(queue) => Some(Target::Queue(queue)),
             OrphanAction::Transfer(SecondCall { to, answered_by }, queue) => {
                 let found = self.resolve_target(&to, answered_by);
@@ -210,7 +235,7 @@ mod tests {
             let with = Some(stored::Engagement { token: 7, ..Default::default() });
             let (queue, stage) = ("sales".into(), stage.into());
             OrphanAction::new(
-                Some(ContactStatus { queue, stage, with, ..Default::default() }),
+                Ok(Some(ContactStatus { queue, stage, with, ..Default::default() })),
                 token,
                 saved,
             )
@@ -241,6 +266,12 @@ mod tests {
             OrphanAction::End,
             "the phone has not rung yet"
         );
-        assert_eq!(OrphanAction::new(None, 7, None), OrphanAction::End);
+        assert_eq!(OrphanAction::new(Ok(None), 7, None), OrphanAction::End);
+    }
+
+    #[test]
+    fn failed_lookup_is_not_a_hang_up() {
+        let failed = Err(ClientError::Unknown { last: String::new() });
+        assert_eq!(OrphanAction::new(failed, 7, None), OrphanAction::Retry);
     }
 }

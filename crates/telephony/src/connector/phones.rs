@@ -158,7 +158,8 @@ impl Connector {
     fn release_external_agent(&self, agent: String) {
         let cluster = self.cluster.clone();
         self.spawn_request(async move {
-            if cluster.directory.has_external_phone(&agent).await.unwrap_or(false) {
+            let read = || cluster.directory.has_external_phone(&agent);
+            if crate::cluster::reads::read_with_retries("an agent's phone", read).await? {
                 cluster.report_other_call(agent, false).await;
             }
             None

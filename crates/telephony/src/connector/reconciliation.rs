@@ -16,6 +16,7 @@ use crate::ari::{
     system_status,
 };
 use crate::call::{Call, CallAction, Inventory};
+use crate::cluster::reads::read_with_retries;
 use crate::phone_agents::{KeypadRequest, Lamp};
 
 /// The kinds of channel that a connector creates or sets up. The kind is passed as the channel's
@@ -336,7 +337,8 @@ impl Connector {
         let site = self.context.config.site.as_str().to_owned();
         let sender = self.background.sender.clone();
         self.spawn_lookup(|directory| async move {
-            let left = directory.disconnected_agents(&site).await.unwrap_or_default();
+            let read = || directory.disconnected_agents(&site);
+            let left = read_with_retries("disconnected agents", read).await?;
             for (agent, phone) in left {
                 let phone = phone.name;
                 // The connector may have exited.
