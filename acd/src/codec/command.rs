@@ -175,7 +175,7 @@ pub(crate) fn limited_contact_ids(contacts: Vec<ContactId>) -> Result<Vec<Contac
 }
 
 fn limited_votes(votes: Vec<CheckpointVote>) -> Result<Vec<CheckpointVote>, Rejection> {
-    limit("votes in a checkpoint", votes.len(), limits::CHECKPOINT_VOTES_MAX)?;
+    limit("votes in a checkpoint", votes.len(), limits::NODES_MAX)?;
     Ok(votes)
 }
 
@@ -202,6 +202,7 @@ stored_commands! {
         OnTheLine { contact, number, stays }
         Interrupted { contact }
         ReportIvrSession { session }
+        ReportControls { contact, token, state }
         PickUp { contact, token, agent }
         SetQueueOpen { queue, phone, open }
         Update { contact, priority, queue, attributes }

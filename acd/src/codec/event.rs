@@ -355,7 +355,7 @@ stored_events! {
             Spilled, Held, Retrieved, Resumed, Adopted, UnverifiedCaller, AttributesChanged,
             Annotated
         }
-        boxed { Closed, Reviewed }
+        boxed { Closed, ControlsRequested, Reviewed }
         value {
             Queued { queue } as Queued(queued),
             Scheduled { until => any_time } as ScheduledUntilMs(scheduled_until_ms),

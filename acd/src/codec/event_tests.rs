@@ -132,6 +132,7 @@ fn contact_events() -> Vec<ContactEvent> {
         C::ConferenceStarted { consult: contact() },
         C::Muted { muted: true },
         C::RecordingAsked { on: true },
+        C::ControlsRequested(Box::new(v1::RequestedControls { token: 7, ..Default::default() })),
         C::DtmfRequested { digits: crate::text::DtmfDigits::new("1#").unwrap(), id: 7 },
         C::NotesSet { notes: samples::notes() },
         C::PassedOut { agent: agent(), number: number() },

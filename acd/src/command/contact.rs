@@ -226,6 +226,15 @@ pub enum ContactCommand {
         /// The contact whose call was lost.
         contact: ContactId,
     },
+    /// Reports a call's recording, mute and hold state. The event `ControlsRequested` follows.
+    ReportControls {
+        /// The call's contact.
+        contact: ContactId,
+        /// The offer. A report for any but the current offer changes nothing.
+        token: OfferToken,
+        /// The state on the PBX, or `None` if it is unknown.
+        state: Option<proto::stored::v1::ConfirmedControls>,
+    },
     /// Reports a completed IVR session for the statistics. Idempotent by the session's id.
     ReportIvrSession {
         /// The session's choices and outcome.

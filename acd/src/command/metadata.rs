@@ -304,6 +304,9 @@ fn contact_metadata(command: &ContactCommand) -> CommandMetadata<'_> {
         }
         C::OnTheLine { .. } => unaudited_metadata(level::BUSY_PHONES, CUSTOMER_ACTION_ROLES),
         C::Interrupted { .. } => unaudited_metadata(level::CONTINUITY, CUSTOMER_ACTION_ROLES),
+        C::ReportControls { .. } => {
+            unaudited_metadata(level::CONFIRMED_CONTROLS, CUSTOMER_ACTION_ROLES)
+        }
         C::ReportIvrSession { .. } => unaudited_metadata(level::IVR, CUSTOMER_ACTION_ROLES),
         C::PickUp { .. } => unaudited_metadata(level::PHONE_FEATURES, Roles::of(&[Gateway])),
         // The handler audits the action under the name of the phone's owner.

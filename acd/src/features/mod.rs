@@ -37,6 +37,7 @@
 
 pub mod alarms;
 pub mod announcements;
+mod call_controls;
 pub mod campaigns;
 pub mod conversations;
 pub mod do_not_call;
@@ -47,6 +48,7 @@ pub mod ivr;
 pub mod prompts;
 pub mod quality;
 pub mod scripts;
+pub mod service_health;
 pub mod sign_in;
 pub mod ssh_keys;
 pub mod voicemail;
@@ -190,6 +192,17 @@ registry::features! {
     scripts::Scripts {
         shares: Config(ConfigCommand::{DeleteScript}),
         items: [ScriptRevision = 70],
+    }
+    service_health::MonitoredGateways {
+        commands:
+            /// A command that records a gateway's health, or retires a gateway. Sent by the leader
+            /// and operators.
+            ServiceHealth(ServiceHealthCommand),
+        items: [GatewayHealth = 78],
+    }
+    call_controls::CallControls {
+        shares: Contact(ContactCommand::{ReportControls}),
+        items: [ContactControls = 85],
     }
 }
 

@@ -395,6 +395,7 @@ impl Ledger {
             | ContactEvent::Overheard { .. }
             | ContactEvent::Muted { .. }
             | ContactEvent::RecordingAsked { .. }
+            | ContactEvent::ControlsRequested(_)
             | ContactEvent::DtmfRequested { .. }
             | ContactEvent::PassedOut { .. }
             | ContactEvent::RecordingPlayed { .. }

@@ -14,6 +14,7 @@ use acd::ids::{AgentId, ContactId, NodeId, OfferToken, PrincipalId, QueueId};
 use acd::text::Attributes;
 use acd::time::Millis;
 use openraft_rt::AsyncRuntime;
+use proto::stored::v1::{ConfirmedControls, RecordingState};
 
 use super::client::Client;
 use super::resuming_watch::ResumingWatch;
@@ -44,6 +45,7 @@ enum IngressAction {
     Bridge(ContactId, OfferToken),
     BridgeFails(ContactId, OfferToken),
     Survey(ContactId),
+    ReportControls(ContactId, OfferToken, Option<ConfirmedControls>),
     /// Changes a contact's priority, and sometimes its queue.
     Update(ContactId),
     Discard(ContactId),
@@ -164,6 +166,9 @@ impl<T: Transport> SimIngress<T> {
                     _ => ContactCommand::BridgeFailed { contact, token },
                 };
                 self.send::<RT>(command);
+            }
+            IngressAction::ReportControls(contact, token, state) => {
+                self.send::<RT>(ContactCommand::ReportControls { contact, token, state });
             }
             IngressAction::Survey(contact) => {
                 let score = self.client.rng.below(101) as u8;
@@ -337,6 +342,30 @@ impl<T: Transport> SimIngress<T> {
                             IngressAction::BridgeFails(contact, token),
                         ),
                         _ => {} // The phone is not answered, or the agent answers in the workspace.
+                    }
+                }
+                ContactEvent::RecordingAsked { .. } => {
+                    let (contact, token) = (contact.clone(), OfferToken(0));
+                    self.schedule_between(
+                        5,
+                        300,
+                        IngressAction::ReportControls(contact, token, None),
+                    );
+                }
+                ContactEvent::ControlsRequested(requested) => {
+                    if let Some(on) = requested.recording_request {
+                        let recording =
+                            if on { RecordingState::On } else { RecordingState::Paused };
+                        let state = ConfirmedControls {
+                            recording: recording.into(),
+                            muted: requested.muted,
+                            held: requested.held,
+                            recording_request_id: requested.recording_request_id,
+                        };
+                        let token = OfferToken(requested.token);
+                        let report =
+                            IngressAction::ReportControls(contact.clone(), token, Some(state));
+                        self.schedule_between(5, 300, report);
                     }
                 }
                 ContactEvent::Accepted { token, .. } => {

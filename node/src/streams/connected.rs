@@ -383,6 +383,8 @@ fn agent_of<'a>(
         | ContactEvent::Orphaned { .. }
         | ContactEvent::ConferenceStarted { .. }
         | ContactEvent::Muted { .. }
+        | ContactEvent::RecordingAsked { .. }
+        | ContactEvent::ControlsRequested(_)
         | ContactEvent::RecordingSet { .. }
         | ContactEvent::NotesSet { .. }
         | ContactEvent::PriorityChanged { .. }

@@ -19,6 +19,7 @@ use acd::{Centre, Tables};
 use bytes::Bytes;
 use proto::api::v1::desktop_event as wire;
 use proto::api::v1::{DesktopEvent, desktop_event::Event, desktop_event::Why};
+use proto::stored::v1::ConfirmedControls;
 
 /// Returns the agent if this session is current and connected, or else why the session ended. The
 /// reason is `None` if the agent is offline, in which case only the event has it.
@@ -80,6 +81,8 @@ struct ItemView {
     deadline: Option<AttendedTime>,
     muted: bool,
     recorded: bool,
+    confirmed: Option<ConfirmedControls>,
+    recording_request: Option<bool>,
     in_conference: bool,
     consults: Vec<ConsultView>,
     notes: Notes,
@@ -232,6 +235,8 @@ impl ItemView {
             deadline: contact.stage.deadline(),
             muted: contact.is_muted(),
             recorded: contact.is_recorded(),
+            confirmed: centre.confirmed_controls(contact),
+            recording_request: centre.recording_request(contact),
             in_conference: contact.is_in_conference(),
             consults: consults.collect(),
             notes: notes_on(centre, contact),
@@ -247,6 +252,8 @@ impl ItemView {
             stage: wire::Stage::WrapUp,
             deadline: Some(transferred.deadline),
             muted: false,
+            confirmed: None,
+            recording_request: None,
             recorded: false,
             in_conference: false,
             consults: Vec::new(),
@@ -305,6 +312,8 @@ fn wrap_up_to_wire(centre: &Centre, transferred: &TransferWrapUp) -> wire::Item 
         consult_of: None,
         attributes: attributes.unwrap_or_default(),
         muted: false,
+        confirmed: None,
+        recording_request: None,
         recorded: false,
         consults: Vec::new(),
         in_conference: false,
@@ -315,7 +324,7 @@ fn wrap_up_to_wire(centre: &Centre, transferred: &TransferWrapUp) -> wire::Item 
 fn item_to_wire(centre: &Centre, agent: &Agent, contact: &Contact) -> Option<wire::Item> {
     let item = ItemView::of(centre, agent, contact)?;
     let ItemView { contact: id, token, stage, deadline, muted, recorded, .. } = item;
-    let ItemView { in_conference, consults, notes, .. } = item;
+    let ItemView { in_conference, consults, notes, confirmed, recording_request, .. } = item;
     let tables: Tables<'_> = centre.tables();
     let queue = &tables.queue(contact.queue).config;
     let now = centre.clocks().attended();
@@ -333,6 +342,8 @@ fn item_to_wire(centre: &Centre, agent: &Agent, contact: &Contact) -> Option<wir
         attributes: Bytes::copy_from_slice(contact.attributes.as_bytes()),
         muted,
         recorded,
+        confirmed,
+        recording_request,
         consults: consults.iter().map(ConsultView::to_wire).collect(),
         in_conference,
         notes: notes.as_str().to_owned(),

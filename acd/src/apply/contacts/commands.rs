@@ -31,6 +31,9 @@ impl Centre {
             ContactCommand::HangUp { contact } => self.hang_up(principal, &contact),
             ContactCommand::Interrupted { contact } => self.on_interrupted(principal, &contact),
             ContactCommand::ReportIvrSession { session } => self.count_ivr_session(*session),
+            ContactCommand::ReportControls { contact, token, state } => {
+                self.on_controls_reported(principal, &contact, token, state)
+            }
             ContactCommand::PickUp { contact, token, agent } => {
                 self.pick_up(principal, &contact, token, &agent)
             }

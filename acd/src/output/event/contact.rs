@@ -385,4 +385,6 @@ pub enum ContactEvent {
     /// A review of the contact was scored or disputed, or a dispute was decided. The contact has
     /// usually closed long before.
     Reviewed(Box<proto::stored::v1::ReviewNotice>),
+    /// The ingress reported the call's recording, mute and hold state, and must apply this state.
+    ControlsRequested(Box<proto::stored::v1::RequestedControls>),
 }

@@ -169,7 +169,7 @@ impl HistoryEvent {
             // Arrival, queueing and closing are implicit in every record.
             E::Enqueued { .. } | E::Queued { .. } | E::Closed(_) => return None,
             E::StepReached { .. } | E::PlaceChanged { .. } | E::Spilled => return None,
-            E::DtmfRequested { .. } => return None,
+            E::DtmfRequested { .. } | E::ControlsRequested(_) => return None,
             E::PreferredGivenUp { .. } | E::Accepted { .. } | E::Muted { .. } => return None,
             E::DispositionSet { .. } | E::SubjectSet { .. } | E::ResolvedSet { .. } => return None,
             E::RecordingSet { .. } | E::CsatReceived { .. } | E::Ring { .. } => return None,

@@ -23,6 +23,7 @@ use crate::features::campaigns;
 use crate::features::conversations;
 use crate::features::prompts::{asset, put, record, welcome};
 use crate::features::quality;
+use crate::features::service_health;
 use crate::scene::*;
 
 const USER_ROLES: [Role; 4] = [Viewer, Supervisor, Operator, Admin];
@@ -58,6 +59,7 @@ use acd::features::do_not_call::DoNotCallCommand as Dn;
 use acd::features::incidents::IncidentCommand as X;
 use acd::features::prompts::{PromptCallStatus, PromptCommand as P};
 use acd::features::quality::QualityCommand as Q;
+use acd::features::service_health::ServiceHealthCommand as Sh;
 use acd::features::workforce::WorkforceCommand as Wf;
 
 const TOKEN: OfferToken = OfferToken(1);
@@ -117,6 +119,9 @@ table! {
         text: AnnouncementText::new("Hello").ok(), duration: Millis::hours(1),
     } => [Supervisor];
     C::Announcement(N::Withdraw { .. }) => N::Withdraw { id: announcement() } => [Supervisor];
+    // Service health.
+    C::ServiceHealth(Sh::Retire { .. }) => service_health::retire() => [Operator, Admin];
+    C::ServiceHealth(_) => service_health::record("kyiv", |_| {}) => [Node];
     // Quality management.
     C::Quality(Q::PutCard { .. }) => quality::put_card(|_| {}) => [Supervisor, Admin];
     C::Quality(Q::DeleteCard { .. }) => quality::delete_card() => [Supervisor, Admin];
@@ -153,20 +158,23 @@ table! {
     C::Voicemail(_) => crate::features::voicemail::deliver("v1", 5) => [Ingress];
     // Conversations.
     C::Conversation(
-        Cv::Lease { .. } | Cv::Receive { .. } | Cv::ReportDelivery { .. }
+        Cv::Lease { .. } | Cv::Receive { .. } | Cv::ReportDelivery { .. } | Cv::ReportBounce { .. }
         | Cv::CustomerTyping { .. } | Cv::RenewPresence { .. } | Cv::Leave { .. }
     ) => conversations::receive(acd::channel::Channel::Chat, "t", "hello") => [Ingress, Gateway];
     C::Conversation(Cv::Send { .. } | Cv::AgentTyping { .. } | Cv::MarkRead { .. }) =>
         Cv::AgentTyping { contact: contact("c1"), token: TOKEN } => [Agent, Gateway];
+    C::Conversation(Cv::Release { .. }) =>
+        Cv::Release { contact: contact("c1"), origin: None, content: None } => [Supervisor];
     C::Conversation(Cv::DeleteInbox { .. }) =>
         Cv::DeleteInbox { inbox: conversations::inbox() } => [Admin];
     // Campaigns.
     C::Campaign(
         Cp::Create { .. } | Cp::Configure { .. } | Cp::SetStatus { .. } | Cp::Delete { .. } | Cp::Export { .. }
+        | Cp::ResetRows { .. }
     ) => Cp::Delete { campaign: campaigns::id() } => [Supervisor, Admin];
-    C::Campaign(Cp::Dial { .. } | Cp::Exclude { .. } | Cp::ReplaceList { .. }) =>
+    C::Campaign(Cp::Dial { .. } | Cp::Exclude { .. } | Cp::ReplaceList { .. } | Cp::PostponeCallback { .. }) =>
         Cp::ReplaceList { campaign: campaigns::id(), erasure: 1, list: vec![] } => [Node];
-    C::Campaign(Cp::ReportLine { .. }) =>
+    C::Campaign(Cp::ReportLine { .. } | Cp::ReportDial { .. }) =>
         Cp::ReportLine { contact: contact("c1"), failure: None } => [Gateway];
     C::Campaign(Cp::RequestCallback { .. } | Cp::CancelCallback { .. }) =>
         campaigns::callbacks::request("c1", 0, None) => [Ingress, Gateway];
@@ -261,6 +269,8 @@ table! {
         contact: c1(), phone: phone("7001", "kyiv"), outcome: ListenerPhone::Rings,
     } => [Ingress, Gateway];
     C::Contact(K::Interrupted { .. }) => K::Interrupted { contact: c1() } => [Ingress, Gateway];
+    C::Contact(K::ReportControls { .. }) =>
+        K::ReportControls { contact: c1(), token: TOKEN, state: None } => [Ingress, Gateway];
     C::Contact(K::ReportIvrSession { .. }) =>
         crate::features::ivr::report("c1", acd::features::ivr::IvrOutcome::Queued)
         => [Ingress, Gateway];

@@ -2,6 +2,7 @@
 
 mod announcements;
 mod assertions;
+mod call_controls;
 pub mod campaigns;
 pub mod conversations;
 mod drill_schedules;
@@ -12,6 +13,7 @@ pub mod ivr;
 pub mod prompts;
 pub mod quality;
 pub mod scripts;
+pub mod service_health;
 pub mod voicemail;
 mod webhooks;
 mod workforce;

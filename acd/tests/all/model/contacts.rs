@@ -32,6 +32,7 @@ impl Model {
             ContactCommand::HangUp { contact } | ContactCommand::Interrupted { contact } => {
                 self.hang_up(who, &contact)
             }
+            ContactCommand::ReportControls { .. } => unreachable!("the model has no PBX state"),
             ContactCommand::ReportIvrSession { .. } => unreachable!("the model has no IVR"),
             ContactCommand::Bridged { contact, token } => self.on_bridged(who, &contact, token),
             ContactCommand::BridgeFailed { contact, token } => {
@@ -359,6 +360,7 @@ impl Model {
             ingress: contact.ingress.clone(),
         };
         self.contacts.insert(id.clone(), contact);
+        self.note_new_callback(&id);
         self.emit_contact_event(&id, event);
         Reply::Enqueued { seq, arrived: self.now }
     }

@@ -144,6 +144,7 @@ timeline-overflowed = moved from { $from } to { $to }: { $why }
 timeline-phone-ringing = ringing { $agent } on phone { $phone }
 timeline-preferred-expired = no longer reserved for { $agent }
 timeline-recording = recording: { $reference }
+timeline-controls-reported = the PBX reported the recording, mute and hold state
 timeline-recording-paused = the agent paused the recording
 timeline-dtmf-sent = the agent sent DTMF tones
 timeline-recording-played = recording played by { $principal }

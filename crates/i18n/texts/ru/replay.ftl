@@ -138,6 +138,7 @@ timeline-overflowed = переведено из { $from } в { $to }: { $why }
 timeline-phone-ringing = звонит телефон { $phone }, { $agent }
 timeline-preferred-expired = больше не ждёт только { $agent }
 timeline-recording = запись разговора: { $reference }
+timeline-controls-reported = АТС сообщила состояние записи, микрофона и удержания
 timeline-recording-paused = оператор приостановил запись
 timeline-dtmf-sent = оператор отправил сигналы DTMF
 timeline-recording-played = { $principal } слушает запись

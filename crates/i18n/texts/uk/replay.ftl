@@ -138,6 +138,7 @@ timeline-overflowed = переведено з { $from } до { $to }: { $why }
 timeline-phone-ringing = дзвонить телефон { $phone }, { $agent }
 timeline-preferred-expired = уже не чекає лише на { $agent }
 timeline-recording = запис розмови: { $reference }
+timeline-controls-reported = АТС повідомила стан запису, мікрофона й утримання
 timeline-recording-paused = оператор призупинив запис
 timeline-dtmf-sent = оператор надіслав сигнали DTMF
 timeline-recording-played = { $principal } слухає запис

@@ -1,6 +1,7 @@
 //! A site's simulated ingress, whose customers arrive, wait, abandon or are connected.
 
 mod campaign;
+mod controls;
 mod site_loss;
 
 use std::collections::BTreeMap;
@@ -433,6 +434,9 @@ impl<A: Iterator<Item = Customer> + Send> SimulatedIngress<A> {
     }
 
     fn on_contact_event(&mut self, index: u64, contact: &str, what: Event) {
+        if let Some(report) = controls::report_for(contact, &what) {
+            self.submit(report);
+        }
         match what {
             _ if is_attempt(contact) => self.on_attempt_event(contact, &what),
             Event::Offered(offered) => {

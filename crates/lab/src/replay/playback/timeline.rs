@@ -189,6 +189,7 @@ fn describe(what: &ContactEvent) -> String {
         ContactEvent::Muted { muted: false } => tr!("timeline-unmuted").into(),
         ContactEvent::RecordingAsked { on: true } => tr!("timeline-recording-requested").into(),
         ContactEvent::RecordingAsked { on: false } => tr!("timeline-recording-paused").into(),
+        ContactEvent::ControlsRequested(_) => tr!("timeline-controls-reported").into(),
         ContactEvent::DtmfRequested { .. } => tr!("timeline-dtmf-sent").into(),
         ContactEvent::PassedOut { agent, number } => {
             tr!("timeline-transferred-external", agent, number)

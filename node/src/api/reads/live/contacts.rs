@@ -117,9 +117,10 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                     .contact(&id)
                     .filter(|contact| is_live_contact_in_scope(scope, centre, contact));
                 let slot = live.and_then(|_| centre.contact_slot(&id));
-                Ok((slot, closed, id, ErasedCustomers::by(centre)))
+                let pauses = centre.unconfirmed_pauses(&id).to_vec();
+                Ok((slot, closed, id, ErasedCustomers::by(centre), pauses))
             },
-            move |board, scope, (slot, closed, id, forgotten)| {
+            move |board, scope, (slot, closed, id, forgotten, pauses)| {
                 let recent = state.recent_of_contact(&id);
                 let visible_scope = VisibleScope::new(scope, &state);
                 let is_seen = |record: &ContactRecord| visible_scope.is_record_visible(record);
@@ -140,11 +141,12 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 let arrived = arrived.chain(recorded.map(|record| record.arrived.0));
                 let arrived = arrived.chain(closed.iter().map(|closed| closed.arrived_ms)).next();
                 let incomplete = found.is_incomplete(arrived.map(LogTime));
-                Ok::<_, StorageError>((live, closed, found, incomplete))
+                Ok::<_, StorageError>((live, closed, found, incomplete, pauses))
             },
         );
         let (freshness, read) = scan.await?;
-        let (live, closed, found, incomplete) = read.map_err(|error| unreadable_error(&error))?;
+        let (live, closed, found, incomplete, unconfirmed_pauses) =
+            read.map_err(|error| unreadable_error(&error))?;
         let ContactRecords { records, amendments, .. } = found;
         let is_recorded = !records.is_empty() || !amendments.is_empty();
         if is_recorded {
@@ -157,7 +159,15 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let amendments = amendments.into_iter().map(|(_, amendment)| amendment).collect();
         let records = records.iter().map(contact_record_to_stored).collect();
         let freshness = Some(freshness);
-        Ok(api::GetContactResponse { freshness, live, records, closed, amendments, incomplete })
+        Ok(api::GetContactResponse {
+            freshness,
+            live,
+            records,
+            closed,
+            amendments,
+            incomplete,
+            unconfirmed_pauses,
+        })
     }
 }
 
