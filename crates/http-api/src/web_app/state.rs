@@ -50,6 +50,8 @@ impl HeldItem {
             "consult_of": item.consult_of,
             "muted": item.muted,
             "recorded": item.recorded,
+            "confirmed": item.confirmed.map(controls_json),
+            "recording_request": item.recording_request,
             "in_conference": item.in_conference,
             "consults": item.consults.iter().map(consult_json).collect::<Vec<_>>(),
             "attributes": decode_attributes(&item.attributes),
@@ -122,6 +124,18 @@ pub(super) fn medium_label(medium: stored::Medium) -> String {
 
 fn stage_label(stage: Stage) -> String {
     word(stage.as_str_name(), "STAGE")
+}
+
+/// Serialises the state that a call's ingress has confirmed. `recording` is null if unknown.
+fn controls_json(confirmed: proto::stored::v1::ConfirmedControls) -> Value {
+    use proto::stored::v1::RecordingState;
+    let recording = match confirmed.recording() {
+        RecordingState::Unspecified => None,
+        RecordingState::Off => Some("off"),
+        RecordingState::On => Some("on"),
+        RecordingState::Paused => Some("paused"),
+    };
+    json!({ "recording": recording, "muted": confirmed.muted, "held": confirmed.held })
 }
 
 /// Serialises an agent's consultation as JSON for the workspace. The `state` field is null until
@@ -205,7 +219,7 @@ mod tests {
             "auto_answer": false, "channel": "voice", "queue": "", "priority": 0,
             "arrived_at": "1970-01-01T00:00:00.000Z", "consult_of": null, "muted": false,
             "recorded": false, "in_conference": false, "consults": [consult], "attributes": {},
-            "notes": "",
+            "notes": "", "confirmed": null, "recording_request": null,
         });
         let expected = json!({
             "session": 5,

@@ -420,6 +420,19 @@ impl Request {
         Self::new(method, format!("recordings/live/{}/mute", encode_segment(name)))
     }
 
+    /// Builds an idempotent request that stops or continues writing the live recording `name`.
+    /// Unlike muting, this shortens the file.
+    pub fn suspend_recording(name: &str, is_suspended: bool) -> Self {
+        let method = if is_suspended { "POST" } else { "DELETE" };
+        Self::new(method, format!("recordings/live/{}/pause", encode_segment(name)))
+    }
+
+    /// Builds a request that sends silent RTP to `channel` until the next playback. Asterisk
+    /// otherwise sends nothing while it records or waits, and carriers end such calls.
+    pub fn send_silence(channel: &str) -> Self {
+        Self::new("POST", format!("channels/{}/silence", encode_segment(channel)))
+    }
+
     pub fn end_recording(name: &str) -> Self {
         Self::new("POST", format!("recordings/live/{}/stop", encode_segment(name)))
     }

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use proto::stored::v1::BridgeFailure;
+use proto::stored::v1::campaign_command::ReportDial;
 use proto::stored::v1::contact_command::Command;
 use proto::stored::v1::work_command::Command as WorkCommand;
 
@@ -41,6 +42,8 @@ pub enum CallAction {
     /// Report that a predictive line has failed or, with `None`, was answered. The result goes to
     /// [`Call::on_line_report_result`].
     ReportLine(Option<BridgeFailure>),
+    /// Report an unanswered call to a customer. The result goes to [`Call::on_dial_report_result`].
+    ReportDial(ReportDial),
     /// Look up where to transfer a customer who is left without an agent. The cluster has assigned
     /// an agent, but that agent has no channel on this Asterisk.
     ///
@@ -102,6 +105,10 @@ pub enum RequestPurpose {
     Recording,
     /// The request starts, mutes or unmutes one side of a stereo recording.
     Stereo,
+    /// The request mutes or unmutes the call's recording with this sequence number.
+    RecorderMute(u32),
+    /// The response shows that Asterisk has applied the controls of the offer `token`.
+    ControlsProbe { token: u64, probe: u32 },
 }
 
 /// A timer set by a call. Timers are never cancelled, so the call checks on expiry whether the
@@ -135,6 +142,8 @@ pub enum CallTimer {
     /// agent's DTMF tone has ended. Holds the number of digits pressed so far, which identifies
     /// stale timers.
     Beep(u32),
+    /// Repeats a failed request to mute or unmute the recording.
+    RetryRecorderMute,
     /// A timer for the caller's prompts.
     Prompt(PromptTimer),
     /// A timer for a predictive line.

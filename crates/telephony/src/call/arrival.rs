@@ -116,8 +116,12 @@ impl Arrival {
             Some((name.trim().to_owned(), value.to_owned()))
         });
         let from_flow = FlowState::of(channel).into_iter().flat_map(|it| it.contact_arguments());
+        // The caller's input replaces the dial plan's value, which may be another customer's id.
+        let from_flow: Vec<_> = from_flow.collect();
+        let from_dial_plan =
+            variables.chain(args).filter(|(name, _)| from_flow.iter().all(|it| it.0 != *name));
         let mut bytes = 0;
-        for (name, value) in variables.chain(args).chain(from_flow) {
+        for (name, value) in from_dial_plan.chain(from_flow.iter().cloned()) {
             if name == "priority" {
                 arrival.priority = value.parse().unwrap_or(0).min(9);
                 continue;
@@ -255,6 +259,7 @@ impl Call {
     pub fn on_command_result(&mut self, command: Command, result: Result<Committed, ClientError>) {
         match command {
             Command::Enqueue(_) => self.on_enqueue_result(result),
+            Command::ReportControls(report) => self.on_controls_result(&report, result.err()),
             Command::PickUp(pick_up) => self.on_pickup_result(pick_up, result),
             // The command was for a consultation.
             Command::HangUp(consult) if consult.contact != self.contact => match result {

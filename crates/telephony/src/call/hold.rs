@@ -3,8 +3,8 @@
 //! When the agent's or customer's phone holds, both stay in the bridge and Asterisk plays music to
 //! the other party. It does so only in two-party bridges, and ignores the hold in larger ones
 //! (`softmix_bridge_write_control` in `bridges/bridge_softmix.c`). The recorder counts as a third
-//! party, so in a recorded conversation the connector plays the music. The recording continues
-//! without the music.
+//! party, so in a recorded conversation the connector plays the music. The recording is silent
+//! during the agent's hold, and continues without the music during the customer's.
 //!
 //! When the desktop holds, the customer leaves the bridge, because the agent must not hear them.
 
@@ -106,7 +106,7 @@ impl Call {
 
     /// Returns whether the connector must play music on hold itself when a phone holds the call.
     /// Asterisk does not play it in a two-party bridge that is being recorded.
-    fn needs_hold_music(&self) -> bool {
+    pub(super) fn needs_hold_music(&self) -> bool {
         self.is_being_recorded()
             && !self.is_conference()
             && self.barging_channels().next().is_none()

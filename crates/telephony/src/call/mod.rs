@@ -28,7 +28,9 @@ mod campaign;
 mod causes;
 mod conference;
 mod consult;
+mod controls;
 mod customer;
+mod dial_result;
 mod dtmf;
 mod external;
 mod hold;
@@ -41,6 +43,7 @@ mod pbx_state;
 mod pickup;
 mod prompts;
 mod reconcile;
+mod recorder_mute;
 mod recording;
 mod resume;
 mod ring_all;
@@ -183,6 +186,8 @@ pub struct Call {
     pending_confirmation: PendingConfirmation,
     kind: CallKind,
     campaign: CampaignState,
+    /// Whether the carrier has yet to show progress on the call to the customer.
+    is_trunk_suspect: bool,
     /// The queue that rejected this caller's callback request, if any. Announcements in that queue
     /// no longer offer a callback.
     callback_rejected_by: Option<String>,
@@ -210,6 +215,10 @@ pub struct Call {
     /// The legs of the supervisors who are monitoring the call.
     monitors: Vec<Monitor>,
     recording: Recording,
+    /// The reports of recording, mute and hold, by offer token.
+    controls: BTreeMap<u64, controls::ControlSync>,
+    /// The number of the latest probe that precedes such a report.
+    probe_counter: u32,
     stereo: Option<stereo::StereoCapture>,
     prompts: PromptState,
     /// The last known state of the call's channels and bridges in Asterisk.
@@ -233,6 +242,7 @@ impl Call {
             pending_confirmation: PendingConfirmation::Nothing,
             kind: CallKind::Inbound,
             campaign: CampaignState::default(),
+            is_trunk_suspect: false,
             callback_rejected_by: None,
             leg: None,
             offer_sites: BTreeMap::new(),
@@ -245,6 +255,8 @@ impl Call {
             replacements: Replacements::default(),
             monitors: Vec::new(),
             recording: Recording::default(),
+            controls: BTreeMap::new(),
+            probe_counter: 0,
             stereo: None,
             prompts: PromptState::default(),
             pbx: PbxState::default(),
@@ -263,6 +275,7 @@ impl Call {
     /// connector.
     pub fn take_actions(&mut self) -> Vec<CallAction> {
         self.reconcile();
+        self.probe_controls();
         std::mem::take(&mut self.actions)
     }
 
@@ -331,6 +344,9 @@ impl Call {
     /// consultations.
     pub fn happened(&mut self, contact: &str, event: Happened) {
         self.note_event(&event);
+        if let Happened::ControlsRequested(requested) = &event {
+            return self.on_controls_requested(contact, requested);
+        }
         if contact != self.contact {
             return self.on_consult_event(contact, event);
         }
@@ -495,6 +511,7 @@ impl Call {
             CallTimer::TransferRejected(token) => self.keep_with_agent(token),
             CallTimer::AfterConversation => self.on_release_timeout(),
             CallTimer::MusicStopped => self.retry_music_stop(),
+            CallTimer::RetryRecorderMute => self.retry_recorder_mute(),
             CallTimer::Beep(count) => self.play_pending_beeps(count),
             CallTimer::Line(timer) => self.on_line_timer(timer),
             CallTimer::Prompt(timer) => self.on_prompt_timer(timer),

@@ -127,8 +127,8 @@ impl Call {
             self.prepare_line_bridge(&line);
         }
         self.bridge_channels(&room);
-        let held = sounds.iter().filter(|(_, sound)| *sound == ChannelAudio::HoldMusic);
-        self.reconcile_stereo(&held.map(|(line, _)| line).collect::<Vec<_>>());
+        self.reconcile_stereo();
+        self.update_recorder_mutes();
         for request in std::mem::take(&mut self.deferred) {
             self.request(request);
         }

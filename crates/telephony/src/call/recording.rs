@@ -9,8 +9,10 @@
 
 use std::time::Duration;
 
+use proto::stored::v1::RecordingState;
 use proto::stored::v1::contact_command::{Command, SetRecording};
 
+use super::recorder_mute::RecorderMute;
 use super::{Call, CallAction, CallTimer, RequestPurpose};
 use crate::ari::Request;
 use crate::recording_upload::{PartEvent, PartOrigin};
@@ -36,6 +38,8 @@ const BEEP_DELAY: Duration = Duration::from_millis(70);
 /// requested recording.
 const RECORDING_REQUESTED_FLAG: &str = "wanted";
 const PAUSED: &str = "paused";
+/// The delay after a failure to mute or unmute. Asterisk rejects both while a recording is starting.
+const MUTE_RETRY_DELAY: Duration = Duration::from_millis(100);
 
 /// The recording state of a call.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -49,6 +53,10 @@ pub(super) struct Recording {
     is_wanted: bool,
     /// Whether the agent has paused recording, for example while taking a card number.
     is_paused: bool,
+    /// Whether the agent has paused or resumed since the cluster last sent the requested state.
+    has_recent_choice: bool,
+    /// The number of recordings that this connector has started for the call.
+    part_count: u32,
     /// The agent's most recent DTMF digits, which are matched against the record and pause key
     /// sequences.
     digits: String,
@@ -119,6 +127,14 @@ struct ActivePart {
     bridge: String,
     name: String,
     recorder: RecorderState,
+    mute: RecorderMute,
+    awaits_mute_retry: bool,
+}
+
+impl ActivePart {
+    fn new(bridge: String, name: String, recorder: RecorderState, mute: RecorderMute) -> Self {
+        Self { bridge, name, recorder, mute, awaits_mute_retry: false }
+    }
 }
 
 /// Whether Asterisk has started recording the current segment of a conversation.
@@ -163,12 +179,75 @@ impl Call {
         self.active_part().is_some_and(|part| part.recorder == RecorderState::Running)
     }
 
-    pub(super) fn is_recording_paused(&self) -> bool {
-        self.recording.is_paused
+    /// Returns the recording's state once Asterisk has applied the requests sent so far.
+    pub(super) fn recording_state(&self) -> RecordingState {
+        match self.active_part().map(|part| part.mute) {
+            Some(RecorderMute::Uncertain) => RecordingState::Unspecified,
+            Some(RecorderMute::Audible) => RecordingState::On,
+            _ if self.recording.is_paused => RecordingState::Paused,
+            _ => RecordingState::Off,
+        }
+    }
+
+    /// Mutes the recording during a pause or a hold by the agent's phone, and unmutes it otherwise.
+    /// The recording stays as it is after its agent has left.
+    pub(super) fn update_recorder_mutes(&mut self) {
+        let Some(part) = self.active_part().filter(|part| !part.awaits_mute_retry) else { return };
+        let (is_paused, phone_hold) = (self.recording.is_paused, self.phone_hold_state());
+        if part.mute == RecorderMute::Uncertain && !is_paused && phone_hold.is_none() {
+            return; // The phone's hold state is being queried.
+        }
+        let is_silenced = is_paused || phone_hold == Some(true) && self.needs_hold_music();
+        // The sides go first, so that they never contain more than the mono recording.
+        self.update_stereo_mutes(is_silenced);
+        let Some(part) = &mut self.recording.current_part else { return };
+        let requests = part.mute.set(&part.name, is_silenced);
+        if !requests.is_empty() {
+            self.report_pause_state();
+        }
+        let purpose = RequestPurpose::RecorderMute(self.recording.part_count);
+        requests.into_iter().for_each(|request| self.request_with_reply(request, purpose));
+    }
+
+    pub(super) fn on_recorder_mute_response(&mut self, part_number: u32, status: u16) {
+        let has_failed = part_number == self.recording.part_count && !(200..300).contains(&status);
+        let Some(part) = self.recording.current_part.as_mut().filter(|_| has_failed) else {
+            return;
+        };
+        if status == 404 {
+            tracing::warn!(contact = self.contact, "the call's recording is no longer running");
+            self.on_stereo_failed(status);
+            return self.report_part_end();
+        }
+        part.mute = RecorderMute::Uncertain;
+        if !std::mem::replace(&mut part.awaits_mute_retry, true) {
+            tracing::warn!(
+                contact = self.contact,
+                status,
+                "failed to mute or unmute a recording; will retry"
+            );
+            self.set_timer(MUTE_RETRY_DELAY, CallTimer::RetryRecorderMute);
+        }
+    }
+
+    pub(super) fn retry_recorder_mute(&mut self) {
+        let Some(part) = &mut self.recording.current_part else { return };
+        part.awaits_mute_retry = false;
+        if self.phone_hold_state().is_none() {
+            self.query_phone_holds();
+        }
+    }
+
+    /// Makes the next reconciliation repeat the requests to mute or unmute the recordings.
+    pub(super) fn invalidate_recorder_mutes(&mut self) {
+        if let Some(part) = &mut self.recording.current_part {
+            part.mute = RecorderMute::Uncertain;
+        }
+        self.invalidate_stereo_mutes();
     }
 
     /// Returns the name under which the cluster knows all of the call's recording files.
-    fn recording_reference(&self) -> Option<String> {
+    pub(super) fn recording_reference(&self) -> Option<String> {
         Some(format!("{}:{}-*", self.context.config.site, self.recording.prefix()?))
     }
 
@@ -237,7 +316,8 @@ impl Call {
         self.report_part_end();
         self.recording.last_part = Some(name.clone());
         self.recording.current_part =
-            Some(ActivePart { bridge, name, recorder: RecorderState::Requested });
+            Some(ActivePart::new(bridge, name, RecorderState::Requested, RecorderMute::Audible));
+        self.recording.part_count += 1;
         self.save_recording_state();
     }
 
@@ -287,14 +367,7 @@ impl Call {
             self.start_stereo();
             self.report_part_start();
         }
-        match self.recording_name().filter(|_| self.recording.is_paused) {
-            // The agent's pause may have preceded the recording's start, or may have been lost.
-            Some(name) => {
-                self.request(Request::pause_recording(&name, false));
-                self.request(Request::pause_recording(&name, true));
-            }
-            None => self.beep(true),
-        }
+        self.beep(!self.recording.is_paused);
     }
 
     /// Resumes recording after a connector restart. `saved` is the recording state that the
@@ -325,8 +398,7 @@ impl Call {
         self.recording.last_part = part.map(|_| name.to_owned());
         let recorder = RecorderState::Running;
         self.recording.current_part = talk_bridge.filter(|_| !is_new).map(|bridge| {
-            let name = name.to_owned();
-            ActivePart { bridge, name, recorder }
+            ActivePart::new(bridge, name.to_owned(), recorder, RecorderMute::Uncertain)
         });
     }
 
@@ -355,8 +427,11 @@ impl Call {
     }
 
     fn report_pause_state(&mut self) {
-        let is_paused = self.recording.is_paused;
-        self.report_part_event(if is_paused { PartEvent::Paused } else { PartEvent::Resumed });
+        match self.recording.current_part.as_ref().map(|part| part.mute) {
+            Some(RecorderMute::Muted) => self.report_part_event(PartEvent::Paused),
+            Some(RecorderMute::Audible) => self.report_part_event(PartEvent::Resumed),
+            Some(RecorderMute::Uncertain) | None => {}
+        }
     }
 
     fn report_part_event(&mut self, event: PartEvent) {
@@ -376,7 +451,8 @@ impl Call {
     pub(super) fn reset_recording_choices(&mut self) {
         self.report_part_end();
         let last_part = self.recording.last_part.take();
-        self.recording = Recording { last_part, ..Recording::default() };
+        let part_count = self.recording.part_count;
+        self.recording = Recording { last_part, part_count, ..Recording::default() };
     }
 
     /// Handles a DTMF digit from the current agent, which may complete the key sequence that starts
@@ -395,6 +471,7 @@ impl Call {
             return;
         }
         self.recording.digits.clear();
+        self.recording.has_recent_choice = true;
         if pauses && !self.recording.is_paused {
             self.pause_recording()
         } else {
@@ -404,18 +481,26 @@ impl Call {
 
     /// Handles a request from the agent workspace to start or pause the call's recording.
     pub(super) fn on_record_request(&mut self, should_record: bool) {
+        self.recording.has_recent_choice = true;
+        self.repeat_controls_report();
         if should_record { self.resume_recording(true) } else { self.pause_recording() }
+    }
+
+    /// Applies the workspace's pending request, if any, whose event may have been missed. A request
+    /// to record yields to a choice that may be newer.
+    pub(super) fn apply_missed_record_request(&mut self, should_record: Option<bool>) {
+        let has_recent_choice = std::mem::take(&mut self.recording.has_recent_choice);
+        match should_record {
+            Some(false) if !self.recording.is_paused => self.pause_recording(),
+            Some(true) if !has_recent_choice => self.resume_recording(true),
+            _ => {}
+        }
     }
 
     fn pause_recording(&mut self) {
         self.recording.beeps.is_requested = true;
-        let was_paused = std::mem::replace(&mut self.recording.is_paused, true);
-        if let Some(name) = self.recording_name().filter(|_| !was_paused) {
-            // The sides go first, so that they never contain more than the mono recording.
-            self.update_stereo_mutes();
-            self.request(Request::pause_recording(&name, true));
-            self.report_pause_state();
-        }
+        self.recording.is_paused = true;
+        self.update_recorder_mutes();
         self.save_recording_state();
         self.beep(false);
     }
@@ -426,11 +511,8 @@ impl Call {
         self.recording.beeps.is_requested = true;
         self.recording.is_wanted |= is_wanted;
         let recorded = self.recording_name();
-        let was_paused = std::mem::take(&mut self.recording.is_paused);
-        if let Some(name) = recorded.as_ref().filter(|_| was_paused) {
-            self.request(Request::pause_recording(name, false));
-            self.report_pause_state();
-        }
+        self.recording.is_paused = false;
+        self.update_recorder_mutes();
         self.save_recording_state();
         match recorded {
             Some(_) => self.beep(true),

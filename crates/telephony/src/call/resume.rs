@@ -257,7 +257,6 @@ impl Call {
             let contact = self.contact.clone();
             self.submit(Command::Bridged(Bridged { contact, token }));
             self.resend_record_request();
-            self.invalidate_stereo_mutes();
             self.query_phone_holds();
         }
     }
@@ -278,6 +277,8 @@ impl Call {
     /// [`Call::catch_up`] recovers them.
     pub fn on_asterisk_lost(&mut self) {
         self.pbx.on_asterisk_lost();
+        self.invalidate_recorder_mutes();
+        self.invalidate_controls();
     }
 
     /// Returns whether the call predates the current connection to Asterisk and has not been

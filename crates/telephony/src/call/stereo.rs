@@ -6,6 +6,7 @@
 //!
 //! The mono recording is authoritative. After any failure, the part is uploaded in mono.
 
+use super::recorder_mute::RecorderMute;
 use super::{Call, CallAction, Inventory, RequestPurpose};
 use crate::ari::Request;
 use crate::ari::cause::NORMAL;
@@ -18,8 +19,6 @@ pub(super) struct StereoCapture {
     /// The name of the part's mono recording.
     part: String,
     recorders: [SideRecorder; 2],
-    /// Whether the customer hears hold music, which is left out as in the mono recording.
-    has_hold_music: bool,
 }
 
 struct SideRecorder {
@@ -32,10 +31,7 @@ struct SideRecorder {
 enum SideState {
     /// The snoop channel has not entered the application yet.
     Creating,
-    Audible,
-    Muted,
-    /// Recording, but a request to mute or unmute may have been lost.
-    Uncertain,
+    Recording(RecorderMute),
 }
 
 impl StereoCapture {
@@ -43,7 +39,7 @@ impl StereoCapture {
         // A restarted connector derives the same ids.
         let recorder = |side| SideRecorder { side, snoop: format!("{bridge}-{side}"), state };
         let recorders = CallSide::BOTH.map(recorder);
-        Self { bridge: bridge.to_owned(), part: part.to_owned(), recorders, has_hold_music: false }
+        Self { bridge: bridge.to_owned(), part: part.to_owned(), recorders }
     }
 
     fn snoops(&self) -> impl Iterator<Item = &String> {
@@ -73,9 +69,7 @@ impl Call {
 
     /// Takes over the snoop channels of a previous connector.
     pub(super) fn recover_stereo(&mut self, inventory: &Inventory) {
-        // The sides are muted before a pause is saved, and unmuted after its end is saved.
-        let state =
-            if self.is_recording_paused() { SideState::Muted } else { SideState::Uncertain };
+        let state = SideState::Recording(RecorderMute::Uncertain);
         let Some(capture) = self.new_stereo_capture(state) else { return };
         if capture.snoops().all(|snoop| inventory.channels.contains_key(snoop)) {
             self.actions.extend(capture.snoops().cloned().map(CallAction::OwnChannel));
@@ -87,7 +81,7 @@ impl Call {
     pub(super) fn invalidate_stereo_mutes(&mut self) {
         let recorders = self.stereo.iter_mut().flat_map(|capture| &mut capture.recorders);
         for recorder in recorders.filter(|recorder| recorder.state != SideState::Creating) {
-            recorder.state = SideState::Uncertain;
+            recorder.state = SideState::Recording(RecorderMute::Uncertain);
         }
     }
 
@@ -101,7 +95,7 @@ impl Call {
         let is_new =
             |it: &&mut SideRecorder| it.snoop == channel && it.state == SideState::Creating;
         let Some(recorder) = capture.recorders.iter_mut().find(is_new) else { return };
-        recorder.state = SideState::Audible;
+        recorder.state = SideState::Recording(RecorderMute::Audible);
         let record = Request::record_channel(channel, &recorder.side.recording_name(&capture.part));
         self.request_with_reply(record, RequestPurpose::Stereo);
     }
@@ -114,39 +108,21 @@ impl Call {
         self.stop_stereo();
     }
 
-    /// Stops the sides once the customer has left the recorded bridge, and otherwise mutes them as
-    /// needed. `hold_music_channels` are the channels that should play hold music.
-    pub(super) fn reconcile_stereo(&mut self, hold_music_channels: &[&String]) {
+    /// Stops the sides once the customer has left the recorded bridge.
+    pub(super) fn reconcile_stereo(&mut self) {
+        let Some(capture) = &self.stereo else { return };
         let line = self.line().unwrap_or_default();
-        let Some(capture) = &mut self.stereo else { return };
         if self.pbx.bridge_of(&line).is_none_or(|bridge| bridge.id != capture.bridge) {
-            return self.stop_stereo();
-        }
-        capture.has_hold_music = hold_music_channels.contains(&&line);
-        // The mono recording stays as it is after its agent has left.
-        if self.recording_name().is_some() {
-            self.update_stereo_mutes();
+            self.stop_stereo();
         }
     }
 
-    /// Mutes both sides during a pause, and the agent's side during hold music.
-    pub(super) fn update_stereo_mutes(&mut self) {
-        let is_paused = self.is_recording_paused();
+    /// Mutes or unmutes both sides.
+    pub(super) fn update_stereo_mutes(&mut self, is_muted: bool) {
         let Some(capture) = &mut self.stereo else { return };
         for SideRecorder { side, state, .. } in &mut capture.recorders {
-            let is_muted = is_paused || capture.has_hold_music && *side == CallSide::Agent;
-            let wanted = if is_muted { SideState::Muted } else { SideState::Audible };
-            let steps: &[bool] = match (*state, is_muted) {
-                (SideState::Creating, _)
-                | (SideState::Muted, true)
-                | (SideState::Audible, false) => continue,
-                // Muting is not idempotent.
-                (SideState::Uncertain, true) => &[false, true],
-                _ => &[is_muted],
-            };
-            *state = wanted;
-            for step in steps {
-                let mute = Request::pause_recording(&side.recording_name(&capture.part), *step);
+            let SideState::Recording(state) = state else { continue };
+            for mute in state.set(&side.recording_name(&capture.part), is_muted) {
                 self.actions.push(CallAction::SendRequest(mute, RequestPurpose::Stereo));
             }
         }

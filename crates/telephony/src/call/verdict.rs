@@ -53,6 +53,7 @@ impl Call {
             }
             Verdict::WithAgent(token) => {
                 self.contact_state = ContactState::In;
+                self.invalidate_controls();
                 if was_left {
                     // The previous connector may have exited before reporting the bridge, in which
                     // case the customer would be offered to another agent.

@@ -8,6 +8,7 @@ mod busy_guard;
 mod campaigns;
 mod channel_ends;
 mod crm_lookup;
+mod dials;
 mod drills;
 mod early_hang_ups;
 mod external_pairs;
@@ -52,6 +53,7 @@ use crate::queue_log::QueueLog;
 use crate::recording_upload::{PartEvent, RecordingUploader};
 use crate::recordings::Archive;
 use crate::status::ConnectorStatus;
+use crate::trunk::TrunkMonitor;
 use crate::voicemail::VoicemailSpool;
 
 use self::ivr::{Ivr, IvrEvent};
@@ -150,6 +152,8 @@ pub struct Connector {
     unowned: UnownedChannels,
     phones: SitePhones,
     customer_channels: CustomerChannels,
+    /// `None` if the site cannot dial external numbers.
+    trunk: Option<TrunkMonitor>,
     transfers: Transfers,
     queue_lamps: queue_closures::QueueLamps,
     queue_log: Option<QueueLog>,
@@ -175,6 +179,7 @@ impl Connector {
             PromptService::start(&config, &cluster.name, cluster.client.clone()).await;
         let prompts = prompt_service.library();
         let background = BackgroundRequests::default();
+        let archive = recording::open_archive(&config, background.sender.clone());
         let started_at =
             SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
         let started_at = u32::try_from(started_at.as_secs()).unwrap_or(u32::MAX / 2);
@@ -198,11 +203,12 @@ impl Connector {
             unowned: UnownedChannels::default(),
             phones: SitePhones::new(cluster.endpoints.clone(), &sides),
             customer_channels: CustomerChannels::default(),
+            trunk: config.phones.outside.as_ref().map(|it| TrunkMonitor::new(it, &config.services)),
             transfers: Transfers::default(),
             queue_lamps: queue_closures::QueueLamps::default(),
             queue_log: QueueLog::open(&config, &cluster.client),
-            archive: recording::open_archive(&config, background.sender.clone()),
-            uploader: RecordingUploader::start(&config, prompt_service.client()),
+            uploader: RecordingUploader::start(&config, prompt_service.client(), archive.clone()),
+            archive,
             voicemail_spool: VoicemailSpool::start(&config, prompt_service.client()),
             prompt_service,
             background,
@@ -295,6 +301,9 @@ impl Connector {
         }
         match action {
             CallAction::SendRequest(request, asked) => {
+                if asked == RequestPurpose::CustomerChannel {
+                    self.on_dial_started(contact);
+                }
                 let request = self.apply_transfer_workaround(request);
                 let about = request.ringing_channel().unwrap_or(contact).to_owned();
                 let number = self.asterisk.link.request(&about, request);
@@ -327,6 +336,7 @@ impl Connector {
             }
             CallAction::ConfirmLine(until_ms) => self.confirm_line(contact, until_ms),
             CallAction::ReportLine(failure) => self.report_line(contact, failure),
+            CallAction::ReportDial(report) => self.report_dial(report),
             CallAction::LookUpEstimate => self.look_up_estimate(contact),
             CallAction::LookUpNumber(token) => self.look_up_number(contact, token),
             CallAction::LookUpAgentlessHandling(token) => {

@@ -12,6 +12,7 @@
 mod attempt;
 mod journal;
 mod part;
+mod paused_audio;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -25,8 +26,10 @@ use self::attempt::{AttemptOutcome, attempt};
 use self::journal::UploadJournal;
 use self::part::PendingPart;
 pub use self::part::{PartEvent, PartOrigin};
+use self::paused_audio::FileRedactor;
 use crate::ari::{AriLogin, BoxError};
 use crate::config::ConnectorConfig;
+use crate::recordings::Archive;
 
 /// The time that Asterisk gets to close a part's files. The delay doubles with each further attempt.
 const ATTEMPT_DELAY_MIN: Duration = Duration::from_millis(250);
@@ -50,13 +53,18 @@ pub struct RecordingUploader {
 
 impl RecordingUploader {
     /// Starts uploading, beginning with the parts that an earlier connector left behind.
-    pub fn start(config: &ConnectorConfig, client: watch::Receiver<Client>) -> Self {
+    pub fn start(
+        config: &ConnectorConfig,
+        client: watch::Receiver<Client>,
+        archive: Archive,
+    ) -> Self {
         let (events, received) = mpsc::unbounded_channel();
         let (publish_backlog, backlog) = watch::channel(0);
         let queue = UploadQueue {
             login: config.asterisk.clone(),
             client,
             journal: UploadJournal(config.recordings.upload_journal.clone()),
+            redactor: FileRedactor::new(config, archive),
             parts: BTreeMap::new(),
             paused_until: Instant::now(),
         };
@@ -67,9 +75,8 @@ impl RecordingUploader {
 
     /// Handles an event of the part whose mono recording is `name`.
     pub fn on_event(&self, name: String, event: PartEvent) {
-        let now_ms = jiff::Timestamp::now().as_millisecond().unsigned_abs();
         // The task runs as long as `self` exists.
-        let _ = self.events.send((name, event, now_ms));
+        let _ = self.events.send((name, event, now_ms()));
     }
 
     /// Returns the number of finished parts that await upload.
@@ -78,7 +85,12 @@ impl RecordingUploader {
     }
 }
 
+fn now_ms() -> u64 {
+    jiff::Timestamp::now().as_millisecond().unsigned_abs()
+}
+
 struct UploadQueue {
+    redactor: FileRedactor,
     login: AriLogin,
     client: watch::Receiver<Client>,
     journal: UploadJournal,
@@ -137,7 +149,8 @@ impl UploadQueue {
                 }
                 Some(part) = when_due => {
                     running_name.clone_from(&part.name);
-                    running.spawn(attempt(self.login.clone(), self.client.borrow().clone(), part));
+                    let client = self.client.borrow().clone();
+                    running.spawn(attempt(self.login.clone(), client, self.redactor.clone(), part));
                 }
             }
         }

@@ -1,7 +1,14 @@
 //! The metadata of a part that has not been uploaded yet.
 
-use proto::stored::v1::{RecordingPart, RecordingPause};
+use std::ops::RangeInclusive;
+
+use proto::stored::v1::{RecordingPart, RecordingPause, UnconfirmedPause};
 use serde::{Deserialize, Serialize};
+
+use crate::redaction::Passage;
+
+/// The audio that is discarded before an unconfirmed pause, because a file's start time is inexact.
+const START_MARGIN_MS: u64 = 250;
 
 /// The most pauses that the store accepts for a part. Further pauses are silent, but not listed.
 const PAUSES_MAX: usize = 256;
@@ -38,7 +45,7 @@ pub(super) struct PendingPart {
     pub origin: PartOrigin,
     pub has_stereo_failed: bool,
     /// In milliseconds since the Unix epoch.
-    started_ms: u64,
+    pub started_ms: u64,
     /// The start and end of each pause, in milliseconds after `started_ms`.
     pauses: Vec<(u64, Option<u64>)>,
 }
@@ -61,6 +68,38 @@ impl PendingPart {
             _ => return false,
         }
         true
+    }
+
+    /// Converts periods of log time to passages of this part. Log time was `log_now_ms` at some
+    /// moment within `now_ms` on this host's clock.
+    pub fn locate(
+        &self,
+        pauses: &[UnconfirmedPause],
+        log_now_ms: u64,
+        now_ms: RangeInclusive<u64>,
+    ) -> Vec<Passage> {
+        // Assume the smallest difference between the clocks that explains the reading.
+        let now_ms = log_now_ms.max(*now_ms.start()).min(*now_ms.end());
+        let offset = |at_ms: u64| (at_ms + now_ms).saturating_sub(log_now_ms + self.started_ms);
+        let passage = |pause: &UnconfirmedPause| {
+            let start = offset(pause.from_ms).saturating_sub(START_MARGIN_MS);
+            start..pause.until_ms.map_or(u64::MAX, offset)
+        };
+        pauses.iter().map(passage).filter(|passage| !passage.is_empty()).collect()
+    }
+
+    /// Lists discarded `passages` as pauses, merging those that overlap.
+    pub fn add_pauses(&mut self, passages: &[Passage]) {
+        self.pauses.extend(passages.iter().map(|passage| (passage.start, Some(passage.end))));
+        self.pauses.sort_unstable();
+        self.pauses.dedup_by(|(start, end), (_, previous_end)| {
+            let overlaps = previous_end.is_none_or(|previous_end| *start <= previous_end);
+            if overlaps {
+                *previous_end = previous_end.zip(*end).map(|(one, other)| one.max(other));
+            }
+            overlaps
+        });
+        self.pauses.truncate(PAUSES_MAX);
     }
 
     /// Returns the metadata to upload with audio of the given length.
@@ -101,6 +140,20 @@ mod tests {
         };
         assert_eq!(pauses(100), [(10, 20), (70, 30)]);
         assert_eq!(pauses(25), [(10, 15)]);
+    }
+
+    #[test]
+    fn unconfirmed_pauses_are_located_despite_clock_skew() {
+        let mut part = PendingPart::new("a".into(), PartOrigin::default(), 10_000);
+        // Log time is 100 s ahead. The first pause belongs to an earlier part.
+        let pauses = [(101_000, Some(102_000)), (112_000, Some(115_000)), (118_000, None)];
+        let pauses = pauses.map(|(from_ms, until_ms)| UnconfirmedPause { from_ms, until_ms });
+        let passages = part.locate(&pauses, 130_000, 29_990..=30_000);
+        assert_eq!(passages, [1_750..5_000, 7_750..u64::MAX]);
+        part.apply(&Paused, 14_900);
+        part.apply(&Resumed, 16_000);
+        part.add_pauses(&passages);
+        assert_eq!(part.pauses, [(1_750, Some(6_000)), (7_750, Some(u64::MAX))]);
     }
 
     #[test]

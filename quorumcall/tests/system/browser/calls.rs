@@ -167,6 +167,7 @@ fn agent_changes_phone_records_call_and_schedules_callback() {
     lev.press("Alt+V");
     assert!(!telephones.wait_for_event("is asked to pause", recording_request));
     lev.find("button", "Record");
+    lev.wait_for_all(&["Pause not confirmed"]);
 
     lev.press("Alt+H");
     lev.find("button", "Resume");
@@ -234,7 +235,8 @@ fn calls_can_be_handled_by_buttons_or_keyboard_alone() {
     switchboard.connect();
     zlata.find("heading", "On call");
     zlata.press("Alt+H");
-    zlata.find("heading", "On hold");
+    // The mock PBX confirms nothing, like a connector of an earlier release.
+    zlata.find("heading", "Hold not confirmed");
     zlata.press("Alt+H");
     zlata.find("heading", "On call");
     zlata.type_text("Opens a deposit.");

@@ -4,6 +4,7 @@ import {h, icon} from '../../core/dom.js'
 import {formatDuration, formatPhone, joinParts} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {describeKeys, keyHint} from '../../core/shortcuts.js'
+import {muteBadge, recordingStatus} from './call-state.js'
 import {lazy} from './lazy.js'
 import {
   addressOf,
@@ -42,7 +43,7 @@ function controlsOf(interaction) {
   const {contact, isMuted: muted, conversation} = interaction
   const {state, channel} = contact
   const [enabled, isHeld, isConnected] = [isTalking(contact), state === 'held', state === 'connected']
-  const isRecording = contact.recorded && !interaction.saved.isPaused
+  const isRecording = recordingStatus(contact, interaction.saved.isPaused).canPause
   const isCustomer = !contact.consult_of
   /** @type {(Control | false)[]} */
   const controls = [
@@ -227,6 +228,17 @@ function consultRow(workspace, interaction, consult) {
 const callout = (tone, name, ...content) =>
   h('p', {class: `callout is-${tone}`}, icon(name), h('span', {class: 'grow'}, ...content))
 
+/** Builds the badges of a call's recording and mute state. @param {Workspace} workspace @param {Interaction} interaction */
+function stateBadges({session}, {contact, saved, isMuted, legs}) {
+  if (!isTalking(contact)) return []
+  // While the page is disconnected, the phone's keys may have resumed the recording.
+  const known =
+    session.lost && contact.confirmed ? {...contact, confirmed: {...contact.confirmed, recording: null}} : contact
+  return [recordingStatus(known, saved.isPaused).badge, muteBadge(contact, isMuted, legs.length > 0)].map(
+    state => state && badge(t(state.id), state.tone, {dot: state.id === 'agent-recording'}),
+  )
+}
+
 /** Builds the children of an interaction's card. @param {Workspace} workspace @param {Interaction} interaction */
 export function callCard(workspace, interaction) {
   const {contact, screenPop, isOffered} = interaction
@@ -251,7 +263,6 @@ export function callCard(workspace, interaction) {
       contact.notes &&
       callout('neutral', 'file', h('b', null, t('agent-notes-so-far')), ' ', h('bdi', {class: 'note'}, contact.notes)),
   ].filter(Boolean)
-  const isRecording = contact.recorded && isTalking(contact)
   return [
     h(
       'div',
@@ -266,11 +277,7 @@ export function callCard(workspace, interaction) {
       h(
         'div',
         {class: 'row row--wrap call__state'},
-        isRecording &&
-          (interaction.saved.isPaused
-            ? badge(t('agent-recording-paused'), 'neutral')
-            : badge(t('agent-recording'), 'bad', {dot: true})),
-        interaction.isMuted && badge(t('agent-muted'), 'warn'),
+        ...stateBadges(workspace, interaction),
         badge(label, tone),
         stateTimer(workspace, interaction, {class: 'call__timer num'}),
       ),

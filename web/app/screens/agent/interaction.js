@@ -59,7 +59,8 @@ export class Interaction {
       // `Notes` records the result after this function returns.
       setTimeout(onChange)
     })
-    this.loadScreenPop()
+    const loaded = this.loadScreenPop()
+    if (!this.isLive) Promise.all([loaded, this.#live]).then(() => this.#loadFinalWait())
     if (isCall(contact)) this.#loadCallbackRule()
     // A reload interrupted the request.
     if (this.saved.isUnsaid) this.#saveDisposition().catch(reportFailure)
@@ -185,7 +186,7 @@ export class Interaction {
     if (this.saved.disposition) await this.#saveDisposition()
   }
 
-  /** A contact counts as resolved only if the agent says so, whatever its disposition. */
+  /** `resolved` is the agent's own statement. The cluster overrides it if the disposition implies resolution. */
   #outcome() {
     const {disposition, isSolved} = this.saved
     return {disposition, resolved: disposition ? isSolved === true : isSolved}
@@ -220,6 +221,16 @@ export class Interaction {
       }
     }
     this.hasScreenPopFailed = true
+    this.onChange()
+  }
+
+  /** The screen pop was read during the offer, so its wait lacks the time that the offer rang. */
+  async #loadFinalWait() {
+    const {contact, token, channel} = this.contact
+    if (!this.isActive || channel === 'outgoing') return
+    // A wait of 0 is not shown, which is better than a wait that is too short.
+    const {waited_ms} = await get('/seat/card', {contact, token}).catch(() => ({waited_ms: 0}))
+    if (this.screenPop) this.screenPop.waited_ms = waited_ms
     this.onChange()
   }
 

@@ -23,6 +23,8 @@ impl Call {
             RequestPurpose::Stereo if !is_done => self.on_stereo_failed(status),
             RequestPurpose::Ignored | RequestPurpose::Stereo => {}
             RequestPurpose::Recording => self.on_record_response(status),
+            RequestPurpose::RecorderMute(part) => self.on_recorder_mute_response(part, status),
+            RequestPurpose::ControlsProbe { token, probe } => self.on_controls_probed(token, probe),
             // The channel was created before a restart, or requested twice.
             RequestPurpose::AgentChannel(_)
             | RequestPurpose::CustomerChannel

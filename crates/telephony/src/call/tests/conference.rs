@@ -145,8 +145,8 @@ fn muted_colleague_is_unmuted_on_taking_over_customer() {
     let mut scenario = conference();
     scenario.call.happened("question", Happened::Muted(true));
     assert_eq!(
-        scenario.call.take_actions(),
-        [CallAction::SendRequest(Request::mute("qc-8", true), RequestPurpose::Ignored)]
+        scenario.call.take_actions()[0],
+        CallAction::SendRequest(Request::mute("qc-8", true), RequestPurpose::Ignored)
     );
     scenario.apply_event(Happened::Transferred(Transferred::default()));
     scenario.take_actions();

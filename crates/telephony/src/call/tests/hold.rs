@@ -3,7 +3,7 @@
 use super::*;
 
 /// Creates a recorded conversation between Anna and the customer.
-fn recorded() -> Scenario {
+pub(super) fn recorded() -> Scenario {
     let mut scenario = Scenario::talking();
     begin_recording(&mut scenario);
     scenario.take_actions();
@@ -19,17 +19,14 @@ fn begin_recording(scenario: &mut Scenario) {
 }
 
 #[test]
-fn recorded_customer_hears_music_during_phone_hold() {
+fn customer_hears_music_and_is_not_recorded_during_phone_hold() {
     let mut scenario = recorded();
     scenario.call.on_phone_hold("qc-7", true);
-    assert_eq!(scenario.take_actions(), ["POST moh", "work hold"]);
+    assert_eq!(scenario.take_actions(), ["POST mute", "POST moh", "work hold"]);
     scenario.apply_event(Happened::Held(nothing()));
-    assert!(
-        scenario.take_actions().is_empty(),
-        "the customer stays in the bridge, and is recorded"
-    );
+    assert!(scenario.take_actions().is_empty(), "the customer stays in the bridge");
     scenario.call.on_phone_hold("qc-7", false);
-    assert_eq!(scenario.take_actions(), ["DELETE moh", "work something else"]);
+    assert_eq!(scenario.take_actions(), ["DELETE moh", "DELETE mute", "work something else"]);
 }
 
 #[test]
@@ -123,7 +120,10 @@ fn recorded_hold_ended_during_outage_is_detected() {
     scenario.call.on_asterisk_lost();
     assert!(scenario.take_actions().is_empty());
     scenario.call.on_phone_hold_state("qc-7", false);
-    assert_eq!(scenario.take_actions(), ["DELETE moh", "work something else"]);
+    assert_eq!(
+        scenario.take_actions(),
+        ["DELETE moh", "DELETE mute", "DELETE pause", "work something else"]
+    );
 }
 
 #[test]
@@ -132,7 +132,7 @@ fn hold_music_continues_when_recording_starts() {
     scenario.call.on_phone_hold("qc-7", true);
     assert_eq!(scenario.take_actions(), ["work hold"], "Asterisk plays the hold music itself");
     begin_recording(&mut scenario);
-    assert_eq!(scenario.take_actions(), ["POST moh", "tell set-recording", "beep"]);
+    assert_eq!(scenario.take_actions(), ["POST mute", "POST moh", "tell set-recording", "beep"]);
 }
 
 #[test]
@@ -164,7 +164,7 @@ fn barge_replaces_music_during_recorded_hold() {
     scenario.call.on_channel_state(boss, false);
     scenario.take_actions();
     scenario.call.on_channel_state(boss, true);
-    assert_eq!(scenario.take_actions(), ["DELETE moh", "POST addChannel"]);
+    assert_eq!(scenario.take_actions(), ["DELETE moh", "POST addChannel", "DELETE mute"]);
     scenario.call.on_phone_hold("qc-7", false);
     scenario.call.on_phone_hold("qc-7", true);
     assert_eq!(
@@ -175,7 +175,7 @@ fn barge_replaces_music_during_recorded_hold() {
     scenario.call.on_channel_gone(boss, 16);
     assert_eq!(
         scenario.take_actions(),
-        ["DELETE qc-boss-pbx1-1.0-4", "POST moh"],
+        ["POST mute", "DELETE qc-boss-pbx1-1.0-4", "POST moh"],
         "no other party remains"
     );
 }

@@ -69,9 +69,11 @@ fn paused_recording_is_never_muted_twice_in_a_row() {
 
     scenario.apply_event(Happened::RecordingAsked(false));
     assert_eq!(scenario.take_actions(), ["POST variable", "beep"]);
-    // After a reconnection, Asterisk reports that the recording is already running.
+    // After a reconnection, the recording's state is unknown.
+    scenario.call.on_asterisk_lost();
+    assert_eq!(scenario.take_actions(), super::controls::SAFE_MUTE);
     scenario.call.on_response(RequestPurpose::Recording, 409);
-    assert_eq!(scenario.take_actions(), ["DELETE mute", "POST mute", "tell set-recording"]);
+    assert_eq!(scenario.take_actions(), ["tell set-recording"]);
 }
 
 #[test]

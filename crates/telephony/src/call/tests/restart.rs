@@ -231,7 +231,7 @@ fn conversation_resumes_after_restart() {
 
 /// Creates a conversation that was recovered after a connector restart. `recording` is the
 /// recording state stored on the agent's channel.
-fn resumed_with(recording: &str) -> Scenario {
+pub(super) fn resumed_with(recording: &str) -> Scenario {
     let (id, customer) = line(CALLER, "Up", "quorumcall,call,support", CALLER);
     let mut anna = line("qc-7", "Up", "quorumcall,agent,pbx1-1.0,7,anna", CALLER);
     anna.1.channelvars.insert("QC_RECORDING".into(), recording.into());
@@ -247,12 +247,12 @@ fn recording_can_be_paused_after_restart() {
     let mut scenario = resumed_with("a/b-2@support,");
     assert_eq!(scenario.take_new_part(), None, "the call is already being recorded");
     scenario.press("*3");
-    assert_eq!(scenario.take_actions()[0], "POST mute");
+    assert_eq!(scenario.take_actions()[..4], super::controls::SAFE_MUTE);
     // The previous release stores only the name.
     let mut scenario = resumed_with("a/b-2@support");
     assert_eq!(scenario.take_new_part(), None, "the call is already being recorded");
     scenario.press("*3");
-    assert_eq!(scenario.take_actions()[0], "POST mute");
+    assert_eq!(scenario.take_actions()[..4], super::controls::SAFE_MUTE);
     let mut scenario = resumed_with("a/b-1@support");
     assert_eq!(scenario.take_new_part(), None, "the recording is paused");
     scenario.press("*3");
@@ -269,13 +269,19 @@ fn recorded_hold_ended_during_restart_stops_music() {
     };
     let mut scenario = found();
     scenario.call.on_phone_hold_state("qc-7", false);
-    assert_eq!(scenario.take_actions(), ["DELETE moh", "work something else"]);
+    assert_eq!(
+        scenario.take_actions(),
+        ["DELETE moh", "DELETE mute", "DELETE pause", "work something else"]
+    );
     scenario.call.on_phone_hold_state(CALLER, false);
     assert_eq!(scenario.take_actions(), ["DELETE moh"]);
     // The hold continues, or started during the restart.
     let mut scenario = found();
     scenario.call.on_phone_hold_state("qc-7", true);
-    assert_eq!(scenario.take_actions(), ["POST moh", "work hold"]);
+    assert_eq!(
+        scenario.take_actions(),
+        [&super::controls::SAFE_MUTE[..], &["POST moh", "work hold"]].concat()
+    );
     // The phone's event arrives before the response.
     let mut scenario = found();
     scenario.call.on_phone_hold("qc-7", true);

@@ -63,6 +63,9 @@ impl SoftphoneCall {
     fn step(&mut self, step: impl FnOnce(&mut Call)) -> &mut Self {
         step(&mut self.scenario.call);
         self.actions = self.scenario.call.take_actions();
+        self.actions.retain(|action| {
+            !matches!(action, CallAction::SendRequest(_, RequestPurpose::ControlsProbe { .. }))
+        });
         self
     }
 

@@ -39,12 +39,12 @@ fn take_side_requests(scenario: &mut Scenario) -> Vec<Request> {
 }
 
 #[test]
-fn pause_mutes_both_sides_and_hold_music_mutes_one() {
+fn pause_and_phone_hold_mute_both_sides() {
     let mut scenario = running();
     scenario.call.on_phone_hold("qc-7", true);
-    assert_eq!(take_side_requests(&mut scenario), [mute("agent", true)]);
+    assert_eq!(take_side_requests(&mut scenario), [mute("customer", true), mute("agent", true)]);
     scenario.press("*3");
-    assert_eq!(take_side_requests(&mut scenario), [mute("customer", true)]);
+    assert_eq!(take_side_requests(&mut scenario), []);
     scenario.call.on_phone_hold("qc-7", false);
     assert_eq!(take_side_requests(&mut scenario), []);
     scenario.press("*3");
@@ -59,9 +59,9 @@ fn recordings_are_never_muted_twice_in_a_row() {
     scenario.apply_event(Happened::RecordingAsked(false));
     assert_eq!(scenario.take_actions(), ["POST variable", "beep"]);
     // After a reconnection to Asterisk, the state of all three recordings is unknown.
-    scenario.call.invalidate_stereo_mutes();
+    scenario.call.on_asterisk_lost();
     scenario.call.on_response(RequestPurpose::Recording, 409);
-    assert_eq!(scenario.take_actions()[..6], ["DELETE mute", "POST mute"].repeat(3));
+    assert_eq!(scenario.take_actions()[..12], super::controls::SAFE_MUTE.repeat(3));
 }
 
 #[test]

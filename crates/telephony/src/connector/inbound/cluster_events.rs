@@ -181,6 +181,7 @@ fn command_contact_id(command: &Command) -> Option<&str> {
         Command::BridgeFailed(command) => &command.contact,
         Command::BridgeFailedBecause(command) => &command.contact,
         Command::RequestCallback(command) => &command.contact,
+        Command::ReportControls(command) => &command.contact,
         Command::SetRecording(command) => &command.contact,
         Command::WithdrawCallback(command) => &command.contact,
         Command::PickUp(command) => &command.contact,

@@ -91,6 +91,13 @@ impl TestDesktop {
         }
     }
 
+    /// Waits until the confirmed recording state of `contact` is `state`.
+    pub async fn wait_for_recording(&mut self, contact: &str, state: stored::RecordingState) {
+        while self.items[contact].confirmed.is_none_or(|it| it.recording() != state) {
+            self.receive().await;
+        }
+    }
+
     /// Waits until `contact` has left the desktop.
     pub async fn wait_until_gone(&mut self, contact: &str) {
         while self.items.contains_key(contact) {

@@ -4,10 +4,15 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use phone_lab::{Asterisk, Call, Phone, recorded_voices, with_asterisk};
+use phone_lab::{Asterisk, Call, Phone, recorded_voices, voice_samples, with_asterisk};
+use proto::stored::v1::RecordingState;
+use proto::stored::v1::work_command::{self as work, Command};
 
+use crate::phones::agents::desktop::TestDesktop;
 use crate::phones::fixture::{Connector, PhoneFixture, poll_until};
 use crate::phones::kyiv_config;
+
+const PASSAGE: Duration = Duration::from_millis(600);
 
 const SUPPORT: &str = r#"
 [[queue]]
@@ -111,6 +116,8 @@ fn recording_covers_whole_call_except_pauses() {
         for is_restarted in [false, true] {
             recorded_call.anna_leg.hold().await;
             recorded_call.ann_leg.until_hears("music").await;
+            recorded_call.ann_leg.say(&voice_samples("aside", PASSAGE)).await;
+            recorded_call.ann_leg.say(&voice_samples("ann", PASSAGE)).await;
             if is_restarted {
                 recorded_call.connector.kill();
             }
@@ -135,10 +142,9 @@ fn recording_covers_whole_call_except_pauses() {
         let contact = recorded_call.centre.wait_for_only_contact();
         let copy = recorded_call.finish().await;
         let voices = recorded_voices(&copy).expect("a recording");
-        let is_ongoing = |heard: &[String]| heard == ["ann", "ann+anna"];
         assert!(
-            voices.windows(2).any(is_ongoing),
-            "the call was also recorded during the hold: {voices:?}"
+            !voices.iter().any(|heard| heard.contains("aside")),
+            "the hold is recorded: {voices:?}"
         );
 
         // The cluster stores the recording's location.
@@ -167,5 +173,61 @@ fn agent_records_and_pauses_on_demand() {
         recorded_call.send_dtmf("*3").await;
         recorded_call.speak_agent_only().await;
         recorded_call.finish().await;
+    });
+}
+
+#[test]
+fn controls_used_during_a_connector_outage_take_effect() {
+    with_asterisk(async || {
+        let centre = PhoneFixture::bootstrap_with("missed-controls", &format!("{SUPPORT}{ANNA}"));
+        let kyiv = Asterisk::start(kyiv_config());
+        let mut connector = centre.start_connector("kyiv", &kyiv);
+        let (anna, ann) = (kyiv.phone("anna"), kyiv.caller("ann"));
+        let mut desktop = TestDesktop::log_in(&centre, "anna").await;
+        let call = ann.call("600");
+        let (contact, token) = desktop.accept().await;
+        let annas = anna.next_incoming_call().await;
+        annas.answer();
+        let record = |on| Command::Record(work::Record { contact: contact.clone(), token, on });
+        let say = async |voice| call.say(&voice_samples(voice, 2 * PASSAGE)).await;
+        desktop.wait_for_recording(&contact, RecordingState::On).await;
+        say("hello").await;
+
+        connector.kill();
+        desktop.wait_for_recording(&contact, RecordingState::Unspecified).await;
+        desktop.send_work(record(false)).await;
+        let mute = work::Mute { contact: contact.clone(), token, muted: true };
+        desktop.send_work(Command::Mute(mute)).await;
+        say("card").await;
+        connector.start();
+        desktop.wait_for_recording(&contact, RecordingState::Paused).await;
+        call.until_silent().await;
+        say("card").await;
+
+        connector.kill();
+        desktop.send_work(Command::Hold(work::Hold { contact: contact.clone(), token })).await;
+        connector.start();
+        call.until_hears("music").await;
+        let retrieve = work::Retrieve { contact: contact.clone(), token };
+        desktop.send_work(Command::Retrieve(retrieve)).await;
+        call.until_hears("anna").await;
+        desktop.send_work(record(true)).await;
+        desktop.wait_for_recording(&contact, RecordingState::On).await;
+        say("resumed").await;
+
+        // This pause is never confirmed, because the call ends first.
+        connector.kill();
+        desktop.send_work(record(false)).await;
+        say("card").await;
+        call.hang_up();
+        annas.hang_up();
+        connector.start();
+        poll_until("only the paused audio is discarded", || {
+            let dirs = [kyiv.recordings_dir(), connector.recordings_dir()];
+            let files = dirs.iter().flat_map(|dir| recording_files(dir));
+            let voices = files.flat_map(|file| recorded_voices(&file).expect("a recording"));
+            let voices: String = voices.collect();
+            voices.contains("hello") && voices.contains("resumed") && !voices.contains("card")
+        });
     });
 }
