@@ -166,8 +166,11 @@ options! {
     /// Additional configuration fields of a skill. Currently empty.
     SkillOptions as SkillOptions {}
 
-    /// Additional configuration fields of a reason or disposition code. Currently empty.
-    ChoiceOptions as ChoiceOptions {}
+    /// Additional configuration fields of a reason or disposition code.
+    ChoiceOptions as ChoiceOptions {
+        /// Whether the disposition marks its contacts as resolved. Ignored for a break.
+        resolves: bool, since(level::RESOLVING_DISPOSITIONS) as resolves;
+    }
 
     /// Additional configuration fields of a calendar. Currently empty.
     CalendarOptions as CalendarOptions {}

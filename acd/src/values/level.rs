@@ -232,3 +232,25 @@ pub const WORKFORCE: u32 = 5;
 pub const SITE_JOIN_TOKENS: u32 = 5;
 
 // Level 6: every change to replicated behaviour since release 0.1.5.
+/// The feature level from which a checkpoint carries the state hashes of all nodes.
+pub const FULL_CHECKPOINTS: u32 = 6;
+/// The feature level from which a disposition code can mark its contacts as resolved.
+pub const RESOLVING_DISPOSITIONS: u32 = 6;
+/// The feature level from which today's counters survive a change of the reporting time zone.
+pub const DAY_CARRY_OVER: u32 = 6;
+/// The feature level from which timers requeue unread conversations, undelivered replies return to
+/// an agent, and notices are set aside instead of dropped.
+pub const RELIABLE_MESSAGES: u32 = 6;
+/// The feature level from which a missed written offer does not pause an agent who has other work.
+pub const EXTRA_OFFERS: u32 = 6;
+/// The feature level from which holders store each recording's customer and expiry with it.
+pub const RECORDING_ATTRIBUTION: u32 = 6;
+/// The feature level from which ingresses confirm a call's recording, mute and hold state.
+pub const CONFIRMED_CONTROLS: u32 = 6;
+/// The feature level that introduced the monitoring of gateways and external services.
+pub const SERVICE_HEALTH: u32 = 6;
+/// The feature level that introduced the causes of unanswered calls, the suspension of campaigns,
+/// the reset of their rows, and the postponement of promised callbacks.
+pub const DIAL_RESULTS: u32 = 6;
+/// The feature level from which a number has one pending callback per queue.
+pub const SINGLE_CALLBACK: u32 = 6;

@@ -51,6 +51,9 @@ pub struct DispositionEntry {
     /// The queues that use this code, or empty for all queues.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub queues: Vec<Text<QueueId>>,
+    /// Whether the code marks its contacts as resolved.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub resolves: bool,
 }
 
 fn names_of(config: &CodeConfig) -> Names {
@@ -69,7 +72,7 @@ fn translations(names: &Names) -> Vec<Translation> {
 impl BreakEntry {
     /// Converts a configured reason code to its file entry, with all fields set.
     pub(super) fn from_object(code: &WholeChoice) -> Self {
-        let WholeChoice { config, options: ChoiceOptions {} } = code;
+        let WholeChoice { config, options: ChoiceOptions { resolves: _ } } = code;
         Self {
             id: Text(config.id.clone()),
             name: Text(config.name.clone()),
@@ -96,13 +99,14 @@ impl BreakEntry {
 impl DispositionEntry {
     /// Converts a configured disposition to its file entry, with all fields set.
     pub(super) fn from_object(code: &WholeChoice) -> Self {
-        let WholeChoice { config, options: ChoiceOptions {} } = code;
+        let WholeChoice { config, options: ChoiceOptions { resolves } } = code;
         Self {
             id: Text(config.id.clone()),
             name: Text(config.name.clone()),
             names: names_of(config),
             key: config.key.clone().map(Text),
             queues: config.queues.iter().cloned().map(Text).collect(),
+            resolves: *resolves,
         }
     }
 
@@ -116,6 +120,7 @@ impl DispositionEntry {
             is_work: false,
             queues: self.queues.iter().map(|queue| queue.0.clone()).collect(),
         };
-        Ok(config.normalise()?.into())
+        let options = ChoiceOptions { resolves: self.resolves };
+        Ok(WholeChoice { config: config.normalise()?, options })
     }
 }

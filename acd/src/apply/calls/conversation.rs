@@ -53,6 +53,19 @@ impl Centre {
             return self.on_stale_offer_command(principal, session, slot, &command);
         };
         self.check_agent_session(principal, session, with.agent)?;
+        let is_by_ingress = || session.is_none() && *principal == self.contacts.get(slot).ingress;
+        match command {
+            WorkCommand::Hold { .. } => {
+                let is_pending = !is_by_ingress();
+                self.set_hold_pending(slot, is_pending);
+            }
+            // A returning connector reports that the phone is not holding. That must not cancel a
+            // hold that the connector has missed.
+            WorkCommand::Retrieve { .. } if is_by_ingress() && self.is_hold_pending(slot) => {
+                return Ok(Reply::Done);
+            }
+            _ => {}
+        }
         self.backdate(slot, None);
         let is_by_agent =
             session.is_some() || principal.as_str() == self.agents.get(with.agent).id().as_str();
@@ -77,7 +90,10 @@ impl Centre {
         if let WorkCommand::End { .. } | WorkCommand::Complete { .. } = command {
             self.check_messages_read(slot)?;
             let colleague = self.takeover_consultation(slot);
-            if colleague.is_some() || self.may_continue_on_island(slot) {
+            if colleague.is_some()
+                || self.may_continue_on_island(slot)
+                || self.has_unseen_failure(slot)
+            {
                 return self.leave_conference(slot, engagement, colleague, &command);
             }
             self.transfer_to_external_party(slot, engagement);
@@ -368,6 +384,7 @@ impl Centre {
             dispatch::on_wait_counted(self, answer);
         } else if self.contacts.get(slot).is_outbound_to_customer() {
             self.count_outbound(queue, engagement.agent, OutgoingCounters::count_reached);
+            self.on_campaign_call_connected(slot, engagement.agent);
         }
         let agent = self.agents.get(engagement.agent).id().clone();
         self.emit_contact_event(
@@ -589,11 +606,11 @@ impl Centre {
         }
     }
 
-    /// Emits an event that asks the contact's ingress to start or pause call recording. The ingress
-    /// owns the recording state, so the contact does not change.
+    /// Requests that the contact's ingress start or pause call recording.
     fn request_recording(&mut self, slot: Slot<Contact>, on: bool) -> Outcome {
         match self.contacts.get(slot).stage {
             Stage::Connected { .. } | Stage::Held { .. } => {
+                self.add_recording_request(slot, on);
                 self.emit_contact_event(slot, ContactEvent::RecordingAsked { on });
                 Ok(Reply::Done)
             }
@@ -702,6 +719,7 @@ impl Centre {
         let details = self.contacts.get_mut(slot).details_mut();
         details.disposition = Some(disposition.clone());
         details.resolved = Some(resolved);
+        let resolved = self.resolution(Some(&disposition), None).unwrap_or(resolved);
         self.emit_contact_event(slot, ContactEvent::DispositionSet { disposition, resolved });
     }
 }

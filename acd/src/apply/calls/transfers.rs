@@ -150,6 +150,10 @@ impl Centre {
     ) -> Outcome {
         match colleague {
             Some(colleague) => self.complete_consult_transfer(slot, engagement, colleague),
+            // The customer still awaits the reply that failed.
+            None if self.has_unseen_failure(slot) => {
+                self.reassign_from_lost_agent(slot, engagement)
+            }
             None => self.split_cross_site_call(slot, engagement),
         }
         let (contact, token) = command.subject();
@@ -522,6 +526,7 @@ impl Centre {
             earlier.resolved = resolved.or(earlier.resolved);
             resolution = earlier.resolved;
         }
+        let resolution = self.resolution(disposition.as_ref(), resolution);
         let what = disposition_event(disposition, resolution);
         self.events.extend(what.map(|what| Event::Contact { contact: id.clone(), what }));
         Ok(())

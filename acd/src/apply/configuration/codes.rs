@@ -8,6 +8,7 @@ use crate::event::NotReadyReason;
 use crate::ids::{ChoiceId, QueueId, Revision};
 use crate::limits;
 use crate::state::centre::Centre;
+use crate::text::Label;
 
 impl Centre {
     pub(crate) fn put_code(
@@ -67,6 +68,18 @@ impl Centre {
         for (kind, id, revision) in changed {
             self.emit_revision(kind, id.as_str(), revision);
         }
+    }
+
+    /// Returns a contact's resolved flag: true if the code of `disposition` implies it, and
+    /// otherwise the flag that the agent or integration `stated`.
+    pub(crate) fn resolution(
+        &self,
+        disposition: Option<&Label>,
+        stated: Option<bool>,
+    ) -> Option<bool> {
+        let id = disposition.and_then(|text| ChoiceId::new(text.as_str()).ok());
+        let entry = id.and_then(|id| self.codes.get(&(CodeList::Dispositions, id)));
+        if entry.is_some_and(|entry| entry.options.resolves) { Some(true) } else { stated }
     }
 
     /// Returns whether an agent has no contacts and is not ready with a break reason code that is

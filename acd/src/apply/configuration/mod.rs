@@ -4,5 +4,6 @@ mod codes;
 pub(crate) mod objects;
 mod phone_closures;
 mod queues;
+mod reporting_day;
 mod timetables;
 mod whole;

@@ -510,7 +510,9 @@ impl Centre {
         change: impl FnOnce(&mut Self) -> Result<(), Rejection>,
     ) -> Outcome {
         check_revision("settings", expected, Some(self.settings_revision))?;
+        let day_start = self.settings.day_start(self.clocks.now);
         change(self)?;
+        self.carry_over_day(day_start);
         self.settings_revision.0 += 1;
         self.emit_revised(ObjectKind::Settings, "settings", self.settings_revision)
     }

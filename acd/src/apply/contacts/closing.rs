@@ -153,7 +153,7 @@ impl Centre {
             consult_of,
             consults: _,
             callback: _,
-            earlier,
+            mut earlier,
             muted: _,
             in_conference: _,
             passed_out: _,
@@ -168,7 +168,11 @@ impl Centre {
         let mut input = earlier.iter().rev();
         record.disposition = disposition.or_else(|| input.find_map(|e| e.disposition.clone()));
         let mut input = earlier.iter().rev();
-        record.resolved = resolved.or_else(|| input.find_map(|e| e.resolved));
+        let stated = resolved.or_else(|| input.find_map(|e| e.resolved));
+        record.resolved = self.resolution(record.disposition.as_ref(), stated);
+        for segment in &mut earlier {
+            segment.resolved = self.resolution(segment.disposition.as_ref(), segment.resolved);
+        }
         (record.recording, record.consult_of) = (recording, consult_of);
         (record.origin, record.about, record.script) = (origin, about, script);
         let others = disposition_amendments(earlier, record.disposition.as_ref(), record.resolved);

@@ -136,6 +136,7 @@ impl Centre {
         resolved: Option<bool>,
     ) -> Outcome {
         let slot = self.find_own_contact(principal, id)?;
+        let resolution = self.resolution(disposition.as_ref(), resolved);
         let (notes, disposition) = match slot {
             Some(slot) => {
                 let old = self.contacts.get(slot).details.as_deref().cloned().unwrap_or_default();
@@ -149,12 +150,12 @@ impl Centre {
                 }
                 let notes = has_notes.then(|| new.all_notes());
                 self.contacts.get_mut(slot).details = Some(Box::new(new));
-                (notes, disposition_event(disposition, resolved))
+                (notes, disposition_event(disposition, resolution))
             }
             None if self.erasures.has_contact(id) => {
                 return Err(unknown_object("contact", id.as_str()));
             }
-            None => (notes.written(), disposition_event(disposition, resolved)),
+            None => (notes.written(), disposition_event(disposition, resolution)),
         };
         if notes.is_none() && disposition.is_none() {
             return Ok(Reply::Done);

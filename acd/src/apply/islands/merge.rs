@@ -248,6 +248,7 @@ impl Centre {
             input.or_else(|| local.and_then(separated_agent_input)).filter(|_| erased.is_none());
         if let Some(ContactSegment { disposition, resolved, notes, .. }) = agent_input {
             let notes = notes.map(|notes| ContactEvent::NotesSet { notes });
+            let resolved = self.resolution(disposition.as_ref(), resolved);
             for what in disposition_event(disposition, resolved).into_iter().chain(notes) {
                 self.events.push(Event::Contact { contact: id.clone(), what });
             }

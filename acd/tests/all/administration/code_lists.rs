@@ -1,8 +1,8 @@
 //! Tests of code lists: break reasons and dispositions.
 
-use acd::command::{AgentCommand, ConfigCommand, WorkCommand};
-use acd::config::{ChoiceKey, CodeConfig, CodeList};
-use acd::event::{Event, ObjectKind};
+use acd::command::{AgentCommand, ConfigCommand, ContactCommand, Put, WorkCommand};
+use acd::config::{ChoiceKey, ChoiceOptions, CodeConfig, CodeList, WholeChoice};
+use acd::event::{ContactEvent, Event, ObjectKind};
 use acd::ids::Revision;
 use acd::limits;
 use acd::rejection::Rejection;
@@ -120,4 +120,58 @@ fn records_keep_disposition_id_or_free_text() {
         s.advance(seconds(600));
         assert_eq!(s.record(id).disposition, Some(label(text)));
     }
+}
+
+fn put_resolving(id: &str) -> Put {
+    let options = ChoiceOptions { resolves: true };
+    Put::new(WholeChoice { config: disposition(id, "sales"), options })
+}
+
+#[test]
+fn final_disposition_implies_resolution() {
+    let mut s = Scene::new();
+    s.put_queue(queue_config("sales"));
+    s.add_ready_agent("anna", "kyiv", &[("sales", 1)]);
+    s.apply_ok("olena", put_resolving("solved"));
+    for (id, first, last, expected) in [
+        ("c1", Some("solved"), None, true),
+        ("c2", None, Some("solved"), true),
+        ("c3", Some("solved"), Some("escalated"), false),
+    ] {
+        s.call(id, "sales", "kyiv");
+        s.connect(id);
+        if let Some(disposition) = first.map(label) {
+            s.work(id, |contact, token| WorkCommand::SetDisposition {
+                contact,
+                token,
+                disposition,
+                resolved: false,
+            });
+        }
+        let (disposition, resolved) = (last.map(label), None);
+        s.work(id, |contact, token| WorkCommand::Complete {
+            contact,
+            token,
+            disposition,
+            resolved,
+        });
+        assert_eq!(s.record(id).resolved, Some(expected), "{id}");
+    }
+    let annotate = ContactCommand::Annotate {
+        contact: contact("c3"),
+        notes: notes("Solved by the back office."),
+        disposition: Some(label("solved")),
+        resolved: None,
+    };
+    s.events.clear();
+    s.apply_ok("desk", annotate);
+    let amendment = ContactEvent::DispositionSet { disposition: label("solved"), resolved: true };
+    assert!(s.history("c3").contains(&&amendment));
+}
+
+#[test]
+fn resolving_disposition_needs_level_6() {
+    let mut s = Scene::at_level(5);
+    s.put_queue(queue_config("sales"));
+    assert_eq!(s.refused("olena", put_resolving("solved")).code(), "needs-upgrade");
 }

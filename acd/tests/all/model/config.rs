@@ -267,6 +267,7 @@ impl Model {
                 if !self.has_same_days(&settings) {
                     self.mark_outdated(None);
                 }
+                self.carry_over_day(&settings);
                 self.settings = settings;
                 self.settings_revision += 1;
                 self.emit_revised(ObjectKind::Settings, "settings", self.settings_revision)

@@ -67,6 +67,31 @@ pub fn recent<C: Copy + Default>(block: &Block<C>, now: LogTime, settings: &Sett
 }
 
 impl Model {
+    /// Moves today's counters to the current day of the new `settings`.
+    pub fn carry_over_day(&mut self, settings: &Settings) {
+        fn carry<C>(block: Option<&mut Block<C>>, [old, new]: [LogTime; 2]) {
+            if let Some(block) = block.filter(|it| it.day_start == old && it.interval_start >= new)
+            {
+                block.day_start = new;
+            }
+        }
+        if self.feature_level < 6 {
+            return;
+        }
+        let days = [&self.settings, settings].map(|settings| day_of(self.now, settings));
+        for queue in self.queues.values_mut() {
+            carry(Some(&mut queue.metrics), days);
+            carry(queue.outbound.as_mut(), days);
+        }
+        for agent in self.agents.values_mut() {
+            carry(Some(&mut agent.metrics), days);
+            carry(agent.outbound.as_mut(), days);
+        }
+        for site in self.sites.values_mut() {
+            carry(Some(&mut site.metrics), days);
+        }
+    }
+
     pub fn count_queue(&mut self, queue: &QueueId, add: impl Fn(&mut QueueCounters)) {
         let block = &mut self.queues.get_mut(queue).expect("a queue").metrics;
         count(block, self.now, &self.settings, add);

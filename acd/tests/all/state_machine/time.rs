@@ -440,3 +440,31 @@ fn timetables_apply_until_overridden_by_explicit_times() {
     put_rules(&mut s);
     assert_eq!(outdated(&s), [false, false]);
 }
+
+#[test]
+fn todays_counters_survive_time_zone_change() {
+    // The call is at 06:00 UTC, and the zone changes at 08:00.
+    for (level, midnight_hour, expected) in [(6, 3, 1), (6, -2, 1), (6, 7, 0), (5, 3, 0)] {
+        let mut s = Scene::at_level(level);
+        let utc_midnight = Settings::default().day_end(LogTime(s.now));
+        s.advance(utc_midnight.plus(Millis::hours(6)).since(LogTime(s.now)));
+        s.put_queue(queue_config("billing"));
+        s.add_ready_agent("anna", "kyiv", &[("billing", 1)]);
+        s.call("c1", "billing", "kyiv");
+        s.connect("c1");
+        s.complete("c1");
+        s.advance(Millis::hours(2));
+        let midnight = LogTime(utc_midnight.0.saturating_add_signed(midnight_hour * 3_600_000));
+        let settings = Settings { day_starts: vec![midnight], ..Settings::default() };
+        s.apply_ok("olena", ConfigCommand::PutSettings { settings, expected: None });
+        let answered = |at: LogTime| {
+            let settings = s.centre.settings();
+            let billing = s.centre.queue(&queue("billing")).unwrap().metrics.at(at, settings);
+            let anna = s.centre.agent(&agent("anna")).unwrap().metrics.at(at, settings);
+            [billing.today.answered, anna.today.answered]
+        };
+        let later = LogTime(s.now).plus(limits::INTERVAL);
+        assert_eq!(answered(later), [expected; 2], "level {level}, hour {midnight_hour}");
+        assert_eq!(answered(midnight.plus(Millis::days(1))), [0; 2]);
+    }
+}
