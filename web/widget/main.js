@@ -1,12 +1,17 @@
 // The widget's entry point. The chat server joins these modules into one classic script that calls `start`, so
 // top-level names must be unique across the modules, and each import must fit on one line.
 
+import {keepAttached} from './attachment.js'
 import {Chat} from './chat.js'
 import {Gateways} from './gateways.js'
 import {Panel} from './panel.js'
 import {language} from './texts.js'
 
 /** @import {Question} from './survey.js' */
+
+/** The property of `window` that holds the latest script element's data attributes, once the widget has started. */
+const SCRIPT_DATA = Symbol.for('quorumcall.chat')
+const page = /** @type {{[SCRIPT_DATA]?: DOMStringMap}} */ (window)
 
 /**
  * Returns white if it has a WCAG contrast of 4.5 on `color` (#rrggbb). Otherwise black does.
@@ -23,8 +28,11 @@ function textColorOn(color) {
 export async function start({inbox, others, hasOfflineForm, questions, styles}) {
   const {src, dataset} = /** @type {HTMLScriptElement} */ (document.currentScript)
   if (document.readyState === 'loading') await new Promise(done => addEventListener('DOMContentLoaded', done))
-  // A page may load the script from several gateways, in case one is down.
-  if (document.querySelector('quorumcall-chat')) return
+  // A page may load the script from several gateways, in case one is down, and again with each soft navigation.
+  // Release 0.1.5 marks its instance only by the element.
+  const isStarted = page[SCRIPT_DATA] || document.querySelector('quorumcall-chat')?.shadowRoot
+  page[SCRIPT_DATA] = dataset
+  if (isStarted) return
 
   const {title, greeting, color = '', theme = 'auto', position = 'right'} = dataset
   const host = document.createElement('quorumcall-chat')
@@ -39,12 +47,16 @@ export async function start({inbox, others, hasOfflineForm, questions, styles}) 
   const sheet = new CSSStyleSheet()
   sheet.replaceSync(styles)
   root.adoptedStyleSheets = [sheet]
-  document.body.append(host)
 
   // The query and the fragment may contain secrets.
-  const context = () => ({language, name: dataset.name, path: location.pathname})
+  const context = () => ({language, name: page[SCRIPT_DATA]?.name, path: location.pathname})
   const chat = new Chat(new Gateways([new URL(src).origin, ...others]), `quorumcall.chat.${inbox}`, context)
   const panel = new Panel(root, chat, {title, greeting, hasOfflineForm, questions})
+  keepAttached(host, () => {
+    // A detour through another document drops constructed style sheets.
+    root.adoptedStyleSheets = [sheet]
+    panel.restore()
+  })
   chat.onChange = () => panel.render()
   chat.resume()
 }

@@ -50,6 +50,8 @@ export class Panel {
   #wantsForm = false
   /** The address in the offline message that the visitor has just sent. */
   #replyAddress = ''
+  /** The view state that the browser discards when the widget leaves the document. */
+  #view = {focused: /** @type {Element | null} */ (null), scrollFromEnd: 0}
 
   /**
    * @param {ShadowRoot} root
@@ -102,10 +104,29 @@ export class Panel {
         this.#onSend()
       }
     }
+    // Removal fires `focusout` too, while the widget is still connected.
+    for (const type of ['focusin', 'focusout', 'scroll'])
+      this.root.addEventListener(type, () => setTimeout(() => this.#saveView()), {capture: true})
     smallScreen.onchange = () => this.dialog.open && this.#setOpen(true)
     // An on-screen keyboard shrinks only the visual viewport.
     for (const type of ['resize', 'scroll'])
       visualViewport?.addEventListener(type, () => this.dialog.open && this.render())
+  }
+
+  #saveView() {
+    const {scrollHeight, scrollTop, clientHeight, isConnected} = this.body
+    const scrollFromEnd = scrollHeight - scrollTop - clientHeight
+    if (isConnected) this.#view = {focused: this.root.activeElement, scrollFromEnd}
+  }
+
+  /** Restores modality, focus and the scroll position after the widget has returned to the document. */
+  restore() {
+    const {body} = this
+    const {focused, scrollFromEnd} = this.#view
+    if (this.chat.tab.isOpen && smallScreen.matches) this.#setOpen(true)
+    this.render()
+    if (focused instanceof HTMLElement && document.activeElement === document.body) focused.focus()
+    body.scrollTop = body.scrollHeight - body.clientHeight - scrollFromEnd
   }
 
   /** @param {boolean} isOpen */

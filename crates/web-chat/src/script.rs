@@ -32,6 +32,7 @@ pub(crate) fn widget(config: &ChatConfig) -> String {
         source!("offline-form.js"),
         source!("survey.js"),
         source!("panel.js"),
+        source!("attachment.js"),
         source!("main.js"),
     ];
     let code = strip_script_comments(&modules.concat());

@@ -47,6 +47,7 @@ fn check_conversation(centre: &WebFixture, server: &ChatGateway, widget: &Widget
     olha.press("Alt+R");
     olha.click("button", "Answer");
     widget.wait_for_text("Olha is in the chat");
+    check_soft_navigation(widget);
     reply(&olha, ANSWER);
     assert_eq!(widget.transcript(2), [QUESTION, ANSWER]);
     let link = widget.evaluate(&format!("{ROOT}.querySelector('a').href"));
@@ -76,6 +77,26 @@ fn check_conversation(centre: &WebFixture, server: &ChatGateway, widget: &Widget
     widget.wait_for_text("The chat has ended");
     answer_survey(widget);
     check_survey_reports(centre);
+}
+
+/// Replaces parts of the page as Turbo and htmx do. Clones stand for their cached snapshots.
+fn check_soft_navigation(widget: &Widget<'_>) {
+    widget.evaluate(&format!("void (window.firstRoot = {ROOT})"));
+    for navigation in [
+        "document.body.replaceWith(document.body.cloneNode(true))",
+        "document.documentElement.replaceWith(document.documentElement.cloneNode(true))",
+        "document.body.replaceChildren(...document.body.cloneNode(true).childNodes)",
+        "new Promise(done => {
+            const {src} = document.querySelector('script[src$=\"widget.js\"]')
+            const script = Object.assign(document.createElement('script'), {src, onload: () => done()})
+            firstRoot.host.replaceWith(script)
+        })",
+    ] {
+        widget.evaluate(navigation);
+        widget.wait_for_script(&format!(
+            "document.querySelectorAll('quorumcall-chat').length === 1 && {ROOT} === firstRoot"
+        ));
+    }
 }
 
 fn answer_survey(widget: &Widget<'_>) {
