@@ -26,7 +26,12 @@ pub(crate) fn clock_minutes(at_ms: u64) -> String {
     date_and_time(at_ms).1.chars().take(5).collect()
 }
 
-/// Formats a ratio as `76%`. It is rounded down, so that a missed target never looks met.
+/// Formats a ratio in the nearest whole percent.
+pub(crate) fn rounded_percent(ratio: Ratio) -> String {
+    ratio.scaled(100).map_or_else(|| NO_VALUE.into(), |percent| format!("{percent}%"))
+}
+
+/// Formats a service level as `76%`. It is rounded down, so that a missed target never looks met.
 pub(crate) fn whole_percent(ratio: Ratio) -> String {
     ratio.per_mille().map_or_else(|| NO_VALUE.into(), |tenths| format!("{}%", tenths / 10))
 }

@@ -48,7 +48,7 @@ impl Kpi {
             name,
             window: dashboard.window_text(),
             value: ratio.per_mille().map(|tenths| tenths as f64 / 10.0),
-            digits: (ratio.per_mille().unwrap_or(0) / 10).to_string(),
+            digits: ratio.scaled(100).unwrap_or(0).to_string(),
             unit: "%",
             limit: limit as f64,
             limit_text: tr!("console-kpi-limit", limit = format!("{limit}%")),
@@ -68,6 +68,8 @@ pub(crate) fn kpis(dashboard: &Dashboard) -> [Kpi; 5] {
     let (level, target) = (recent.service_level().negative, centre_target(dashboard));
     let name = tr!("console-kpi-service-level");
     let service_level = Kpi {
+        // Rounded down, so that a missed target never looks met.
+        digits: (level.per_mille().unwrap_or(0) / 10).to_string(),
         limit_text: tr!("console-kpi-target", target),
         tone: level_tone(level, target),
         ..Kpi::percentage(Metric::ServiceLevel, name, dashboard, level, target.into())

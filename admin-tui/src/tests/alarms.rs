@@ -144,7 +144,7 @@ fn out_of_service_agents_are_excluded_from_occupancy() {
         .for_each(|site| site.rolling = None);
     let mut session = Session::new(APPEARANCE, (120, 24));
     session.deliver_snapshot(answer);
-    assert!(session.shows("│ 94% ") && session.shows("19 out of service"), "{}", session.text());
+    assert!(session.shows("│ 95% ") && session.shows("19 out of service"), "{}", session.text());
 }
 
 #[test]

@@ -26,7 +26,7 @@ pub fn share(ratio: Ratio) -> Option<f64> {
 struct ServiceLevel {
     /// Answered in target / (offered − abandoned in target).
     ignore: Option<f64>,
-    /// Answered in target / offered.
+    /// Answered in target / (offered − closed). Tables and dashboards show this variant.
     negative: Option<f64>,
     /// (Answered + abandoned) in target / offered.
     positive: Option<f64>,
@@ -123,9 +123,9 @@ pub struct QueueCounters {
     /// 1,800 s, and longer.
     wait_histogram: [u32; WAIT_BUCKETS],
     service_level: ServiceLevel,
-    /// Average speed of answer.
+    /// Average speed of answer: `wait_ms` / answered.
     asa_ms: Option<u64>,
-    /// Average handling time.
+    /// Average handling time: (talk + hold + wrap-up) / handled.
     aht_ms: Option<u64>,
     /// (Abandoned − short abandons) / offered.
     abandon_rate: Option<f64>,

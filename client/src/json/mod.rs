@@ -5,6 +5,7 @@ pub mod incident;
 pub mod ivr;
 pub mod labels;
 pub mod live;
+pub mod period;
 pub mod quality;
 pub mod rebalancing;
 pub mod record;

@@ -53,9 +53,22 @@ pub struct NpsResult {
 
 impl From<api::SurveyRow> for SurveyRow {
     fn from(row: api::SurveyRow) -> Self {
+        Self::rounded(row, 1)
+    }
+}
+
+impl SurveyRow {
+    /// Converts a row, and rounds its scores and margins to `decimals` places. `From` keeps one
+    /// place; rounding that result again would turn 81.49 into 82.
+    pub fn rounded(row: api::SurveyRow, decimals: u8) -> Self {
+        let scale = 10_f64.powi(decimals.into());
+        let round = |value: f64| (value * scale).round() / scale;
+        let rounded = |estimate: Option<(f64, f64)>| {
+            estimate.map(|(score, margin)| (round(score), round(margin))).unzip()
+        };
         let (responses, sum, sum_of_squares) =
             (row.csat_responses, row.csat_sum, row.csat_sum_of_squares);
-        let (score, margin) = estimate(responses, sum as f64, sum_of_squares as f64, 0.0).unzip();
+        let (score, margin) = rounded(estimate(responses, sum as f64, sum_of_squares as f64, 0.0));
         let csat = CsatResult { responses, score, margin, sum, sum_of_squares };
 
         // NPS is the mean of 100 for each promoter, 0 for each passive and -100 for each detractor.
@@ -63,14 +76,13 @@ impl From<api::SurveyRow> for SurveyRow {
         let responses = promoters + passives + detractors;
         let sum = 100.0 * (f64::from(promoters) - f64::from(detractors));
         let sum_of_squares = 10_000.0 * f64::from(promoters + detractors);
-        let (score, margin) = estimate(responses, sum, sum_of_squares, -100.0).unzip();
+        let (score, margin) = rounded(estimate(responses, sum, sum_of_squares, -100.0));
         let nps = NpsResult { responses, score, margin, promoters, passives, detractors };
         Self { from_ms, id, handled, csat, nps }
     }
 }
 
-/// Returns the mean of `count` scores between `lowest` and 100, and its 95% margin of error, both
-/// rounded to one decimal place.
+/// Returns the mean of `count` scores between `lowest` and 100, and its 95% margin of error.
 ///
 /// The margin is the distance from the mean to the farther bound of an adjusted Wald interval: three
 /// pseudo-responses are spread over the scale, so that identical answers also have a margin.
@@ -87,8 +99,7 @@ fn estimate(count: u32, sum: f64, sum_of_squares: f64, lowest: f64) -> Option<(f
     let variance = squares / n - (total / n).powi(2);
     let mean = sum / f64::from(count);
     let margin = (mean - total / n).abs() + 1.96 * (variance / n).sqrt();
-    let round = |value: f64| (value * 10.0).round() / 10.0;
-    Some((round(mean), round(margin)))
+    Some((mean, margin))
 }
 
 #[cfg(test)]
@@ -106,6 +117,18 @@ mod tests {
 
     #[test]
     fn few_identical_answers_have_a_wide_margin() {
-        assert_eq!(estimate(2, 200.0, 20_000.0, 0.0), Some((100.0, 62.2)));
+        let csat = SurveyRow::from(csat_row(2, 200, 20_000)).csat;
+        assert_eq!((csat.score, csat.margin), (Some(100.0), Some(62.2)));
+    }
+
+    #[test]
+    fn scores_are_rounded_once() {
+        let score =
+            |decimals| SurveyRow::rounded(csat_row(100, 8_149, 700_000), decimals).csat.score;
+        assert_eq!([score(0), score(1)], [Some(81.0), Some(81.5)]);
+    }
+
+    fn csat_row(csat_responses: u32, csat_sum: u64, csat_sum_of_squares: u64) -> api::SurveyRow {
+        api::SurveyRow { csat_responses, csat_sum, csat_sum_of_squares, ..Default::default() }
     }
 }

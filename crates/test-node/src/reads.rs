@@ -231,6 +231,7 @@ impl Reads for TestService {
             incomplete,
             dispositions: None,
             surveys: None,
+            scoped: false,
         }))
     }
 

@@ -1,7 +1,7 @@
 //! The abridged queue list of the overview, worst first, and the selected queue's wait reason.
 
 use cli::commands::rebalance::wording;
-use cli::output::duration;
+use cli::output::{duration, mean_duration};
 use i18n::tr;
 use ratatui::layout::Rect;
 
@@ -68,7 +68,7 @@ pub(in crate::view) fn listing<'a>(
                 count_cell(queue.agents.free),
                 cell(tenths_percent(queue.recent.abandon_rate())),
                 count_cell(queue.recent.rona),
-                cell(queue.recent.asa_ms().scaled(1).map(duration).unwrap_or_default()),
+                cell(queue.recent.asa_ms().scaled(1).map(mean_duration).unwrap_or_default()),
                 count_cell(queue.agents.busy),
                 styled_cell(queues::format_target(queue), Tone::Dim),
             ]

@@ -1,7 +1,7 @@
 //! A chart of a queue's measured service level, continued by its prediction with an option and
 //! without it.
 
-use cli::output::{duration, estimate};
+use cli::output::{duration, estimate, mean_duration};
 use client::rebalancing::QueueBalance;
 use i18n::tr;
 use proto::api::v1::PredictedLevel;
@@ -37,7 +37,7 @@ pub(super) fn draw(
     course: &[PredictedLevel],
     horizon_ms: u64,
 ) {
-    let (rate, aht) = (queue.arrivals_per_minute.round() as u64, duration(queue.aht_ms));
+    let (rate, aht) = (queue.arrivals_per_minute.round() as u64, mean_duration(queue.aht_ms));
     let legend = rich(tr!("console-forecast-measured"), Tone::Data)
         .and(format!(" → {}", tr!("console-forecast-predicted")), Tone::Dim);
     let pane = Pane::new(tr!("console-pane-course", queue = queue.queue))

@@ -1,6 +1,6 @@
 //! The list of queues.
 
-use cli::output::duration;
+use cli::output::{duration, mean_duration};
 use i18n::{localise_static, tr};
 
 use super::local_list::{EXTRA_WIDTH, ListSpec, SortKey, elapsed_text};
@@ -190,7 +190,7 @@ pub(crate) fn listing<'a>(
             level_cell(queue),
             cell(format_target(queue)),
             cell(whole_percent(queue.metrics.today().service_level().negative)),
-            cell(queue.recent.asa_ms().scaled(1).map(duration).unwrap_or_default()),
+            cell(queue.recent.asa_ms().scaled(1).map(mean_duration).unwrap_or_default()),
             cell(tenths_percent(queue.recent.abandon_rate())),
             cell(
                 expected_wait(queue)

@@ -10,7 +10,7 @@ use crate::components::columns::{Column, number, text, wide};
 use crate::components::list::{ListState, Listing, cell, count_cell, styled_cell};
 use crate::components::theme::Tone;
 use crate::data::dashboard::{Dashboard, Site};
-use crate::data::format::{round_trip, whole_percent};
+use crate::data::format::{round_trip, rounded_percent};
 use crate::data::topology::is_unreachable;
 use crate::state::model::Model;
 
@@ -119,7 +119,7 @@ pub(crate) fn listing<'a>(
             cell(lag.map_or(String::new(), |lag| lag.to_string())),
             count_cell(site.agents),
             count_cell(site.agents_by_state.free),
-            cell(whole_percent(site.load))
+            cell(rounded_percent(site.load))
                 .with_gauge(Gauge::new(site.occupancy.unwrap_or(0.0), Tone::Data), 4),
             // It is unknown whether a lost site's conversations are still active.
             cell(match (site.state, island) {

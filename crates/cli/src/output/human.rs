@@ -28,6 +28,19 @@ pub fn duration(ms: u64) -> String {
     }
 }
 
+/// Formats a mean like [`duration`], but rounds its last unit instead of truncating it. A maximum
+/// needs the same rounding, or it could appear lower than its mean.
+pub fn mean_duration(ms: u64) -> String {
+    let unit = match ms {
+        0..1_000 => 1,
+        1_000..10_000 => 100,
+        10_000..3_600_000 => 1_000,
+        3_600_000..86_400_000 => 60_000,
+        _ => 3_600_000,
+    };
+    duration(ms.saturating_add(unit / 2) / unit * unit)
+}
+
 /// Rounds a running duration down to limit screen updates: to seconds, to ten seconds from one
 /// minute, and to minutes from ten minutes.
 pub fn round_for_display(ms: u64) -> u64 {
@@ -86,14 +99,18 @@ pub(crate) fn decimal_mark() -> char {
     }
 }
 
-/// Formats a number with the given number of decimals.
+/// Formats a number with the given number of decimals. Halves round away from zero, as in the web
+/// app and in spreadsheets.
 pub fn decimal(value: f64, decimals: usize) -> String {
+    let scale = 10_f64.powi(decimals as i32);
+    // A decimal half such as 0.285 may be stored slightly too low.
+    let value = (value * scale * (1.0 + 4.0 * f64::EPSILON)).round() / scale;
     format!("{value:.decimals$}").replace('.', &decimal_mark().to_string())
 }
 
 /// Formats an estimated share in whole percent, or a dash if there is none.
 pub fn estimate(share: Option<f64>) -> String {
-    share.map_or_else(|| "–".to_owned(), |share| format!("{:.0} %", share * 100.0))
+    share.map_or_else(|| "–".to_owned(), |share| format!("{} %", decimal(share * 100.0, 0)))
 }
 
 /// Formats a position in a recording as minutes and seconds, such as `3:07`.
@@ -110,6 +127,14 @@ pub(crate) fn clock(ms: u64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn means_and_halves_round_to_nearest() {
+        let means = [5_995, 5_949, 23_500, 59_600, 3_599_500, 7_530_000].map(mean_duration);
+        assert_eq!(means, ["6s", "5.9s", "24s", "1m", "1h", "2h 06m"]);
+        assert_eq!([decimal(81.25, 1), decimal(-12.5, 0)], ["81.3", "-13"]);
+        assert_eq!([0.125, 0.285].map(Some).map(estimate), ["13 %", "29 %"]);
+    }
 
     #[test]
     fn duration_shows_two_largest_units() {

@@ -28,7 +28,9 @@ pub use self::counters::{AgentCounts, AgentMetrics, BusyCounts, QueueMetrics};
 pub(crate) use self::freshness::incomplete_warning;
 pub use self::freshness::{Freshness, missing_field_failure};
 pub(crate) use self::human::{clock, decimal_mark, format_future, format_past, playback_position};
-pub use self::human::{decimal, duration, estimate, percent, round_for_display, time};
+pub use self::human::{
+    decimal, duration, estimate, mean_duration, percent, round_for_display, time,
+};
 pub use self::sheet::Separator;
 pub(crate) use self::sheet::{Cell, ColumnType, CsvStyle, Heading, Sheet, SheetFormat};
 pub(crate) use self::table::{Column, Table, is_machine_readable, left, right, whole};

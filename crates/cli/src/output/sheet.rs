@@ -182,7 +182,8 @@ impl Sheet {
         let sheet = book.add_worksheet();
         let bold = Format::new().set_bold();
         let time = Format::new().set_num_format("yyyy-mm-dd hh:mm:ss");
-        let share = Format::new().set_num_format("0.0%");
+        // Shows all four decimals of a ratio, because fewer would round it a second time.
+        let share = Format::new().set_num_format("0.00%");
         for (column, heading) in (0..).zip(&self.columns) {
             sheet.write_string_with_format(0, column, &heading.name, &bold)?;
         }

@@ -25,7 +25,8 @@ pub struct TimeArgs {
     /// (2026-12-20T08:00), in the centre's reporting time zone or with a UTC offset (Z, +02).
     #[arg(long, value_name = "TIME", value_parser = parse_time_point, default_value = "24h")]
     pub from: TimePoint,
-    /// End of the period, in the same formats as --from [default: now].
+    /// End of the period, exclusive, in the same formats as --from: a date means the start of that
+    /// day [default: now].
     #[arg(long, value_name = "TIME", value_parser = parse_time_point)]
     pub to: Option<TimePoint>,
 }

@@ -28,6 +28,7 @@ pub(super) fn person(role: &str) -> api::Person {
         vouched: false,
         supervises: None,
         closes: None,
+        reads: None,
     }
 }
 

@@ -139,6 +139,7 @@ fn queue_json(queue: &api::targets::Queue) -> Value {
         "longest_wait_ms": queue.longest_wait_ms,
         "open": queue.open,
         "needs_you": queue.needs_you,
+        "channels": queue.channels().map(channel).collect::<Vec<_>>(),
     })
 }
 
@@ -283,22 +284,25 @@ fn names_json(request: &api::GetNamesRequest, names: api::Names) -> Value {
 /// Serialises the break reasons and disposition codes.
 fn codes_json(codes: &[stored::ChoiceEntry]) -> Value {
     let of = |list: stored::ChoiceList| {
-        let all = codes.iter().filter_map(|entry| entry.config.as_ref());
-        all.filter(move |choice| choice.list() == list)
+        let all = codes.iter().filter_map(|entry| Some((entry.config.as_ref()?, entry.options)));
+        all.filter(move |(choice, _)| choice.list() == list)
     };
     let names = |choice: &stored::Choice| {
         let names = choice.names.iter().map(|name| (name.language.clone(), name.name.clone()));
         names.collect::<BTreeMap<_, _>>()
     };
-    let reasons = of(stored::ChoiceList::Breaks).map(|choice| {
+    let reasons = of(stored::ChoiceList::Breaks).map(|(choice, _)| {
         let (id, name, is_work) = (&choice.id, &choice.name, choice.is_work);
         let (names, key) = (names(choice), &choice.key);
         json!({ "id": id, "name": name, "names": names, "key": key, "is_work": is_work })
     });
-    let dispositions = of(stored::ChoiceList::Dispositions).map(|choice| {
+    let dispositions = of(stored::ChoiceList::Dispositions).map(|(choice, options)| {
         let (id, name, queues) = (&choice.id, &choice.name, &choice.queues);
         let (names, key) = (names(choice), &choice.key);
-        json!({ "id": id, "name": name, "names": names, "key": key, "queues": queues })
+        json!({
+            "id": id, "name": name, "names": names, "key": key, "queues": queues,
+            "resolves": options.unwrap_or_default().resolves,
+        })
     });
     let (reasons, dispositions) = (reasons.collect::<Vec<_>>(), dispositions.collect::<Vec<_>>());
     json!({ "reasons": reasons, "dispositions": dispositions })

@@ -173,6 +173,7 @@ impl AppState {
             "roles": roles.collect::<Vec<_>>(),
             "supervises": part(user.supervises.as_ref()),
             "closes": part(user.closes.as_ref()),
+            "reads": part(user.reads.as_ref()),
             "agent": user.agent_name.is_some(),
             "until": format_time(user.until_ms),
             "renewed": user.vouched,

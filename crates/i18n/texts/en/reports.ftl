@@ -36,3 +36,13 @@ report-write-failed-remedy = check the path or choose another; an XLSX sheet hol
 response-lacks-record = contains no record
 response-time-out-of-range = contains a time after the year 2999
 response-time-zone-invalid = contains an invalid time zone: { $why }
+report-period = period: from { $from } up to, but not including, { $to }
+report-scoped = only rows within your scope are shown; other queues, agents and sites may have activity
+report-definition-service-level = service level: answered in target / offered, excluding arrivals while closed
+report-definition-abandon-rate = abandon rate: ({ $abandoned } abandoned − { $short } short abandons) / { $offered } offered = { $rate }
+report-definition-means = wait: mean of answered contacts (ASA); AHT: (talk + hold + wrap-up) / handled
+report-definition-occupancy = occupancy: handling time / (handling + available time)
+report-definition-fcr = FCR: first contacts without a repeat in a { $days }-day window / first contacts
+report-definition-responses = resolved: replied to and handled to the end, with any disposition; times are means since arrival
+report-definition-surveys = CSAT: mean answer, 0–100; NPS: % promoters − % detractors; ±: margin of error at 95 % confidence
+report-definition-containment = containment: sessions completed by self-service / all sessions

@@ -35,3 +35,13 @@ report-write-failed-remedy = проверьте путь или выберите
 response-lacks-record = не содержит записи
 response-time-out-of-range = содержит время после 2999 года
 response-time-zone-invalid = содержит часовой пояс, который не удаётся прочитать: { $why }
+report-period = период: с { $from } до { $to } (не включительно)
+report-scoped = показаны только строки из вашей области доступа; вне её активность могла быть
+report-definition-service-level = уровень сервиса: принятые вовремя / все поступившие в открытую очередь
+report-definition-abandon-rate = доля потерянных: (потеряно { $abandoned } − сразу { $short }) / поступило { $offered } = { $rate }
+report-definition-means = ожидание: среднее для принятых (ASA); AHT: (разговор + удержание + постобработка) / обработанные
+report-definition-occupancy = занятость: время обработки / (время обработки + время доступности)
+report-definition-fcr = FCR: первые обращения без повторного в течение { $days } дн. / первые обращения
+report-definition-responses = решено: с ответом и обработаны до конца, с любым результатом; время — среднее от поступления
+report-definition-surveys = CSAT: средняя оценка, 0–100; NPS: % сторонников − % критиков; ±: погрешность при доверительной вероятности 95 %
+report-definition-containment = самообслуживание: сеансы, завершённые без оператора / все сеансы

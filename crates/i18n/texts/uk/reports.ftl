@@ -35,3 +35,13 @@ report-write-failed-remedy = перевірте шлях або виберіть
 response-lacks-record = не містить запису
 response-time-out-of-range = містить час після 2999 року
 response-time-zone-invalid = містить часовий пояс, який не вдається прочитати: { $why }
+report-period = період: з { $from } до { $to } (не включно)
+report-scoped = показано лише рядки з вашої області доступу; поза нею активність могла бути
+report-definition-service-level = рівень сервісу: прийняті вчасно / усі, що надійшли до відкритої черги
+report-definition-abandon-rate = частка втрачених: (втрачено { $abandoned } − одразу { $short }) / надійшло { $offered } = { $rate }
+report-definition-means = очікування: середнє для прийнятих (ASA); AHT: (розмова + утримання + постобробка) / оброблені
+report-definition-occupancy = зайнятість: час обробки / (час обробки + час доступності)
+report-definition-fcr = FCR: перші звернення без повторного протягом { $days } дн. / перші звернення
+report-definition-responses = вирішено: з відповіддю й оброблені до кінця, з будь-яким результатом; час — середній від надходження
+report-definition-surveys = CSAT: середня оцінка, 0–100; NPS: % прихильників − % критиків; ±: похибка за довірчої ймовірності 95 %
+report-definition-containment = самообслуговування: сеанси, завершені без оператора / усі сеанси

@@ -4,7 +4,8 @@ use std::cmp::Reverse;
 
 use acd::agent::Agent;
 use acd::board::{Board, QueueRow};
-use acd::channel::Media;
+use acd::channel::{Channel, Media};
+use acd::codec::channel_to_stored;
 use acd::ids::AgentId;
 use i18n::{CollationKey, fold};
 use openraft_rt::AsyncRuntime;
@@ -68,6 +69,7 @@ fn own_queues(board: &Board, own: &AgentId) -> api::OwnQueues {
 }
 
 fn queue_status(row: &QueueRow<'_>, name: String, needs_you: bool) -> Queue {
+    let channels = Channel::ALL.iter().filter(|it| row.queue.config.channels.contains(**it));
     Queue {
         id: row.queue.id().to_string(),
         name,
@@ -75,6 +77,7 @@ fn queue_status(row: &QueueRow<'_>, name: String, needs_you: bool) -> Queue {
         open: row.is_open,
         longest_wait_ms: row.oldest_wait.map(|wait| wait.0),
         needs_you,
+        channels: channels.map(channel_to_stored).collect(),
     }
 }
 

@@ -106,6 +106,7 @@ async fn workspace_shows_customer_day_colleagues_and_only_own_contacts() {
     centre.contact("loan-1").await;
     let all = api::ListTargetsRequest::default();
     let targets = with_retry(async || anna.clone().list_targets(all.clone()).await).await;
+    assert!(targets.queues[0].channels().any(|channel| channel == stored::Channel::Voice));
     let queues = targets.queues.iter();
     let queues = queues.map(|queue| (&*queue.id, queue.open, queue.longest_wait_ms.is_some()));
     assert_eq!(queues.collect::<Vec<_>>(), [("billing", true, false), ("loans", true, true)]);

@@ -7,7 +7,7 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::{IncidentCause as Cause, IncidentEventKind as Kind, IncidentKind};
 
 use super::rows::{ChangeRow, IncidentRow};
-use crate::output::{decimal_mark, duration, percent};
+use crate::output::{decimal_mark, duration, mean_duration, percent};
 
 /// Maximum number of sites or queues that a title names.
 const NAMES_MAX: usize = 3;
@@ -111,7 +111,12 @@ pub(super) fn evidence(analysis: &IncidentAnalysis) -> Vec<String> {
     });
     let handle_time = baseline.aht_ms.zip(onset.aht_ms).map(|(from, to)| {
         let trend = trend(from as f64, to as f64);
-        tr!("incident-evidence-handle-time", from = duration(from), to = duration(to), trend)
+        tr!(
+            "incident-evidence-handle-time",
+            from = mean_duration(from),
+            to = mean_duration(to),
+            trend
+        )
     });
     let (from, to) = (baseline.agents, onset.agents);
     let staffing =

@@ -8,7 +8,7 @@ use serde::Serialize;
 use super::staffing::describe_shifts;
 use crate::failure::Failure;
 use crate::output::{
-    Freshness, Printable, Table, clock, decimal, duration, estimate, incomplete_warning, left,
+    Freshness, Printable, Table, clock, decimal, estimate, incomplete_warning, left, mean_duration,
     right,
 };
 
@@ -122,7 +122,7 @@ impl Printable for WhatIf {
                 both(|it| match it.asa_ms {
                     // No contact was answered.
                     0 if it.service_level == 0.0 => "–".to_owned(),
-                    ms => duration(ms.next_multiple_of(100)),
+                    ms => mean_duration(ms),
                 }),
             ]);
         }

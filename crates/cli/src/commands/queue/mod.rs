@@ -22,7 +22,8 @@ use crate::options::values::parse_queue;
 use crate::options::{Options, ReadArgs};
 use crate::output::{
     AgentCounts, Freshness, OutgoingMetrics, Printable, PropertyList, QueueMetrics, Table,
-    duration, format_future, left, missing_field_failure, percent, print, right, time,
+    duration, format_future, left, mean_duration, missing_field_failure, percent, print, right,
+    time,
 };
 use crate::terminal::Terminal;
 
@@ -341,7 +342,7 @@ impl Printable for QueueDetails {
             )
             .fact("speed of answer", format_average(today.asa_ms()))
             .fact("handling time", format_average(today.aht_ms()))
-            .fact("longest wait", duration(today.wait_max_ms));
+            .fact("longest wait", mean_duration(today.wait_max_ms));
         if let Some(outgoing) = &queue.outgoing {
             facts.fact("outbound today", outgoing.describe());
         }
@@ -354,7 +355,7 @@ impl Printable for QueueDetails {
 /// Formats a daily average given in milliseconds.
 fn format_average(ratio: acd::metrics::Ratio) -> String {
     match ratio.scaled(1) {
-        Some(ms) => tr!("duration-on-average", time = duration(ms)),
+        Some(ms) => tr!("duration-on-average", time = mean_duration(ms)),
         None => tr!("value-no-data").into(),
     }
 }

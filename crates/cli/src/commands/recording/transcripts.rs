@@ -18,6 +18,7 @@ use crate::options::ReadArgs;
 use crate::options::values::{parse_agent, parse_enum, parse_queue};
 use crate::output::{Printable, playback_position, time};
 use crate::records::clock::{CentreClock, TimePoint, parse_time_point};
+use crate::terminal::Terminal;
 use crate::text::sanitise;
 
 /// The maximum number of hits in a node's response.
@@ -36,7 +37,8 @@ pub struct RecordingSearchArgs {
     /// (2026-12-20T08:00), in the centre's reporting time zone or with a UTC offset (Z, +02).
     #[arg(long, value_name = "TIME", value_parser = parse_time_point)]
     from: Option<TimePoint>,
-    /// End of the period, in the same formats as --from [default: now].
+    /// End of the period, exclusive, in the same formats as --from: a date means the start of that
+    /// day [default: now].
     #[arg(long, value_name = "TIME", value_parser = parse_time_point)]
     to: Option<TimePoint>,
     /// Only contacts in this queue.
@@ -150,8 +152,9 @@ impl Printable for TranscriptList {
 pub(super) fn read(
     connection: &ClusterConnection,
     contact: &ContactId,
+    terminal: &mut dyn Terminal,
 ) -> Result<TranscriptList, Failure> {
-    let RecordingList { recordings, unreachable_sites } = list(connection, contact)?;
+    let RecordingList { recordings, unreachable_sites } = list(connection, contact, terminal)?;
     let mut found = TranscriptList { unreachable_sites, ..TranscriptList::default() };
     for RecordingRow { part, state, .. } in recordings {
         found.recordings.push(TranscriptRow::read(connection, part, state)?);

@@ -3,10 +3,12 @@
 use acd::metrics::Ratio;
 use clap::Args;
 use client::ivr::{FlowReport, IvrOutcomes};
+use client::period::ReportPeriod;
 use i18n::tr;
 use proto::api::v1 as api;
 use serde::Serialize;
 
+use super::coverage::{period_footer, with_period};
 use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
@@ -25,7 +27,8 @@ pub struct IvrReportArgs {
     /// (2026-12-20T08:00), in the centre's reporting time zone or with a UTC offset (Z, +02).
     #[arg(long, value_name = "TIME", value_parser = parse_time_point, default_value = "today")]
     from: TimePoint,
-    /// End of the period, in the same formats as --from [default: now].
+    /// End of the period, exclusive, in the same formats as --from: a date means the start of that
+    /// day [default: now].
     #[arg(long, value_name = "TIME", value_parser = parse_time_point)]
     to: Option<TimePoint>,
     #[command(flatten)]
@@ -42,6 +45,9 @@ struct IvrReport {
     flows: Vec<FlowReport>,
     /// Whether the responding node may lack records of the period.
     incomplete: bool,
+    period: ReportPeriod,
+    #[serde(skip)]
+    clock: CentreClock,
 }
 
 pub(super) fn run(
@@ -62,15 +68,16 @@ pub(super) fn run(
     }
     let request = api::GetIvrReportRequest { from_ms, to_ms: to_ms.unwrap_or(u64::MAX) };
     let api::GetIvrReportResponse { freshness, incomplete, counts } = connection.read(request)?;
+    let period = ReportPeriod::of_statistics(from_ms, to_ms, freshness.as_ref());
     let (freshness, flows) = (Freshness::of(freshness)?, FlowReport::of(&counts));
-    let report = IvrReport { freshness, from_ms, to_ms, flows, incomplete };
-    let sheet = || report.sheet(&clock);
+    let report = IvrReport { freshness, from_ms, to_ms, flows, incomplete, period, clock };
+    let sheet = || with_period(report.sheet(), period, &report.clock);
     args.file.emit(options, &report, sheet, incomplete_warning(incomplete), terminal)
 }
 
 impl IvrReport {
     /// Returns one row for each choice and each outcome at a step.
-    fn sheet(&self, clock: &CentreClock) -> Sheet {
+    fn sheet(&self) -> Sheet {
         let texts =
             ["flow", "step", "choice", "outcome"].map(|it| Heading::new(it, ColumnType::Text));
         let mut rows = Vec::new();
@@ -96,7 +103,12 @@ impl IvrReport {
             }
         }
         let columns = texts.into_iter().chain([Heading::new("count", ColumnType::Count)]).collect();
-        Sheet { columns, rows, zone: clock.zone.time_zone().clone(), incomplete: self.incomplete }
+        Sheet {
+            columns,
+            rows,
+            zone: self.clock.zone.time_zone().clone(),
+            incomplete: self.incomplete,
+        }
     }
 
     fn flow_table(&self) -> String {
@@ -161,7 +173,8 @@ impl Printable for IvrReport {
         let mut parts = vec![self.flow_table()];
         parts.extend((!self.flows.is_empty()).then(|| self.step_table()));
         parts.extend(incomplete_warning(self.incomplete).map(|warning| format!("{warning}\n")));
-        parts.push(self.freshness.footer());
+        parts.push(tr!("report-definition-containment").into());
+        parts.push(period_footer(self.period, &self.clock) + &self.freshness.footer());
         parts.join("\n")
     }
 }

@@ -2,6 +2,7 @@
 
 mod contacts;
 mod continuity;
+mod coverage;
 mod ivr;
 mod mail;
 mod quality;

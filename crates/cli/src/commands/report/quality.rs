@@ -1,11 +1,13 @@
 //! `quorumcall report quality`: the mean scores of sampled reviews, by agent or by item.
 
 use clap::Args;
+use client::period::ReportPeriod;
 use client::scores::{AgentQuality, ItemQuality, MeanScore};
 use i18n::tr;
 use proto::api::v1 as api;
 use serde::Serialize;
 
+use super::coverage::{period_footer, with_period};
 use crate::commands::review::ReviewFilterArgs;
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
@@ -40,6 +42,9 @@ struct QualityReport {
     items: Vec<ItemQuality>,
     /// Whether closed reviews may be missing.
     incomplete: bool,
+    period: ReportPeriod,
+    #[serde(skip)]
+    clock: CentreClock,
     #[serde(skip)]
     is_by_item: bool,
 }
@@ -51,10 +56,12 @@ pub(super) fn run(
 ) -> Result<String, Failure> {
     let connection = ClusterConnection::open(options)?;
     let clock = CentreClock::of(&connection, args.read)?;
-    let (linearizable, filter) = (args.read.linearizable, Some(args.filter.resolve(&clock)));
+    let filter = args.filter.resolve(&clock);
+    let period = ReportPeriod::elapsed(filter.from_ms.unwrap_or(0), filter.to_ms, clock.now_ms);
+    let (linearizable, filter) = (args.read.linearizable, Some(filter));
     let response = connection.read(api::GetQualityReportRequest { linearizable, filter })?;
     if response.agents.is_empty() && !response.incomplete {
-        args.filter.check_ids(&connection)?;
+        args.filter.check_ids(&connection, terminal)?;
     }
     let report = QualityReport {
         freshness: Freshness::of(response.freshness)?,
@@ -63,8 +70,10 @@ pub(super) fn run(
         items: response.items.into_iter().map(Into::into).collect(),
         incomplete: response.incomplete,
         is_by_item: args.items,
+        period,
+        clock,
     };
-    let sheet = || report.sheet(&clock);
+    let sheet = || with_period(report.sheet(), period, &report.clock);
     args.file.emit(options, &report, sheet, incomplete_warning(report.incomplete), terminal)
 }
 
@@ -83,7 +92,7 @@ fn sheet_row(keys: &[&String], score: MeanScore, counts: &[u32]) -> Vec<Cell> {
 }
 
 impl QualityReport {
-    fn sheet(&self, clock: &CentreClock) -> Sheet {
+    fn sheet(&self) -> Sheet {
         let (keys, counts, rows): (&[&str], &[&str], _) = if self.is_by_item {
             let row = |it: &ItemQuality| sheet_row(&[&it.card, &it.item, &it.name], it.score, &[]);
             (&["card", "item", "name"], &[], self.items.iter().map(row).collect())
@@ -107,7 +116,12 @@ impl QualityReport {
         columns.push(Heading::new("count", ColumnType::Count));
         columns.extend(["mean", "margin"].map(|name| Heading::new(name, ColumnType::Decimal)));
         columns.extend(counts.iter().map(|name| Heading::new(*name, ColumnType::Count)));
-        Sheet { columns, rows, zone: clock.zone.time_zone().clone(), incomplete: self.incomplete }
+        Sheet {
+            columns,
+            rows,
+            zone: self.clock.zone.time_zone().clone(),
+            incomplete: self.incomplete,
+        }
     }
 
     fn agent_table(&self) -> String {
@@ -162,7 +176,7 @@ impl Printable for QualityReport {
         let mut parts = vec![if self.is_by_item { self.item_table() } else { self.agent_table() }];
         parts.push(tr!("review-report-overall", count, mean, margin) + "\n");
         parts.extend(incomplete_warning(self.incomplete).map(|warning| format!("{warning}\n")));
-        parts.push(self.freshness.footer());
+        parts.push(period_footer(self.period, &self.clock) + &self.freshness.footer());
         parts.join("\n")
     }
 }

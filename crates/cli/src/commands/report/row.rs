@@ -110,6 +110,18 @@ pub(super) fn service_level_columns() -> Vec<Column> {
     ]
 }
 
+/// Returns the columns that reconcile the ratios with the counters.
+pub(super) fn ratio_columns() -> Vec<Column> {
+    vec![
+        Column::new("abandon_rate", ColumnType::Ratio, |row| {
+            share(row.contacts.sums().abandon_rate()).map_or(Cell::Empty, Cell::Ratio)
+        }),
+        Column::new("offered_while_closed", ColumnType::Count, |row| {
+            Cell::Count(row.contacts.sums().closed.into())
+        }),
+    ]
+}
+
 /// Returns the columns for outbound calls.
 pub(super) fn outbound_columns() -> Vec<Column> {
     let count = |name: &str, count: fn(&OutgoingCounters) -> u32| {

@@ -1,14 +1,16 @@
 //! `quorumcall report queues`, `agents` and `sites`.
 
-use acd::metrics::Ratio;
+use acd::metrics::{QueueCounters, Ratio};
 use acd::report::RepeatCounters;
 use acd::time::Millis;
 use clap::Args;
+use client::period::ReportPeriod;
 use i18n::tr;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
+use super::coverage::{omissions, period_footer, with_period};
 use super::row::{self, Row};
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
@@ -16,7 +18,7 @@ use crate::options::values::parse_channel;
 use crate::options::{Options, ReadArgs};
 use crate::output::{
     Cell, Column, ColumnType, Freshness, Heading, OutgoingCounters, Printable, Sheet, Table,
-    duration, left, percent, right,
+    duration, left, mean_duration, percent, right,
 };
 use crate::records::clock::{CentreClock, TimeArgs};
 use crate::records::report_args::{FileArgs, parse_interval};
@@ -110,7 +112,10 @@ pub(super) fn run(
         surveys: false,
     };
     let answer = conversation.read(request)?;
+    let period = ReportPeriod::of_statistics(from_ms, to_ms, answer.freshness.as_ref());
     let report = StatsReport {
+        period,
+        scoped: answer.scoped,
         freshness: Freshness::of(answer.freshness)?,
         incomplete: answer.incomplete,
         rows: answer.rows.into_iter().map(|row| Row::of(row, true)).collect(),
@@ -122,8 +127,8 @@ pub(super) fn run(
         behind: drill_down_command(subject, args, repeat_days),
         clock,
     };
-    let sheet = || report.sheet(from_ms);
-    args.file.emit(options, &report, sheet, report.warning(), terminal)
+    let sheet = || with_period(report.sheet(from_ms), period, &report.clock);
+    args.file.emit(options, &report, sheet, report.warning().as_deref(), terminal)
 }
 
 /// Returns the command line that lists the contacts behind a figure in the report.
@@ -155,6 +160,9 @@ struct StatsReport {
     freshness: Freshness,
     /// Whether the responding node may be missing records for the period.
     incomplete: bool,
+    /// Whether the caller has a scope, outside which rows are omitted.
+    scoped: bool,
+    period: ReportPeriod,
     rows: Vec<Row>,
     #[serde(skip)]
     of_agents: bool,
@@ -163,7 +171,7 @@ struct StatsReport {
     /// How many days earlier the comparison period is, if there is one.
     #[serde(skip)]
     compared_with: Option<u32>,
-    #[serde(skip)]
+    /// The window of repeat contacts and first-contact resolution, if requested.
     repeat_days: Option<u32>,
     #[serde(skip)]
     topic: ReportTopic,
@@ -192,7 +200,7 @@ impl StatsReport {
         let cells = |row: &Row| {
             let sums = row.contacts.sums();
             let otherwise = sums.offered.saturating_sub(sums.answered + sums.abandoned);
-            let mean = |ratio: Ratio| ratio.scaled(1).map(duration);
+            let mean = |ratio: Ratio| ratio.scaled(1).map(mean_duration);
             [
                 self.start(row),
                 row.id.clone(),
@@ -202,7 +210,7 @@ impl StatsReport {
                 sums.abandoned.to_string(),
                 otherwise.to_string(),
                 mean(sums.asa_ms()).unwrap_or_default(),
-                duration(sums.wait_max_ms),
+                mean_duration(sums.wait_max_ms),
                 mean(sums.aht_ms()).unwrap_or_default(),
                 sums.transferred.to_string(),
             ]
@@ -281,9 +289,9 @@ impl StatsReport {
                 self.start(row),
                 row.id.clone(),
                 times.responded.to_string(),
-                times.mean_first_response_ms.map(duration).unwrap_or_default(),
+                times.mean_first_response_ms.map(mean_duration).unwrap_or_default(),
                 times.resolved.to_string(),
-                times.mean_resolution_ms.map(duration).unwrap_or_default(),
+                times.mean_resolution_ms.map(mean_duration).unwrap_or_default(),
             ]
         };
         self.build_table(columns, cells).text("no activity in this period")
@@ -368,6 +376,7 @@ impl StatsReport {
         let mut groups = vec![numbers, row::service_level_columns(), row::outbound_columns()];
         groups.extend((self.topic == ReportTopic::CallQuality).then(row::quality_columns));
         groups.extend((self.topic == ReportTopic::ResponseTimes).then(row::response_columns));
+        groups.push(row::ratio_columns());
         let mut columns =
             vec![Heading::new("from", ColumnType::Time), Heading::new("id", ColumnType::Text)];
         for group in &groups {
@@ -379,6 +388,7 @@ impl StatsReport {
                 }));
             }
         }
+        columns.extend(self.repeat_days.map(|_| Heading::new("repeat_days", ColumnType::Count)));
         let nothing = Row::of(api::ReportRow::default(), true);
         let cells = |row: &Row| {
             let from = if self.has_intervals { row.from_ms } else { from_ms };
@@ -390,6 +400,7 @@ impl StatsReport {
                     cells.extend(group.iter().map(|column| column.cell(earlier)));
                 }
             }
+            cells.extend(self.repeat_days.map(|days| Cell::Count(days.into())));
             cells
         };
         let rows = self.rows.iter().map(cells).collect();
@@ -401,8 +412,31 @@ impl StatsReport {
         }
     }
 
-    fn warning(&self) -> Option<&'static str> {
-        crate::output::incomplete_warning(self.incomplete)
+    fn warning(&self) -> Option<String> {
+        omissions(self.incomplete, self.scoped)
+    }
+
+    /// Returns the definitions of the table's derived figures.
+    fn definitions(&self) -> Vec<String> {
+        match (self.topic, self.repeat_days) {
+            (ReportTopic::OutboundCalls | ReportTopic::CallQuality, _) => Vec::new(),
+            (ReportTopic::ResponseTimes, _) => vec![tr!("report-definition-responses").into()],
+            (ReportTopic::Contacts, Some(days)) => vec![tr!("report-definition-fcr", days)],
+            (ReportTopic::Contacts, None) if self.of_agents => {
+                vec![tr!("report-definition-occupancy").into()]
+            }
+            (ReportTopic::Contacts, None) => {
+                let mut total = QueueCounters::default();
+                self.rows.iter().for_each(|row| total.merge(row.contacts.sums()));
+                let QueueCounters { abandoned, short_abandons: short, offered, .. } = total;
+                let rate = percent(total.abandon_rate());
+                vec![
+                    tr!("report-definition-service-level").into(),
+                    tr!("report-definition-abandon-rate", abandoned, short, offered, rate),
+                    tr!("report-definition-means").into(),
+                ]
+            }
+        }
     }
 }
 
@@ -418,7 +452,7 @@ impl Printable for StatsReport {
         };
         let mut text = rows + "\n";
         if let Some(warning) = self.warning() {
-            text += warning;
+            text += &warning;
             text.push('\n');
         }
         if let Some(days) = self.compared_with {
@@ -431,9 +465,10 @@ impl Printable for StatsReport {
             text.push('\n');
         }
         if !self.rows.is_empty() {
+            text.extend(self.definitions().into_iter().map(|line| line + "\n"));
             text += &tr!("report-drill-down-hint", command = self.behind);
             text.push('\n');
         }
-        text + &self.clock.zone_footer() + &self.freshness.footer()
+        text + &period_footer(self.period, &self.clock) + &self.freshness.footer()
     }
 }

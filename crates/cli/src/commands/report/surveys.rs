@@ -2,19 +2,19 @@
 
 use acd::time::Millis;
 use clap::{Args, ValueEnum};
+use client::period::ReportPeriod;
 use client::surveys::SurveyRow;
 use i18n::tr;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
+use super::coverage::{omissions, period_footer, with_period};
 use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::values::parse_channel;
 use crate::options::{Options, ReadArgs};
-use crate::output::{
-    Cell, ColumnType, Freshness, Heading, Printable, Sheet, Table, incomplete_warning, right, whole,
-};
+use crate::output::{Cell, ColumnType, Freshness, Heading, Printable, Sheet, Table, right, whole};
 use crate::records::clock::{CentreClock, TimeArgs};
 use crate::records::report_args::{FileArgs, parse_interval};
 use crate::terminal::Terminal;
@@ -51,7 +51,13 @@ struct SurveyReport {
     freshness: Freshness,
     /// Whether the responding node may lack records of the period.
     incomplete: bool,
+    /// Whether the caller has a scope, outside which rows are omitted.
+    scoped: bool,
+    period: ReportPeriod,
     rows: Vec<SurveyRow>,
+    /// The same rows in whole points.
+    #[serde(skip)]
+    table_rows: Vec<SurveyRow>,
     #[serde(skip)]
     clock: CentreClock,
 }
@@ -79,7 +85,8 @@ pub(super) fn run(
         surveys: true,
         ..Default::default()
     };
-    let api::GetReportResponse { freshness, incomplete, surveys, .. } = connection.read(request)?;
+    let api::GetReportResponse { freshness, incomplete, surveys, scoped, .. } =
+        connection.read(request)?;
     let Some(surveys) = surveys else {
         return Err(Failure::new(
             ErrorCode::NodeFailed,
@@ -88,9 +95,13 @@ pub(super) fn run(
             tr!("survey-report-old-node-remedy"),
         ));
     };
+    let table_rows = surveys.rows.iter().map(|row| SurveyRow::rounded(row.clone(), 0)).collect();
     let rows = surveys.rows.into_iter().map(Into::into).collect();
-    let report = SurveyReport { freshness: Freshness::of(freshness)?, incomplete, rows, clock };
-    args.file.emit(options, &report, || report.sheet(), incomplete_warning(incomplete), terminal)
+    let period = ReportPeriod::of_statistics(from_ms, to_ms, freshness.as_ref());
+    let freshness = Freshness::of(freshness)?;
+    let report = SurveyReport { freshness, incomplete, scoped, period, rows, table_rows, clock };
+    let sheet = || with_period(report.sheet(), period, &report.clock);
+    args.file.emit(options, &report, sheet, omissions(incomplete, scoped).as_deref(), terminal)
 }
 
 impl SurveyReport {
@@ -139,10 +150,10 @@ impl Printable for SurveyReport {
             right("NPS ANSWERS"),
         ]);
         let estimate = |score: Option<f64>, margin: Option<f64>| match score.zip(margin) {
-            Some((score, margin)) => format!("{} ±{}", score.round() as i32, margin.round()),
+            Some((score, margin)) => format!("{} ±{margin}", score as i32),
             None => "-".to_owned(),
         };
-        for SurveyRow { from_ms, id, handled, csat, nps } in &self.rows {
+        for SurveyRow { from_ms, id, handled, csat, nps } in &self.table_rows {
             table.row([
                 self.clock.text(*from_ms),
                 id.clone(),
@@ -154,8 +165,9 @@ impl Printable for SurveyReport {
             ]);
         }
         let mut parts = vec![table.text("no handled contacts in this period")];
-        parts.extend(incomplete_warning(self.incomplete).map(|warning| format!("{warning}\n")));
-        parts.push(self.clock.zone_footer() + &self.freshness.footer());
+        parts.extend(omissions(self.incomplete, self.scoped).map(|lines| lines + "\n"));
+        parts.push(tr!("report-definition-surveys").into());
+        parts.push(period_footer(self.period, &self.clock) + &self.freshness.footer());
         parts.join("\n")
     }
 }

@@ -60,7 +60,8 @@ pub(super) struct ReviewFilterArgs {
     /// (2026-12-20T08:00), in the centre's reporting time zone or with a UTC offset (Z, +02).
     #[arg(long, value_name = "TIME", value_parser = parse_time_point, default_value = "90d")]
     from: TimePoint,
-    /// End of the period, in the same formats as --from [default: now].
+    /// End of the period, exclusive, in the same formats as --from: a date means the start of that
+    /// day [default: now].
     #[arg(long, value_name = "TIME", value_parser = parse_time_point)]
     to: Option<TimePoint>,
     /// Only this agent's parts of contacts.
@@ -92,14 +93,20 @@ impl ReviewFilterArgs {
 
     /// Fails if the queue or the agent does not exist. Call it only for an empty result, because
     /// reviews outlast both.
-    pub(super) fn check_ids(&self, connection: &ClusterConnection) -> Result<(), Failure> {
+    pub(super) fn check_ids(
+        &self,
+        connection: &ClusterConnection,
+        terminal: &mut dyn Terminal,
+    ) -> Result<(), Failure> {
         if let Some(queue) = &self.queue {
             let queue = Some(queue.to_string());
-            connection.check_exists(api::ListQueuesRequest { linearizable: false, queue })?;
+            connection
+                .check_exists(api::ListQueuesRequest { linearizable: false, queue }, terminal)?;
         }
         if let Some(agent) = &self.agent {
             let agent = agent.to_string();
-            connection.check_exists(api::GetAgentRequest { linearizable: false, agent })?;
+            connection
+                .check_exists(api::GetAgentRequest { linearizable: false, agent }, terminal)?;
         }
         Ok(())
     }

@@ -27,7 +27,7 @@ use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::noun::{Effect, Noun};
 use crate::options::values::{parse_duration, parse_site};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, Printable, PropertyList, duration, format_future, percent, print};
+use crate::output::{Freshness, Printable, PropertyList, format_future, mean_duration, percent, print};
 use crate::status::{IslandRow, SiteRow, StatusReport, Unreachable};
 use crate::terminal::Terminal;
 
@@ -269,7 +269,7 @@ impl Printable for SiteDetails {
             .fact("occupancy today", percent(site.load))
             .fact("answered today", answered)
             .fact("within SL today", tr!("site-service-level", level))
-            .fact("longest wait today", duration(today.wait_max_ms))
+            .fact("longest wait today", mean_duration(today.wait_max_ms))
             .fact("revision", site.revision.to_string());
         format!("{}\n{}", facts.text(), self.freshness.footer())
     }

@@ -71,8 +71,8 @@ fn quality_report_shows_packet_loss_and_jitter() {
     let table = node.run(&["report", "queues", "--quality"]).assert_ok().out;
     assert_eq!(row_cells(&table, "billing")[2..], ["800", "2.5 %", "6"]);
     let csv = node.run(&["report", "queues", "--quality", "--file", "-"]).assert_ok().out;
-    let ends = [",packets,packet_loss,jitter_ms", ",800,0.025,6", ",0,,"];
-    assert_eq!(csv.lines().zip(ends).filter(|(line, end)| line.ends_with(end)).count(), 3, "{csv}");
+    let added = csv.lines().map(|line| line.split(',').collect::<Vec<_>>()[30..33].join(","));
+    assert_eq!(added.collect::<Vec<_>>(), ["packets,packet_loss,jitter_ms", "800,0.025,6", "0,,"]);
     let json = node.run(&["report", "queues", "-o", "json"]).assert_ok().json();
     assert_eq!(json["rows"][0]["quality"]["lost"], 20);
 }
@@ -103,7 +103,7 @@ fn file_has_all_four_service_levels() {
 }
 
 #[test]
-fn outbound_calls_have_own_table_and_last_columns() {
+fn outbound_calls_have_own_table_and_columns() {
     let node = TestNode::start();
     let of_calls = |calls, reached, talk_ms, handling_ms| {
         Some(stored::OutgoingCounters { calls, reached, talk_ms, handling_ms })
@@ -130,13 +130,13 @@ fn outbound_calls_have_own_table_and_last_columns() {
     let mut lines = csv.lines().map(|line| line.split(',').collect::<Vec<_>>());
     let (header, row) = (lines.next().expect("a header"), lines.next().expect("a row"));
     let columns: Vec<_> = header.into_iter().zip(row).collect();
-    let last = [
+    let outbound = [
         ("outgoing_calls", "12"),
         ("outgoing_reached", "9"),
         ("outgoing_talk_s", "600"),
         ("outgoing_handling_s", "725"),
     ];
-    assert!(columns.ends_with(&last), "{columns:?}");
+    assert_eq!(columns[26..30], outbound, "released columns keep their positions");
     let json = node.run(&["report", "agents", "-o", "json"]).assert_ok().json();
     let outgoing = &json["rows"][0]["outgoing"];
     assert_eq!((&outgoing["reached"], &outgoing["talk_ms"]), (&9.into(), &600_000.into()));
@@ -393,4 +393,41 @@ fn campaign_filter_matches_the_whole_attribute() {
     let csv =
         node.run(&["report", "contacts", "--campaign", "spring", "--file", "-"]).assert_ok().out;
     assert_eq!(contacts.map(|(contact, ..)| csv.contains(contact)), [true, false, false], "{csv}");
+}
+
+#[test]
+fn every_format_names_period_and_fcr_window() {
+    let node = TestNode::start();
+    let cluster = api::ClusterStatus { time_zone: "Europe/Kyiv".into(), ..Default::default() };
+    node.state().canned.cluster = Some(cluster);
+    node.state().canned.report = rows();
+    node.state().freshness.now_ms = 1_800_000_000_000;
+    let report = ["report", "queues", "--repeats", "--from=2026-12-21T00:07", "--to=2026-12-22"];
+    let run = |format: &[&str]| node.run(&[&report[..], format].concat()).assert_ok();
+    let table = run(&[]).out;
+    let period = "from 2026-12-21 00:00 up to, but not including, 2026-12-22 00:00";
+    assert!(table.contains(period) && table.contains("7-day window"), "{table}");
+    let csv = run(&["--file", "-"]).out;
+    assert!(csv.contains(",repeat_days,period_from,period_to,time_zone"), "{csv}");
+    assert!(csv.contains(",7,2026-12-21 00:00:00,2026-12-22 00:00:00,Europe/Kyiv"), "{csv}");
+    let json = run(&["-o", "json"]).json();
+    assert_eq!(json["period"]["from_ms"], 1_797_804_000_000_u64);
+    assert_eq!(json["period"]["to_ms"], 1_797_890_400_000_u64);
+    assert_eq!(json["repeat_days"], 7);
+}
+
+#[test]
+fn table_rounds_means_and_explains_abandon_rate() {
+    let (node, mut rows) = (TestNode::start(), rows());
+    rows[0].contacts = Some(stored::QueueCounters {
+        abandoned: 3,
+        short_abandons: 1,
+        handled: 2,
+        talk_ms: 11_990,
+        ..counters(5, 2).expect("some")
+    });
+    node.state().canned.report = rows;
+    let table = node.run(&["report", "queues"]).assert_ok().out;
+    assert_eq!(row_cells(&table, "billing")[9], "6s");
+    assert!(table.contains("(3 abandoned − 1 short abandons) / 10 offered = 20.0 %"), "{table}");
 }

@@ -38,7 +38,7 @@ impl Audience {
             let why = "the dashboard requires the viewer, supervisor, operator or admin role";
             return Err(Problem::new(StatusCode::FORBIDDEN, "not-permitted", why));
         }
-        // Nodes report the scopes of these two roles only.
+        // Nodes before 0.1.6 report the scopes of these two roles only.
         let is_unrestricted = (has(Role::Supervisor) && user.supervises.is_none())
             || (has(Role::Operator) && user.closes.is_none());
         Ok(if is_unrestricted { Self::Unrestricted } else { Self::Principal(user.principal) })

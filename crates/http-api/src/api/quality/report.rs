@@ -1,5 +1,6 @@
 //! The mean scores of sampled reviews.
 
+use client::period::ReportPeriod;
 use client::scores::{AgentQuality, ItemQuality, MeanScore};
 use hyper::Response;
 use proto::api::v1 as api;
@@ -18,6 +19,7 @@ use crate::views::{self, AsOf, Time, format_time};
 /// The statistics of the sampled reviews that the caller can see.
 #[derive(Serialize, JsonSchema)]
 struct QualityReport {
+    period: ReportPeriod,
     overall: MeanScore,
     /// Sorted by ID, not by score. Includes the agents of sampled queues who have no reviews.
     agents: Vec<AgentQuality>,
@@ -50,13 +52,16 @@ pub(super) fn routes() -> Vec<Route> {
 }
 
 async fn report(context: RequestContext, query: Query) -> Result<Response<Body>, Problem> {
-    let filter = Some(parse_filter(&context, &query).await?);
+    let filter = parse_filter(&context, &query).await?;
+    let (from_ms, to_ms, filter) = (filter.from_ms(), filter.to_ms, Some(filter));
     let report = context.query(api::GetQualityReportRequest { linearizable: true, filter }).await?;
     let weeks = report.weeks.into_iter().map(|week| WeekQuality {
         from: format_time(week.from_ms),
         score: week.score.unwrap_or_default().into(),
     });
+    let now_ms = report.freshness.as_ref().map_or(0, |freshness| freshness.now_ms);
     let body = QualityReport {
+        period: ReportPeriod::elapsed(from_ms, to_ms, now_ms),
         overall: report.overall.unwrap_or_default().into(),
         agents: report.agents.into_iter().map(Into::into).collect(),
         items: report.items.into_iter().map(Into::into).collect(),

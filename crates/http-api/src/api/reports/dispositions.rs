@@ -1,5 +1,6 @@
 //! Handled contacts by disposition.
 
+use client::period::ReportPeriod;
 use hyper::{Response, StatusCode};
 use proto::api::v1 as api;
 use schemars::JsonSchema;
@@ -37,6 +38,9 @@ pub(super) fn parse_group(query: &Query) -> Result<api::ReportSubject, Problem> 
 pub(super) struct Dispositions {
     /// Rows sorted by ID, then by disposition.
     rows: Vec<DispositionCount>,
+    period: ReportPeriod,
+    /// Whether the caller has a scope, outside which rows are omitted.
+    scoped: bool,
     /// Whether counts may be too low, because the responding node lacks records or the retention
     /// policy has deleted some.
     incomplete: bool,
@@ -50,7 +54,7 @@ struct DispositionCount {
     /// The last disposition that an agent set; null for contacts without one.
     disposition: Option<String>,
     contacts: u32,
-    /// The subset of `contacts` that an agent marked as resolved.
+    /// The subset of `contacts` that an agent or the disposition marked as resolved.
     resolved: u32,
 }
 
@@ -81,6 +85,7 @@ pub(super) async fn report_dispositions(
         resolved,
     };
     let rows = report.counts.into_iter().map(row).collect();
-    let body = Dispositions { rows, incomplete: answer.incomplete };
+    let period = ReportPeriod::of_statistics(from_ms, to_ms, answer.freshness.as_ref());
+    let body = Dispositions { rows, period, scoped: answer.scoped, incomplete: answer.incomplete };
     Ok(ok(&views::as_of(body, answer.freshness.as_ref())))
 }

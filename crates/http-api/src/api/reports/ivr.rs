@@ -1,6 +1,7 @@
 //! Choices and outcomes of IVR sessions.
 
 use client::ivr::FlowReport;
+use client::period::ReportPeriod;
 use hyper::Response;
 use proto::api::v1 as api;
 use schemars::JsonSchema;
@@ -19,6 +20,7 @@ use crate::views;
 pub(super) struct IvrReport {
     /// The flows that had sessions, sorted by ID.
     flows: Vec<FlowReport>,
+    period: ReportPeriod,
     /// Whether counts may be too low, because the responding node lacks records.
     incomplete: bool,
 }
@@ -32,6 +34,8 @@ pub(super) async fn report_ivr(
     let client = context.client.clone().with_deadline(REPORT_TIMEOUT);
     let request = api::GetIvrReportRequest { from_ms, to_ms: to_ms.unwrap_or(u64::MAX) };
     let answer = client.ask_for(&context.key, request).await?;
-    let body = IvrReport { flows: FlowReport::of(&answer.counts), incomplete: answer.incomplete };
+    let period = ReportPeriod::of_statistics(from_ms, to_ms, answer.freshness.as_ref());
+    let body =
+        IvrReport { period, flows: FlowReport::of(&answer.counts), incomplete: answer.incomplete };
     Ok(ok(&views::as_of(body, answer.freshness.as_ref())))
 }

@@ -17,6 +17,7 @@ use axum::extract::State;
 use client::ClientError;
 use client::counters::ReportRow;
 use client::labels::{all, counted_as};
+use client::period::ReportPeriod;
 use client::record::Amendment;
 use hyper::{Response, StatusCode};
 use jiff::Timestamp;
@@ -62,8 +63,8 @@ pub(super) const FROM: Parameter = Parameter::text(
 );
 pub(super) const TO: Parameter = Parameter::text(
     "to",
-    "End of the period, in the same format as `from`; a date means the start of that day. \
-     Defaults to now.",
+    "End of the period, exclusive, in the same format as `from`; a date means the start of that \
+     day. Defaults to now.",
 );
 const BY: Parameter = Parameter::text(
     "by",
@@ -138,6 +139,11 @@ const NEWEST_FIRST: Parameter = Parameter {
 struct Report {
     /// Rows sorted by interval, then by ID. Rows without activity are omitted.
     rows: Vec<ReportRow>,
+    period: ReportPeriod,
+    /// The window of repeat contacts and first-contact resolution, in days; null unless requested.
+    repeat_days: Option<u32>,
+    /// Whether the caller has a scope, outside which rows are omitted.
+    scoped: bool,
     /// Whether the responding node may lack records for the period, so that counts may be too low.
     incomplete: bool,
     as_of: Option<Time>,
@@ -329,7 +335,11 @@ async fn get_report(
     let row = |row| ReportRow::of(row, request.repeat_days.is_some());
     let agents: Option<HashSet<_>> = query.text("agents").map(|ids| ids.split(',').collect());
     let is_wanted = |row: &api::ReportRow| agents.as_ref().is_none_or(|ids| ids.contains(&*row.id));
+    let period = ReportPeriod::of_statistics(from_ms, to_ms, answer.freshness.as_ref());
     let report = json_text(&Report {
+        period,
+        repeat_days: request.repeat_days,
+        scoped: answer.scoped,
         rows: answer.rows.into_iter().filter(is_wanted).map(row).collect(),
         incomplete: answer.incomplete,
         as_of: answer.freshness.and_then(|freshness| views::format_time(freshness.now_ms)),

@@ -1,5 +1,6 @@
 //! Survey results: CSAT and NPS.
 
+use client::period::ReportPeriod;
 use client::surveys::SurveyRow;
 use hyper::{Response, StatusCode};
 use proto::api::v1 as api;
@@ -21,6 +22,9 @@ use crate::views;
 pub(super) struct Surveys {
     /// Rows sorted by interval, then by ID.
     rows: Vec<SurveyRow>,
+    period: ReportPeriod,
+    /// Whether the caller has a scope, outside which rows are omitted.
+    scoped: bool,
     /// Whether counts may be too low, because the responding node lacks records or the retention
     /// policy has deleted some.
     incomplete: bool,
@@ -41,6 +45,7 @@ pub(super) async fn report_surveys(
         return Err(Problem::new(StatusCode::CONFLICT, "needs-upgrade", why));
     };
     let rows = report.rows.into_iter().map(Into::into).collect();
-    let body = Surveys { rows, incomplete: answer.incomplete };
+    let period = ReportPeriod::of_statistics(from_ms, to_ms, answer.freshness.as_ref());
+    let body = Surveys { rows, period, scoped: answer.scoped, incomplete: answer.incomplete };
     Ok(ok(&views::as_of(body, answer.freshness.as_ref())))
 }

@@ -14,6 +14,7 @@ use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use tonic::Status;
 
+use crate::api::auth::permissions::READER_ROLES;
 use crate::node::Node;
 use crate::rpc::not_started;
 use crate::sessions::{Sessions, hash_secret, new_secret};
@@ -95,6 +96,7 @@ pub(super) fn user_profile(
         vouched: via_idp,
         supervises: limit_of(&[Role::Supervisor]),
         closes: limit_of(&[Role::Supervisor, Role::Operator]),
+        reads: limit_of(READER_ROLES),
     }
 }
 
@@ -126,9 +128,9 @@ mod tests {
         must(ConfigCommand::PutPrincipal { principal, roles, site: None, expected: None }.into());
         let profile = || {
             let profile = user_profile(state.view().centre(), &petro, now, false);
-            [profile.supervises, profile.closes]
+            [profile.supervises, profile.closes, profile.reads]
         };
-        assert_eq!(profile(), [None, None]);
+        assert_eq!(profile(), [None, None, None]);
         let (principal, scope) = (petro.clone(), Scope { sites: vec![kyiv], ..Scope::default() });
         must(ConfigCommand::PutScope { principal, scope, expected: None }.into());
         assert!(profile().iter().all(|limit| limit.as_ref().unwrap().sites == ["kyiv"]));

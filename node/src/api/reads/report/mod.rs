@@ -165,6 +165,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             incomplete,
             dispositions,
             surveys,
+            scoped: !scope.is_everything(),
         })
     }
 }

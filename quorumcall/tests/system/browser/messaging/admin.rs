@@ -129,7 +129,8 @@ fn reports_show_first_response_and_resolution_times() {
     let added = ",responded,mean_first_response_s,resolved,mean_resolution_s";
     assert_eq!(
         heading("report queues --responses --file -"),
-        heading("report queues --file -") + added
+        heading("report queues --file -")
+            .replace(",abandon_rate", &format!("{added},abandon_rate"))
     );
 
     let page = centre.fixture.onboard("olena", &centre.fixture.gateway);

@@ -144,6 +144,10 @@ async fn hears_storm_first(call: Call) -> bool {
         () = call.until_hears("storm") => true,
         () = call.until_hears("menu") => false,
     };
+    if is_first {
+        // These keys must not use up the menu's attempts.
+        call.send_short_dtmf("777");
+    }
     call.until_hears("menu").await;
     call.hang_up();
     is_first
@@ -289,7 +293,7 @@ fn flow_reads_crm_data_requests_callbacks_and_transfers() {
         let counts = ["contained", "transferred", "callback"].map(|outcome| &outcomes[outcome]);
         assert_eq!(counts, [1, 1, 1]);
         let csv = centre.operator().run_ok(&["report", "ivr", "--from", "1d", "--file", "-"]);
-        let has_row = |row| csv.lines().any(|line| line == row);
+        let has_row = |row: &str| csv.lines().any(|line| line.starts_with(&format!("{row},")));
         assert!(has_row("main,crm,found,,2") && has_row("main,menu,,contained,1"), "{csv}");
         let borys = kyiv.phone("borys");
         log_in(&borys).await;

@@ -12,6 +12,7 @@ use acd::ids::{AgentId, CampaignId, QueueId, SiteId};
 use acd::text::Notes;
 use acd::time::Millis;
 use clap::Args;
+use client::period::ReportPeriod;
 use client::record::{Amendment, ClosedContact};
 use i18n::{text, tr};
 use ivr::parse_path;
@@ -19,6 +20,7 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
+use super::coverage::period_footer;
 use crate::commands::contact::LiveDetails;
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
@@ -156,6 +158,9 @@ pub(crate) fn read(
         false => ContactRecords::collect(fetch, request, last, clock)?,
     };
     records.to_call_back = args.call_back;
+    let period = ReportPeriod::elapsed(from_ms, to_ms, records.freshness.now_ms);
+    records.period =
+        Some(if args.counted_as.is_some() { period.in_whole_intervals() } else { period });
     if let Some(length) = args.by {
         records.assign_intervals(length)?;
     }
@@ -178,6 +183,9 @@ pub(crate) struct ContactRecords {
     /// Whether earlier matches may have been cut off by the limit.
     more: bool,
     pub contacts: Vec<RecordRow>,
+    /// The period of a report. Other searches have none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    period: Option<ReportPeriod>,
     /// Live contacts, if requested.
     #[serde(skip)]
     pub live: Vec<api::ContactStatus>,
@@ -338,6 +346,7 @@ impl ContactRecords {
                     more,
                     contacts,
                     live,
+                    period: None,
                     ending: None,
                     to_call_back: false,
                     has_intervals: false,
@@ -544,6 +553,7 @@ impl Printable for ContactRecords {
             text += &warning;
             text.push('\n');
         }
-        text + &self.clock.zone_footer() + &self.freshness.footer()
+        let period = self.period.map(|period| period_footer(period, &self.clock));
+        text + &period.unwrap_or_else(|| self.clock.zone_footer()) + &self.freshness.footer()
     }
 }

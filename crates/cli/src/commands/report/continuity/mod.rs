@@ -44,7 +44,8 @@ pub struct ContinuityArgs {
     /// (2026-12-20T08:00), in the centre's reporting time zone or with a UTC offset (Z, +02).
     #[arg(long, value_name = "TIME", value_parser = parse_time_point, default_value = "90d")]
     from: TimePoint,
-    /// End of the period, in the same formats as --from [default: now].
+    /// End of the period, exclusive, in the same formats as --from: a date means the start of that
+    /// day [default: now].
     #[arg(long, value_name = "TIME", value_parser = parse_time_point)]
     to: Option<TimePoint>,
     /// Print a self-contained HTML page instead of Markdown.
