@@ -1,6 +1,6 @@
 /** Service level above stacked volume, on a shared time axis. */
 import {h, svg} from '../core/dom.js'
-import {formatNumber, formatPercent} from '../core/format.js'
+import {formatNumber, formatPercent, formatServiceLevel} from '../core/format.js'
 import {t} from '../core/i18n.js'
 import {axisMaximum, countTicks, labelStride, length, levelFloor} from './scale.js'
 
@@ -39,7 +39,7 @@ function describePoint(point) {
       t('charts-point', {
         offered: formatNumber(offered(point)),
         abandoned: formatNumber(point.abandoned),
-        level: formatPercent(point.serviceLevel),
+        level: formatServiceLevel(point.serviceLevel),
       }),
     point.forecast != null && t('charts-point-forecast', {count: formatNumber(Math.round(point.forecast))}),
   ]
@@ -113,7 +113,7 @@ function levelPlot(points, target) {
           dy: 8,
           'text-anchor': isWorstLate ? 'end' : null,
         },
-        formatPercent(worst.level),
+        formatServiceLevel(worst.level),
       ),
   )
 }

@@ -3,6 +3,7 @@ import {describeError} from '../core/api.js'
 import {h, icon} from '../core/dom.js'
 import {formatNumber, initials} from '../core/format.js'
 import {t} from '../core/i18n.js'
+import {readScope} from '../core/store.js'
 
 /**
  * @typedef {import('../core/dom.js').Child} Child
@@ -147,3 +148,11 @@ export const errorState = (error, retry) =>
     h('p', {class: 'muted'}, describeError(error)),
     retry && button(t('action-retry'), {onclick: () => retry()}),
   )
+
+/** Replaces data that the user's scope hides, which must not look like no activity. */
+export const outOfScopeState = (title = t('scope-outside')) =>
+  emptyState({icon: 'lock', title, detail: t('scope-outside-detail')})
+
+/** Builds the empty state of a list that the user's scope may have filtered. @param {{icon: string, title: string, detail: string}} options */
+export const scopedEmptyState = options =>
+  emptyState(readScope() ? {...options, detail: `${t('scope-filtered')} ${options.detail}`} : options)

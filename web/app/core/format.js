@@ -32,16 +32,32 @@ function formatter(Type, options, locale = LOCALE) {
 /** @param {Figure} value @returns {value is number} */
 const isKnown = value => Number.isFinite(value)
 
+/** Rounds halves away from zero, as the CLI does. Never returns -0. @param {number} value @param {number} digits */
+export function roundTo(value, digits) {
+  // A decimal half such as 0.285 may be stored slightly too low.
+  const scaled = Number((Math.abs(value) * 10 ** digits).toPrecision(15))
+  return (Math.sign(value) * Math.round(scaled)) / 10 ** digits + 0
+}
+
 /** @param {Figure} value @param {number} [digits] Decimal places. */
 export function formatNumber(value, digits = 0) {
   const options = {minimumFractionDigits: digits, maximumFractionDigits: digits}
-  return isKnown(value) ? formatter(Intl.NumberFormat, options).format(value) : MISSING
+  return isKnown(value) ? formatter(Intl.NumberFormat, options).format(roundTo(value, digits)) : MISSING
 }
 
 /** @param {Figure} share From 0 to 1. @param {number} [digits] Decimal places. */
 export const formatPercent = (share, digits = 0) => (isKnown(share) ? `${formatNumber(share * 100, digits)}%` : MISSING)
 
-/** Formats a duration as 0:41 or 1:02:05. @param {Figure} ms */
+/** Formats whole percent, rounded down as in the console, so that a missed target never looks met. @param {Figure} share */
+export const formatServiceLevel = share => formatPercent(share && Math.floor(roundTo(share * 100, 1)) / 100)
+
+/** Formats a mean duration to the nearest second. @param {Figure} ms */
+export const formatMeanDuration = ms => formatDuration(ms && Math.round(ms) + 500)
+
+/** Orders names as people do: team-2 precedes team-10. */
+export const compareNames = new Intl.Collator(LOCALE, {numeric: true}).compare
+
+/** Formats elapsed whole seconds as 0:41 or 1:02:05. @param {Figure} ms */
 export function formatDuration(ms) {
   if (!isKnown(ms)) return MISSING
   const seconds = Math.max(0, Math.floor(ms / 1000))

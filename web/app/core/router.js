@@ -1,17 +1,19 @@
 /** Maps URLs to screens, and loads each screen on demand. */
-import {emptyState, errorState, loadingState} from '../components/widgets.js'
+import {emptyState, errorState, loadingState, outOfScopeState} from '../components/widgets.js'
 import {loadStyles} from './assets.js'
 import {loadMessages, t} from './i18n.js'
-import {hasRole, store} from './store.js'
+import {canRead, hasRole, store} from './store.js'
 import {isUpgraded} from './upgrade.js'
 
 /**
- * @typedef {{href: string, label: string, icon: string, roles?: string[], secondary?: boolean}} NavEntry
+ * @typedef {'centre' | 'queue'} RequiredScope
+ * @typedef {{href: string, label: string, icon: string, roles?: string[], scope?: RequiredScope, secondary?: boolean}} NavEntry
  *   `label` is a message id. Secondary entries follow all the others.
  * @typedef {object} Route An entry of `routes.json`.
  * @property {string} path
  * @property {string} screen The directory in `app/screens`.
  * @property {string[]} [roles] Any one of them opens the route. Absent: any user.
+ * @property {RequiredScope} [scope] What the user's scope must include: the whole centre, or any queue.
  * @property {string[]} messages
  * @property {string[]} styles
  * @property {NavEntry[]} nav
@@ -48,9 +50,10 @@ export const isWithin = (path, prefix) => path === prefix || path.startsWith(`${
 export const routeOf = path =>
   routes.find(route => (route.standalone ? path === route.path : isWithin(path, route.path)))
 
-/** @param {{roles?: string[]}} route */
-export const canOpen = ({roles}) =>
-  !roles || roles.some(role => (role === 'agent' ? store.state.user?.agent : hasRole(role)))
+/** @param {{roles?: string[], scope?: RequiredScope}} route */
+export const canOpen = ({roles, scope}) =>
+  (!scope || canRead(scope)) &&
+  (!roles || roles.some(role => (role === 'agent' ? store.state.user?.agent : hasRole(role))))
 
 /** Loads a route's messages and styles. @param {Route} route */
 export const loadResources = route =>
@@ -117,6 +120,7 @@ async function mount(route, frame, user) {
   const {signal} = active.controller
   const {root, toolbar} = frame.reset()
   if (!canOpen(route)) {
+    if (canOpen({roles: route.roles})) return root.append(outOfScopeState())
     return root.append(emptyState({icon: 'lock', title: t('access-denied'), detail: t('access-denied-detail')}))
   }
   root.append(loadingState())

@@ -7,6 +7,7 @@
  * @property {string} name
  * @property {string[]} roles
  * @property {boolean} agent
+ * @property {Scope} [reads] Absent from gateways before 0.1.6.
  * @property {Scope} supervises
  * @property {Scope} closes The scope for closing queues, which operators may also do.
  * @property {string} site The site of the gateway that responded.
@@ -54,3 +55,18 @@ export const store = new Store(/** @type {AppState} */ ({user: null, connection:
 
 /** Returns whether the user has any of `roles`. @param {string[]} roles */
 export const hasRole = (...roles) => roles.some(role => store.state.user?.roles.includes(role))
+
+/** Returns the part of the centre that the user may read. */
+export const readScope = () => store.state.user?.reads ?? null
+
+/**
+ * Returns whether the user may read the figures of the whole centre, or of at least one queue, site or agent.
+ * An agent's figures span all queues, so a queue's scope does not include them.
+ * @param {'centre' | 'queue' | 'site' | 'agent'} kind
+ */
+export function canRead(kind) {
+  const scope = readScope()
+  if (!scope) return true
+  const {queues, sites, teams} = scope
+  return {centre: [], queue: queues, site: sites, agent: [...teams, ...sites]}[kind].length > 0
+}

@@ -73,7 +73,7 @@ admin-role-admin-hint = Manages roles, accounts, keys and settings
 admin-role-supervisor-hint = Manages agents, queues, hours and codes
 admin-role-operator-hint = Manages sites, failover and drills
 admin-role-listener-hint = Plays call recordings
-admin-role-viewer-hint = Reads dashboards, reports and contacts
+admin-role-viewer-hint = Reads dashboards, reports, contacts and, without a scope, the audit log
 admin-role-ingress-hint = Enqueues contacts
 
 ## People

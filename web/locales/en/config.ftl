@@ -107,6 +107,7 @@ config-field-teams = Teams
 config-field-time-zone = Time zone
 config-field-wait-max = Maximum wait
 config-field-web-owned = Managed in the web app
+config-field-resolves = Marks as resolved
 config-field-work = Counts as work
 config-field-wrap-up = Wrap-up time
 config-row-capacity = Concurrent contacts: { $name }

@@ -95,6 +95,7 @@ error-code-do-not-call = This number is on the do-not-call list.
 error-code-do-not-call-stale = The do-not-call list is loading. Try again.
 error-code-original-gone = The original is no longer in the mailbox or messenger.
 error-code-source-unavailable = The mailbox or messenger is unavailable. Try again later.
+error-code-query-timeout = The query took too long. Choose a shorter period or a narrower filter.
 error-code-incomplete-number = Enter the full number, with + and the country code.
 
 sign-in-title = Sign in
@@ -125,3 +126,7 @@ phone-this-computer = This computer
 phone-this-computer-hint = Browser and headset
 phone-desk = Desk phone
 phone-desk-hint = Any PBX extension
+scope-outside = Outside your scope
+scope-outside-detail = Your access is limited to certain teams, queues or sites. An administrator can widen it.
+scope-no-queues = Queues are outside your scope
+scope-filtered = This list covers only your scope.

@@ -73,7 +73,7 @@ admin-role-admin-hint = Управляет ролями, учётными зап
 admin-role-supervisor-hint = Управляет операторами, очередями, графиками и кодами
 admin-role-operator-hint = Управляет площадками, аварийным переключением и учениями
 admin-role-listener-hint = Прослушивает записи разговоров
-admin-role-viewer-hint = Просматривает панели, отчёты и обращения
+admin-role-viewer-hint = Просматривает панели, отчёты, обращения, а без ограничения доступа — и журнал аудита
 admin-role-ingress-hint = Ставит обращения в очередь
 
 ## People

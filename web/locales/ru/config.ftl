@@ -107,6 +107,7 @@ config-field-teams = Команды
 config-field-time-zone = Часовой пояс
 config-field-wait-max = Наибольшее ожидание
 config-field-web-owned = Управляет веб-приложение
+config-field-resolves = Закрывает вопрос
 config-field-work = Рабочее время
 config-field-wrap-up = Постобработка
 config-row-capacity = Одновременных обращений: { $name }

@@ -95,6 +95,7 @@ error-code-do-not-call = Этот номер в стоп-листе.
 error-code-do-not-call-stale = Стоп-лист загружается. Попробуйте ещё раз.
 error-code-original-gone = Оригинала больше нет в почтовом ящике или мессенджере.
 error-code-source-unavailable = Почтовый ящик или мессенджер недоступен. Повторите позже.
+error-code-query-timeout = Запрос выполнялся слишком долго. Сократите период или сузьте фильтр.
 error-code-incomplete-number = Введите полный номер с + и кодом страны.
 
 sign-in-title = Войти
@@ -125,3 +126,7 @@ phone-this-computer = Этот компьютер
 phone-this-computer-hint = Браузер и гарнитура
 phone-desk = Настольный телефон
 phone-desk-hint = Номер АТС
+scope-outside = Вне вашего доступа
+scope-outside-detail = Ваш доступ ограничен отдельными командами, очередями или площадками. Расширить его может администратор.
+scope-no-queues = Очереди вне вашей области доступа
+scope-filtered = Этот список охватывает только вашу область доступа.

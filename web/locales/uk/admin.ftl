@@ -73,7 +73,7 @@ admin-role-admin-hint = Керує ролями, обліковими запис
 admin-role-supervisor-hint = Керує операторами, чергами, графіками й кодами
 admin-role-operator-hint = Керує майданчиками, аварійним перемиканням і навчаннями
 admin-role-listener-hint = Прослуховує записи розмов
-admin-role-viewer-hint = Переглядає панелі, звіти та звернення
+admin-role-viewer-hint = Переглядає панелі, звіти, звернення, а без обмеження доступу — і журнал аудиту
 admin-role-ingress-hint = Ставить звернення в чергу
 
 ## People

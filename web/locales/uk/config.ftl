@@ -107,6 +107,7 @@ config-field-teams = Команди
 config-field-time-zone = Часовий пояс
 config-field-wait-max = Найдовше очікування
 config-field-web-owned = Керує вебзастосунок
+config-field-resolves = Закриває питання
 config-field-work = Робочий час
 config-field-wrap-up = Постобробка
 config-row-capacity = Одночасних звернень: { $name }

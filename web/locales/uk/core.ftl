@@ -95,6 +95,7 @@ error-code-do-not-call = Цей номер у стоп-листі.
 error-code-do-not-call-stale = Стоп-лист завантажується. Спробуйте ще раз.
 error-code-original-gone = Оригіналу вже немає в поштовій скриньці чи месенджері.
 error-code-source-unavailable = Поштова скринька чи месенджер недоступні. Спробуйте пізніше.
+error-code-query-timeout = Запит виконувався надто довго. Скоротіть період або звузьте фільтр.
 error-code-incomplete-number = Введіть повний номер із + і кодом країни.
 
 sign-in-title = Увійти
@@ -125,3 +126,7 @@ phone-this-computer = Цей комп’ютер
 phone-this-computer-hint = Браузер і гарнітура
 phone-desk = Настільний телефон
 phone-desk-hint = Номер АТС
+scope-outside = Поза вашим доступом
+scope-outside-detail = Ваш доступ обмежено певними командами, чергами або майданчиками. Розширити його може адміністратор.
+scope-no-queues = Черги поза вашою областю доступу
+scope-filtered = Цей список охоплює лише вашу область доступу.

@@ -8,7 +8,13 @@ import {settle} from '../browser.js'
 
 const SNAPSHOT = {as_of: '2027-03-02T12:00:00Z', queues: [], sites: [], handling_ms: 1, available_ms: 9}
 const agent = (id, handled) => ({agent: id, name: id, state: 'ready', handled})
-const row = (id, handled, busy) => ({id, contacts: {handled}, handling_ms: busy, available_ms: 100 - busy})
+const row = (id, handled, busy) => ({
+  id,
+  contacts: {handled},
+  outgoing: {reached: 0},
+  handling_ms: busy,
+  available_ms: 100 - busy,
+})
 
 function builderWithReport() {
   const builder = new CentreBuilder()

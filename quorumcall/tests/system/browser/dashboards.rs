@@ -382,8 +382,16 @@ fn stream_follows_each_viewers_scope_and_ends_with_the_role() {
     page.click("button", "Withdraw");
     submit(&page);
     page.wait_for_all(&["No announcements"]);
-    page.click("link", "Workforce");
+    page.navigate(&format!("{}/floor/workforce", centre.gateway.web_app_url));
     page.wait_for_all(&["This view needs access to the whole centre"]);
+    page.wait_for_script("!document.querySelector('.nav :is([href$=admin], [href$=workforce])')");
+
+    // Waiting contacts belong to queues, so a site's scope does not include them.
+    configure(&centre, &format!("{lead}only = {{ sites = [\"kyiv\"] }}\n"));
+    page.navigate(&format!("{}/floor", centre.gateway.web_app_url));
+    page.wait_for_all(&["Queues are outside your scope", "Your agents today"]);
+    assert!(!page.shows("Nobody is waiting"));
+    axe::assert_accessible(&page);
 
     configure(&centre, "[[principal]]\nid = \"lead\"\nroles = [\"listener\"]\n");
     page.wait_for_script("document.querySelector('.live-status .badge')?.textContent !== 'Live'");

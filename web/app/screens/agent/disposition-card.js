@@ -37,13 +37,15 @@ function resolvedCheckbox(workspace, interaction) {
     const {checked} = /** @type {HTMLInputElement} */ (target)
     workspace.perform(`resolved ${key} ${checked}`, () => interaction.setResolved(checked))
   }
+  const isImplied = workspace.choices.dispositions.some(({id, resolves}) => resolves && id === saved.disposition)
   const isSaving = workspace.isBusy(`resolved ${key} ${saved.isSolved}`)
   return h(
     'label',
     {class: 'row resolved push'},
     h('input', {
       type: 'checkbox',
-      checked: saved.isSolved === true,
+      checked: isImplied || saved.isSolved === true,
+      disabled: isImplied,
       onchange,
       'aria-busy': isSaving ? 'true' : null,
       ...bind('S'),

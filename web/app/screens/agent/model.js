@@ -9,6 +9,7 @@ import {describeChoices, ivrPathOf} from '../reports/ivr-choices.js'
  *   contact: string, token: number, state: string, channel: string, queue: string, arrived_at: string,
  *   auto_answer: boolean, consult_of: string | null, muted: boolean, recorded: boolean, consults: Consult[],
  *   attributes: Record<string, string>, notes: string, since?: number, ends?: number,
+ *   confirmed?: {recording: string | null, muted: boolean, held: boolean} | null, recording_request?: boolean | null,
  * }} Contact `since` and `ends` bound the current state, by the browser's clock.
  * @typedef {{reason: string | null, reason_kind: string | null, set_by?: string | null}} Reason
  * @typedef {Reason & {state: string, since?: string | null}} Presence
@@ -16,6 +17,7 @@ import {describeChoices, ivrPathOf} from '../reports/ivr-choices.js'
  * @typedef {{
  *   contact: string, last_seq: number, last_customer_seq: number, read_seq: number, deliveries: number,
  *   customer_typing_until: string | null, customer_left: boolean,
+ *   failed_seq?: number, ended_unread?: boolean, returned_from?: string | null,
  * }} ConversationStatus `deliveries` counts the replies whose delivery has succeeded or failed.
  * @typedef {{
  *   presence: Presence, pending: Reason | null, closed_media: string[], contacts: Contact[], through?: string | null,
@@ -28,7 +30,7 @@ import {describeChoices, ivrPathOf} from '../reports/ivr-choices.js'
  * }} Session
  *   `city` is the gateway's site, `lost` the time of disconnection, `over` the reason why the session ended, and
  *   `ahead` the gateway's clock minus the browser's.
- * @typedef {{id: string, name: string, names?: Record<string, string>, key?: string | null, queues?: string[], is_work?: boolean}} Code
+ * @typedef {{id: string, name: string, names?: Record<string, string>, key?: string | null, queues?: string[], is_work?: boolean, resolves?: boolean}} Code
  * @typedef {{reasons: Code[], dispositions: Code[], cities: string[], has_window: boolean, home: string}} Choices
  * @typedef {{
  *   arrived_at: string | null, channel: string, queue: string, outcome: string, agent: string | null,
@@ -123,12 +125,15 @@ export function channelIcon({channel, attributes}) {
   return channel === 'email' ? 'mail' : 'chat'
 }
 
-/** Returns the label and tone of a contact's state. @param {Pick<Contact, 'state' | 'channel'>} contact */
-export function contactStatus({state, channel}, isPreview = false) {
+/** Returns the label and tone of a contact's state. @param {Pick<Contact, 'state' | 'channel' | 'confirmed'>} contact */
+export function contactStatus({state, channel, confirmed}, isPreview = false) {
   if (isPreview) return {label: t('agent-preview'), tone: 'accent'}
   const medium = isCall({channel}) ? 'voice' : channel
   if (state === 'offered') return {label: t('agent-state-offered', {medium}), tone: 'accent'}
   if (state === 'accepted') return {label: t('agent-state-connecting'), tone: 'accent'}
+  if (state === 'held' && medium === 'voice' && !confirmed?.held)
+    return {label: t('agent-hold-unconfirmed'), tone: 'bad'}
+  if (state === 'connected' && confirmed?.held) return {label: t('agent-state-held'), tone: 'warn'}
   if (state === 'held') return {label: t('agent-state-held'), tone: 'warn'}
   if (state === 'wrap-up') return {label: t('agent-state-wrap-up'), tone: 'violet'}
   return {label: t('agent-state-connected', {medium}), tone: 'good'}

@@ -2,14 +2,14 @@
 
 import {get} from '../../core/api.js'
 import {h, icon, patch} from '../../core/dom.js'
-import {formatDuration, formatNumber, formatPercent, joinParts} from '../../core/format.js'
+import {formatDuration, formatMeanDuration, formatNumber, joinParts} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {stateTimer} from './call-card.js'
 import {channelIcon, contactStatus, customerName, kindName} from './model.js'
 import {refreshEvery} from './timer.js'
 
 /**
- * @typedef {{id: string, name: string, waiting: number, longest_wait_ms: number | null, needs_you: boolean, target_ms: number}} OwnQueue
+ * @typedef {{id: string, name: string, waiting: number, longest_wait_ms: number | null, needs_you: boolean, target_ms: number, channels?: string[]}} OwnQueue
  * @typedef {{handled: number, average_ms: number | null, breaks_ms: number, csat: number | null}} Figures
  */
 
@@ -22,9 +22,9 @@ const CRITICAL_THRESHOLDS = 3
 /** @type {Record<string, (figures: Figures) => string>} */
 const FIGURES = {
   handled: ({handled}) => formatNumber(handled),
-  aht: ({average_ms}) => formatDuration(average_ms),
+  aht: ({average_ms}) => formatMeanDuration(average_ms),
   breaks: ({breaks_ms}) => formatNumber(Math.round(breaks_ms / 60_000)),
-  csat: ({csat}) => formatPercent(csat === null ? null : csat / 100),
+  csat: ({csat}) => formatNumber(csat),
 }
 
 /** @param {OwnQueue} queue */

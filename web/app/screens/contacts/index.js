@@ -1,6 +1,6 @@
 /** Contact search, and the contacts behind report figures. The URL holds the filters and the open record. */
 import {toast, toastError} from '../../components/toast.js'
-import {banner, button, emptyState, errorState, loadingState, searchBox, tabs} from '../../components/widgets.js'
+import {banner, button, errorState, loadingState, scopedEmptyState, searchBox, tabs} from '../../components/widgets.js'
 import {now} from '../../core/api.js'
 import {h, patch} from '../../core/dom.js'
 import {formatDate, formatNumber, joinParts, timeZone} from '../../core/format.js'
@@ -132,7 +132,8 @@ export async function mount({root, toolbar, signal, user, onLocation}) {
       status,
       state ??
         more ??
-        (table.hidden && emptyState({icon: 'search', title: t('contacts-empty'), detail: t('contacts-empty-detail')})),
+        (table.hidden &&
+          scopedEmptyState({icon: 'search', title: t('contacts-empty'), detail: t('contacts-empty-detail')})),
     )
   }
 

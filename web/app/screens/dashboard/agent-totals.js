@@ -16,8 +16,9 @@ export class AgentTotals {
    */
   constructor(rows, live, requestedAt) {
     this.#day = dayOf(requestedAt)
-    for (const {id, contacts, handling_ms: handlingMs, available_ms: availableMs} of rows) {
-      const uncounted = Math.max(0, contacts.handled - (live.get(id)?.handled ?? 0))
+    this.rows = new Map(rows.map(row => [row.id, row]))
+    for (const {id, contacts, outgoing, handling_ms: handlingMs, available_ms: availableMs} of rows) {
+      const uncounted = Math.max(0, contacts.handled + outgoing.reached - (live.get(id)?.handled ?? 0))
       this.#totals.set(id, {handlingMs, availableMs, uncounted})
     }
   }

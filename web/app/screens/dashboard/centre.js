@@ -1,5 +1,6 @@
 /** The live state of the centre, assembled from the gateway's dashboard stream. */
 import {get} from '../../core/api.js'
+import {compareNames} from '../../core/format.js'
 import {stream} from '../../core/live.js'
 import {Store} from '../../core/store.js'
 import {AgentTotals} from './agent-totals.js'
@@ -137,6 +138,6 @@ export const queueOptions = ({queues}) => queues.map(({queue, name}) => ({value:
 /** @param {Pick<Centre, 'sites'>} centre */
 export const siteOptions = ({sites}) => sites.map(({site, name}) => ({value: site, label: name}))
 /** @param {Pick<Centre, 'agents'>} centre */
-export const teamsOf = ({agents}) => [...new Set(agents.flatMap(({teams}) => teams))].sort()
+export const teamsOf = ({agents}) => [...new Set(agents.flatMap(({teams}) => teams))].sort(compareNames)
 /** @param {Pick<Centre, 'agents'>} centre */
 export const teamOptions = centre => teamsOf(centre).map(team => ({value: team, label: team}))

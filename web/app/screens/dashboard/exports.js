@@ -1,6 +1,7 @@
 /** CSV exports of the dashboard's lists. */
 
 import {get} from '../../core/api.js'
+import {dayOf} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {downloadCsv, secondsCell, timeCell, timeHeading} from '../reports/export.js'
 import {agentStatus} from './agent-status.js'
@@ -34,8 +35,8 @@ export function exportAgents(centre, agents) {
   downloadCsv(t('dashboard-view-agents'), [columns.map(heading), ...rows])
 }
 
-/** @param {readonly import('./centre.js').Queue[]} queues */
-export function exportQueues(queues) {
+/** @param {readonly import('./centre.js').Queue[]} queues @param {number} time */
+export function exportQueues(queues, time) {
   const rows = queues.map(queue => [
     queue.name,
     queueStatus(queue).label,
@@ -46,6 +47,8 @@ export function exportQueues(queues) {
     queue.agents.free,
     queue.today.offered,
     queue.today.abandoned,
+    queue.today.short_abandons,
+    dayOf(time),
   ])
   const columns = [
     'queue',
@@ -57,6 +60,8 @@ export function exportQueues(queues) {
     'available',
     'offered',
     'abandoned',
+    'short-abandons',
+    'column-day',
   ]
   downloadCsv(t('dashboard-queues'), [columns.map(heading), ...rows])
 }

@@ -1,5 +1,5 @@
 /** Lists what needs attention: each troubled site or queue once, with its alarms, and all other alarms. */
-import {formatDuration, formatPercent, formatRecent, isolate, joinParts} from '../../core/format.js'
+import {formatDuration, formatRecent, formatServiceLevel, isolate, joinParts} from '../../core/format.js'
 import {nameOf, t} from '../../core/i18n.js'
 import {isBelowTarget, queueStatus, serviceLevel} from './queue-status.js'
 
@@ -54,7 +54,7 @@ function queueNotice(queue, all) {
   const alarms = all.filter(alarm => queueOf(alarm) === queue.queue)
   const status = queueStatus(queue)
   if (status.tone !== 'bad' && !alarms.length) return []
-  const values = {queue: isolate(queue.name), count: queue.waiting, level: formatPercent(serviceLevel(queue))}
+  const values = {queue: isolate(queue.name), count: queue.waiting, level: formatServiceLevel(serviceLevel(queue))}
   let title = alarms[0] ? alarmText(alarms[0]) : ''
   if (status.id === 'unserved') title = t('status-notice-unserved', values)
   else if (status.id === 'critical') title = t('status-notice-backlog', values)

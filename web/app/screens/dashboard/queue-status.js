@@ -24,7 +24,7 @@ export const serviceLevel = queue => (queue.judged_by ? queue.judged_by.service_
 /** @param {Queue} queue */
 export function isBelowTarget(queue) {
   const level = serviceLevel(queue)
-  return level !== null && queue.target != null && level * 100 < queue.target.percent
+  return level !== null && queue.target != null && level < queue.target.percent / 100
 }
 
 /**

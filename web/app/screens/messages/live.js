@@ -1,6 +1,6 @@
 /** The written conversations that agents are handling. */
 import {dataTable} from '../../components/table.js'
-import {emptyState, errorState, loadingState} from '../../components/widgets.js'
+import {errorState, loadingState, scopedEmptyState} from '../../components/widgets.js'
 import {get} from '../../core/api.js'
 import {h, patch} from '../../core/dom.js'
 import {formatNumber, formatRecent} from '../../core/format.js'
@@ -72,7 +72,7 @@ export function liveConversations({filters, directory, signal}) {
       table.hidden = !rows.length
       count.textContent = formatNumber(rows.length)
       const empty = {icon: 'chat', title: t('messages-live-empty'), detail: t('messages-live-empty-detail')}
-      patch(status, !rows.length && emptyState(empty))
+      patch(status, !rows.length && scopedEmptyState(empty))
     } catch (error) {
       patch(status, errorState(error))
     }

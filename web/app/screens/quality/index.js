@@ -1,7 +1,7 @@
 /** Quality management for supervisors: reviews, their report, transcript search, score cards and policies. */
 import {loadingState} from '../../components/widgets.js'
 import {t} from '../../core/i18n.js'
-import {hasRole} from '../../core/store.js'
+import {canRead, hasRole} from '../../core/store.js'
 import {watchAlarmCount} from '../dashboard/alarm-count.js'
 import {loadDirectory} from '../reports/directory.js'
 import {showCardEditor} from './card-editor.js'
@@ -23,6 +23,6 @@ export async function mount(screen) {
     {name: 'report', show: showReport},
     ...(hasRole('listener') ? [{name: 'transcripts', show: showTranscriptSearch}] : []),
     {name: 'cards', show: showCards, showItem: showCardEditor},
-    {name: 'policies', show: showPolicies},
+    ...(canRead('queue') ? [{name: 'policies', show: showPolicies}] : []),
   ])
 }

@@ -1,4 +1,5 @@
 /** The tiles and charts of reports. */
+import {definitionList, definitionOf} from '../../charts/definitions.js'
 import {heatMap} from '../../charts/heat-map.js'
 import {intervalChart, intervalLegend} from '../../charts/interval-chart.js'
 import {sparkline} from '../../charts/sparkline.js'
@@ -13,12 +14,13 @@ import {
   formatSpan,
   formatTime,
   instantOf,
+  joinParts,
   timeZone,
 } from '../../core/format.js'
-import {hasMessage, t} from '../../core/i18n.js'
+import {t} from '../../core/i18n.js'
 import {navigate} from '../../core/router.js'
 import {formatMetric, labelOf, metric} from './metrics.js'
-import {dayCount, daysOf, slotsOf, weekdayOf} from './period.js'
+import {dayCount, daysOf, formatRange, slotsOf, weekdayOf} from './period.js'
 
 /**
  * @typedef {import('./report.js').Report} Report
@@ -45,23 +47,29 @@ export function describeChange({unit, better}, value, earlier) {
 
 /** @param {Report} report @param {Metric[]} metrics @param {import('./table.js').Line} total @param {Series} series */
 export function tiles(report, metrics, {sums, earlier}, series) {
-  const tile = (/** @type {Metric} */ metric) => {
+  const days = report.repeatDays
+  const terms = {offered: sums.offered, abandoned: sums.abandoned, short: sums.short_abandons, days}
+  const options = metrics.map(metric => {
     const [value, before] = [metric.value(sums), metric.value(earlier)]
     const change = describeChange(metric, value, before)
     const arrow = change?.direction && icon(change.direction > 0 ? 'arrow-up' : 'arrow-down', 'icon--sm')
-    return statTile({
-      label: labelOf(metric),
+    return {
+      label: joinParts([labelOf(metric), metric.id === 'fcr' && t('reports-days', {count: days})]),
       value: formatMetric(metric, value),
       href: report.drillDown(metric.countedAs),
       chart: sparkline(series.map(line => metric.value(line.sums))),
-      title: hasMessage(`reports-about-${metric.id}`) && t(`reports-about-${metric.id}`),
+      title: definitionOf(metric.id, terms),
       note: report.compareDays > 0 && [
         change && h('span', {class: `delta is-${change.tone}`}, arrow || null, change.text),
         t('reports-versus', {value: formatMetric(metric, before)}),
       ],
-    })
-  }
-  return h('div', {class: 'stats'}, metrics.map(tile))
+    }
+  })
+  const period = joinParts([formatRange(report.period), timeZone()])
+  return [
+    h('div', {class: 'stats'}, options.map(statTile)),
+    h('details', {class: 'definitions'}, definitionList(options, period)),
+  ]
 }
 
 /** @param {Report} report @param {Series} series @param {number | null} target */

@@ -1,7 +1,9 @@
 /** The names of queues, agents, sites and codes, for reports and contact lists. */
 import {get} from '../../core/api.js'
-import {setTimeZone} from '../../core/format.js'
-import {LOCALE, nameOf} from '../../core/i18n.js'
+import {compareNames, setTimeZone} from '../../core/format.js'
+import {nameOf} from '../../core/i18n.js'
+import {readScope} from '../../core/store.js'
+import {hasQueue, hasSite, manages} from '../dashboard/scope.js'
 
 /**
  * @typedef {import('../../api-types.js').Agent} Agent
@@ -19,8 +21,7 @@ function index(entries) {
   /** @type {Map<string, number>} */
   const counts = new Map()
   for (const [, {name}] of entries) counts.set(name, (counts.get(name) ?? 0) + 1)
-  const {compare} = new Intl.Collator(LOCALE, {numeric: true})
-  const sorted = entries.toSorted(([, one], [, other]) => compare(one.name, other.name))
+  const sorted = entries.toSorted(([, one], [, other]) => compareNames(one.name, other.name))
   return new Map(
     sorted.map(([id, entry]) => [id, counts.get(entry.name) === 1 ? entry : {...entry, name: `${entry.name} (${id})`}]),
   )
@@ -38,6 +39,18 @@ export class Directory {
       disposition: index(dispositions.map(code => [code.id, {name: nameOf(code)}])),
     }
     this.reasons = reasons
+    this.agents = agents
+  }
+
+  /** Returns a test of whether the user's scope includes an object's figures. @param {string} kind @returns {(id: string) => boolean} */
+  scopeTest(kind) {
+    const scope = readScope()
+    if (!scope || kind === 'channel') return () => true
+    if (kind === 'queue') return id => hasQueue(scope, id)
+    if (kind === 'site') return id => hasSite(scope, id)
+    const managed = this.agents.filter(agent => manages(scope, agent))
+    const ids = new Set(managed.flatMap(({agent, teams}) => (kind === 'team' ? teams : agent)))
+    return id => ids.has(id)
   }
 
   /** Returns an object's name, or its id if it has been deleted. @param {Kind} kind @param {string | null | undefined} id */

@@ -2,7 +2,7 @@
 import {menu} from '../../components/menu.js'
 import {toastError} from '../../components/toast.js'
 import {h, icon} from '../../core/dom.js'
-import {dayOf, formatTime, timeZone} from '../../core/format.js'
+import {dayOf, formatTime, roundTo, timeZone} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 
 /** @typedef {string | number | null | undefined} Cell */
@@ -19,7 +19,7 @@ const MAILTO_MAX = 2000
 /** @param {Cell} cell @param {string} separator */
 function encodeCell(cell, separator) {
   if (cell == null) return ''
-  if (typeof cell === 'number') return String(Number(cell.toFixed(4))).replace('.', separator === ';' ? ',' : '.')
+  if (typeof cell === 'number') return String(roundTo(cell, 4)).replace('.', separator === ';' ? ',' : '.')
   const text = cell.replace(CONTROLS, '\ufffd').replace(FORMULA, "$1$2'").replace(FRAGILE_DIGITS, "'$1")
   return `"${text.replaceAll('"', '""')}"`
 }
@@ -36,6 +36,10 @@ export const timeHeading = label => `${label} (${timeZone()})`
 export const secondsCell = ms => (ms === null ? null : Math.round(ms) / 1000)
 /** @param {string} label */
 export const secondsHeading = label => t('reports-in-seconds', {label})
+
+/** Appends columns that have one value in all rows. @param {Cell[][]} table @param {[string, Cell][]} columns Headings and values. */
+export const withConstants = (table, columns) =>
+  table.map((row, index) => [...row, ...columns.map(([heading, value]) => (index ? value : heading))])
 
 /** @param {string} title @param {Cell[][]} rows */
 export function downloadCsv(title, rows) {

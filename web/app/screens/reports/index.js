@@ -1,19 +1,20 @@
 /** The reports screen. The URL holds the subject, the period and the filters. */
-import {banner, button, emptyState, errorState, loadingState, tabs} from '../../components/widgets.js'
+import {banner, button, emptyState, errorState, loadingState, outOfScopeState, tabs} from '../../components/widgets.js'
 import {now} from '../../core/api.js'
 import {h, patch} from '../../core/dom.js'
 import {joinParts, timeZone} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {setQuery} from '../../core/router.js'
+import {canRead, readScope} from '../../core/store.js'
 import {watchAlarmCount} from '../dashboard/alarm-count.js'
 import {agentStatesView} from './agent-states.js'
 import {loadDirectory} from './directory.js'
 import {dispositionsView} from './dispositions.js'
-import {downloadCsv, exportMenu} from './export.js'
+import {downloadCsv, exportMenu, withConstants} from './export.js'
 import {channelOptions, filter, periodMenu, urlOf} from './filters.js'
 import {ivrView} from './ivr.js'
 import {formatRange, intervalsFor} from './period.js'
-import {Report, STATE_FIGURES, SUBJECTS} from './report.js'
+import {Report, STATE_FIGURES, SUBJECTS, visibleSubjects} from './report.js'
 import {statisticsView} from './statistics.js'
 import {surveysView} from './surveys.js'
 
@@ -25,7 +26,8 @@ const REPEAT_WINDOWS = [1, 3, 7, 14, 30]
 const listedAgent = ({subject, filters}) => (subject === 'states' ? filters.agent : undefined)
 
 /** Loads a report. Returns null if the period has no data. @param {Report} report */
-function loadView(report) {
+async function loadView(report) {
+  if (!report.isInScope) return {content: outOfScopeState(), csv: () => []}
   const agent = listedAgent(report)
   if (agent) return agentStatesView(report, agent)
   if (report.subject === 'ivr') return ivrView(report)
@@ -41,7 +43,9 @@ function filterBar(report, signal) {
   const hasStatistics = !['dispositions', 'surveys', 'ivr'].includes(subject) && !listedAgent(report)
   const hasIntervals = hasStatistics && (kind !== 'agent' || report.rows !== 'total')
   const lists = SUBJECTS[subject].filters.map(name => {
-    const choices = name === 'channel' ? channelOptions() : directory.options(name)
+    const isInScope = directory.scopeTest(name)
+    const all = name === 'channel' ? channelOptions() : directory.options(name)
+    const choices = all.filter(({value}) => isInScope(value))
     /** @type {Record<string, null>} */
     const alsoSet = name === 'queue' ? {team: null, agent: null, group: null} : name === 'team' ? {agent: null} : {}
     return choices.length > 0 && filter(name, filters[name], choices, {alsoSet})
@@ -63,6 +67,8 @@ function filterBar(report, signal) {
       }),
     lists,
     subject === 'surveys' &&
+      canRead('queue') &&
+      canRead('agent') &&
       filter('group', kind, options(['queue', 'agent'], 'filter'), {
         required: true,
         alsoSet: {team: null, agent: null},
@@ -102,8 +108,8 @@ export async function mount({root, toolbar, signal, onLocation}) {
   let view
   const title = () => joinParts([t(`reports-subject-${report.subject}`), formatRange(report.period)])
   const save = async () => {
-    const name = title()
-    downloadCsv(name, (await view)?.csv() ?? [])
+    const [name, columns] = [title(), report.parameterColumns()]
+    downloadCsv(name, withConstants((await view)?.csv() ?? [], columns))
   }
   // A shared link names its days, so that it shows the same report tomorrow.
   const url = () => {
@@ -113,7 +119,8 @@ export async function mount({root, toolbar, signal, onLocation}) {
       urlOf('/reports', {...Object.fromEntries(new URLSearchParams(location.search)), time: null, from, to})
     )
   }
-  const zone = h('small', {class: 'push truncate'}, t('reports-zone', {zone: timeZone()}))
+  const scopeNote = readScope() && t('reports-scoped')
+  const zone = h('small', {class: 'push truncate'}, joinParts([scopeNote, t('reports-zone', {zone: timeZone()})]))
   toolbar.append(zone, exportMenu({save, print: () => view.then(() => print()), title, url}))
 
   /** @param {URLSearchParams} query */
@@ -121,7 +128,7 @@ export async function mount({root, toolbar, signal, onLocation}) {
     const own = new Report(query, directory, now())
     report = own
     const kept = Object.fromEntries(['time', 'from', 'to', 'compare_days'].map(name => [name, query.get(name)]))
-    const links = Object.keys(SUBJECTS).map(subject => ({
+    const links = visibleSubjects().map(subject => ({
       label: t(`reports-subject-${subject}`),
       href: urlOf('/reports', {subject, ...kept}),
       current: subject === own.subject,
@@ -129,7 +136,7 @@ export async function mount({root, toolbar, signal, onLocation}) {
     patch(subbar, tabs(t('nav-reports'), links))
     subbar.querySelector('[aria-current]')?.scrollIntoView({block: 'nearest', inline: 'nearest'})
     patch(filters, filterBar(own, signal))
-    patch(caption, joinParts([title(), timeZone()]))
+    patch(caption, joinParts([title(), timeZone(), scopeNote]))
     content.ariaBusy = 'true'
     view = loadView(own)
     const result = await view.then(

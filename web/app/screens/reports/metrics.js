@@ -1,5 +1,5 @@
 /** The figures of reports, computed from the API's counters so that they can be totalled. */
-import {formatDuration, formatNumber, formatPercent} from '../../core/format.js'
+import {formatDuration, formatMeanDuration, formatNumber, formatPercent} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 
 /**
@@ -9,6 +9,7 @@ import {t} from '../../core/i18n.js'
  * @typedef {object} Metric
  * @property {string} id
  * @property {'count' | 'percent' | 'duration'} unit
+ * @property {boolean} [isTotal] Whether the figure is a plain counter rather than a mean or ratio.
  * @property {(sums: Sums) => number | null} value Null if there is no data.
  * @property {string} [countedAs] Selects the contacts or agent states behind the figure.
  * @property {1 | -1} [better] The sign of an improvement.
@@ -28,13 +29,14 @@ const add = (sums, ...names) => names.reduce((total, name) => total + (sums[name
 const ratio = (part, whole) => (whole > 0 ? part / whole : null)
 
 /** @type {(id: string, unit: Metric['unit'], counter: string, countedAs?: string) => Metric} */
-const counter = (id, unit, name, countedAs) => ({id, unit, countedAs, value: sums => add(sums, name)})
+const counter = (id, unit, name, countedAs) => ({id, unit, countedAs, isTotal: true, value: sums => add(sums, name)})
 
 /** @type {Metric[]} */
 const METRICS = [
   counter('offered', 'count', 'offered', 'offered'),
   counter('answered', 'count', 'answered', 'answered'),
   counter('abandoned', 'count', 'abandoned', 'abandoned'),
+  counter('short-abandons', 'count', 'short_abandons'),
   counter('rejected', 'count', 'rejected', 'rejected'),
   counter('transferred', 'count', 'transferred', 'transferred'),
   counter('declined', 'count', 'declined', 'declined'),
@@ -130,9 +132,10 @@ export const metric = id => BY_ID[id]
 export const labelOf = ({id}) => t(`reports-metric-${id}`)
 
 /** @param {Metric} metric @param {number | null} value */
-export function formatMetric({unit}, value) {
+export function formatMetric({unit, isTotal}, value) {
   if (unit === 'percent') return formatPercent(value, 1)
-  return unit === 'duration' ? formatDuration(value) : formatNumber(value)
+  if (unit === 'count') return formatNumber(value)
+  return isTotal ? formatDuration(value) : formatMeanDuration(value)
 }
 
 /** Adds up counters. Values that are not numbers are skipped. @param {Record<string, unknown>[]} all */

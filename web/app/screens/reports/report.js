@@ -1,8 +1,11 @@
 /** What a report's URL selects, and the data behind it. */
 import {ApiError, get} from '../../core/api.js'
+import {t} from '../../core/i18n.js'
+import {canRead} from '../../core/store.js'
+import {timeCell, timeHeading} from './export.js'
 import {urlOf} from './filters.js'
 import {parseRow} from './metrics.js'
-import {comparisonOffset, defaultInterval, intervalsFor, periodOf} from './period.js'
+import {comparisonOffset, defaultInterval, instantAt, intervalsFor, periodOf} from './period.js'
 
 /**
  * @typedef {import('./period.js').Range} Range
@@ -20,6 +23,15 @@ export const SUBJECTS = {
   surveys: {kind: 'queue', filters: ['queue', 'team', 'agent', 'channel']},
   ivr: {kind: 'queue', filters: []},
 }
+/** These subjects are counted by queue or by agent, but not by both. */
+const GROUPED = ['dispositions', 'surveys']
+
+/** Returns the subjects that can have rows within the user's scope. */
+export const visibleSubjects = () =>
+  Object.keys(SUBJECTS).filter(
+    name => GROUPED.includes(name) || canRead(name === 'ivr' ? 'centre' : SUBJECTS[name].kind),
+  )
+
 /** The values of `counted_as` that select agent states instead of contacts. */
 export const STATE_FIGURES = ['at-work', 'breaks', 'not-ready', 'unreachable']
 /** Short enough for most first contacts of the last week to have a result. */
@@ -36,7 +48,7 @@ export class Report {
   constructor(query, directory, now) {
     this.directory = directory
     this.now = now
-    this.subject = Object.keys(SUBJECTS).find(name => name === query.get('subject')) ?? 'queues'
+    this.subject = Object.keys(SUBJECTS).find(name => name === query.get('subject')) ?? visibleSubjects()[0]
     this.period = periodOf(query, 'previous-7-days', now)
     this.by = intervalsFor(this.period).find(name => name === query.get('by')) ?? defaultInterval(this.period)
     // Links of earlier releases select a row per interval and id with `by` alone.
@@ -49,10 +61,32 @@ export class Report {
     const {kind, filters} = SUBJECTS[this.subject]
     /** @type {Filters} */
     this.filters = Object.fromEntries(filters.flatMap(name => (query.get(name) ? [[name, query.get(name)]] : [])))
-    // Dispositions and surveys are counted by queue or by agent, but not by both.
-    const isByAgent = this.subject === 'surveys' && query.get('group') === 'agent'
+    const isByAgent =
+      (this.subject === 'surveys' && query.get('group') === 'agent') ||
+      (GROUPED.includes(this.subject) && !canRead('queue'))
     this.kind = this.filters.team || this.filters.agent || isByAgent ? 'agent' : kind
     if (this.kind === 'agent') delete this.filters.queue
+  }
+
+  /** Whether the user's scope includes the selected figures. If not, the API returns no rows. */
+  get isInScope() {
+    // A single agent's states are also visible through the agent's queues.
+    if (this.subject === 'states' && this.directory.entries.agent.has(this.filters.agent ?? '')) return true
+    return (
+      canRead(this.subject === 'ivr' ? 'centre' : this.kind) &&
+      Object.entries(this.filters).every(([kind, id]) => this.directory.scopeTest(kind)(id))
+    )
+  }
+
+  /** Returns the headings and values of the CSV columns that name the period and the FCR window. */
+  parameterColumns() {
+    /** @type {[string, import('./export.js').Cell][]} */
+    const columns = [
+      [timeHeading(t('reports-period-start')), timeCell(instantAt(this.period.from))],
+      [timeHeading(t('reports-period-end')), timeCell(Math.min(instantAt(this.period.to), this.now))],
+    ]
+    if (this.subject === 'queues') columns.push([t('reports-window-column'), this.repeatDays])
+    return columns
   }
 
   /** Returns whether the filters include the queue, agent or site `id`. @param {string} id */

@@ -11,7 +11,16 @@ import {labelOf, metric, totalOf} from './metrics.js'
 import {earlierRange, formatRange} from './period.js'
 import {byInterval, linesOf, reportCsv, reportTable} from './table.js'
 
-const TRAFFIC_COLUMNS = ['offered', 'answered', 'abandoned', 'rejected', 'service-level', 'asa', 'aht']
+const TRAFFIC_COLUMNS = [
+  'offered',
+  'answered',
+  'abandoned',
+  'short-abandons',
+  'rejected',
+  'service-level',
+  'asa',
+  'aht',
+]
 const STATE_PARTS = ['handling', 'available', 'breaks', 'not-ready', 'unreachable']
 /** Each subject's metrics. @type {Record<string, {tiles: string[], columns: string[]}>} */
 const LAYOUTS = {
@@ -91,6 +100,10 @@ export async function statisticsView(report) {
     },
     table,
   )
+  // Later columns are appended, so that released columns keep their positions in the file.
+  const appended = hasCharts ? ['short-abandons', 'abandon-rate'] : []
+  const released = metrics.map(({id}) => id).filter(id => !appended.includes(id))
+  const exported = [...released, ...topics.flatMap(({columns}) => columns), ...appended].map(metric)
   const target = kind === 'queue' ? directory.targetOf(rows.map(({id}) => id)) : null
   return {
     content: [
@@ -105,6 +118,6 @@ export async function statisticsView(report) {
         topics.map(topic => topicCard(report, lines, topic)),
       ),
     ],
-    csv: () => reportCsv(report, table.sortedRows, [...metrics, ...topics.flatMap(({columns}) => columns.map(metric))]),
+    csv: () => reportCsv(report, table.sortedRows, exported),
   }
 }

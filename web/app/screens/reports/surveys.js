@@ -25,8 +25,6 @@ const DAILY_TREND_DAYS_MAX = 31
 
 /** @param {string} name */
 const labelOf = name => t(`reports-survey-${name}`)
-/** Rounds a score, without a negative zero. @param {number | null} score */
-const formatScore = score => formatNumber(score && Math.round(score) + 0)
 
 /** @param {Results} total @param {Results[]} trend */
 function tiles(total, trend) {
@@ -34,7 +32,7 @@ function tiles(total, trend) {
     const {responses: count, score, margin} = total[question]
     return statTile({
       label: labelOf(question),
-      value: formatScore(score),
+      value: formatNumber(score),
       title: labelOf(`${question}-about`),
       chart: sparkline(trend.map(results => results[question].score)),
       note: count ? t('reports-survey-estimate', {margin: formatNumber(margin), count}) : labelOf('none'),
@@ -62,7 +60,7 @@ const questionColumns = question => [
     label: labelOf(question),
     numeric: true,
     cell: ({[question]: {score, margin}}) => [
-      formatScore(score),
+      formatNumber(score),
       margin !== null && h('small', null, ` ±${formatNumber(margin)}`),
     ],
   },

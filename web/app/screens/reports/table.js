@@ -59,7 +59,7 @@ function figureCell(report, metric, {id, slot, sums, earlier}) {
   const range = slot ?? report.period
   /** @type {(value: number | null, range: import('./period.js').Range) => import('../../core/dom.js').Child} */
   const figure = (value, range) =>
-    value
+    value && metric.countedAs
       ? h('a', {href: report.drillDown(metric.countedAs, {id, range})}, formatMetric(metric, value))
       : formatMetric(metric, value)
   const value = metric.value(sums)

@@ -1,8 +1,9 @@
 /** The wallboard. `/wall#queues=billing,sales` limits it to the listed queues. */
 import {isOld} from '../../../fresh.js'
-import {emptyState, loadingState} from '../../components/widgets.js'
+import {emptyState, loadingState, outOfScopeState} from '../../components/widgets.js'
 import {h, patch} from '../../core/dom.js'
 import {t} from '../../core/i18n.js'
+import {canRead} from '../../core/store.js'
 import {agentStrip} from './agent-strip.js'
 import {watchFeed} from './feed.js'
 import {footer, header, staleWarning} from './frame.js'
@@ -46,7 +47,9 @@ export function mount({root, signal, setTitle}) {
     grid.style.setProperty('--columns', String(columns))
     grid.style.setProperty('--rows', String(Math.ceil(page.size / columns)))
     const tiles = page.items.map(queue => queueTile(queue, centre.time))
-    const placeholder = () => (centre.time ? emptyState({title: t('wall-no-queues')}) : !isOld() && loadingState())
+    const none = () =>
+      canRead('queue') ? emptyState({title: t('wall-no-queues')}) : outOfScopeState(t('scope-no-queues'))
+    const placeholder = () => (centre.time ? none() : !isOld() && loadingState())
     patch(grid, tiles.length ? tiles : placeholder())
   }
 

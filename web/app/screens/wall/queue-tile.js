@@ -1,6 +1,13 @@
 /** One queue on the wallboard: its status, labelled figures and service-level trend. */
 import {h, svg} from '../../core/dom.js'
-import {formatDuration, formatNumber, formatPercent, formatRecent, formatSpan} from '../../core/format.js'
+import {
+  formatDuration,
+  formatNumber,
+  formatPercent,
+  formatRecent,
+  formatServiceLevel,
+  formatSpan,
+} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {isBelowTarget, queueStatus, serviceLevel, waitingTone} from '../dashboard/queue-status.js'
 import {TREND_HOURS, trendOf} from './feed.js'
@@ -107,7 +114,7 @@ export function queueTile(queue, now) {
       null,
       figure('waiting', formatNumber(queue.waiting), concern),
       figure('longest', formatDuration(queue.longest_wait_ms), concern),
-      figure('level', formatPercent(level), isBelow && concern, isBelow && '▼'),
+      figure('level', formatServiceLevel(level), isBelow && concern, isBelow && '▼'),
       figure('available', formatNumber(queue.agents.free)),
     ),
     trend(queue, now, hasTrend && trendPath(points, now)),

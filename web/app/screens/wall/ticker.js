@@ -1,7 +1,7 @@
 /** The wallboard's alarms and other notices, shown one at a time. */
 import {endsSoon} from '../../../signed-in.js'
 import {h, icon} from '../../core/dom.js'
-import {formatPercent, formatTime, isolate} from '../../core/format.js'
+import {formatServiceLevel, formatTime, isolate} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {store} from '../../core/store.js'
 import {alarmMeaning, notices} from '../dashboard/notices.js'
@@ -21,7 +21,7 @@ export function tickerItems(feed, isPaged) {
   const expiry = endsSoon(user ?? undefined, feed.time)
   const below = feed.queues
     .filter(queue => isPaged && queue.open && isBelowTarget(queue))
-    .map(queue => `${isolate(queue.name)} ${formatPercent(serviceLevel(queue))}`)
+    .map(queue => `${isolate(queue.name)} ${formatServiceLevel(serviceLevel(queue))}`)
   const warnings = [
     island && t('status-island', {site: island}),
     below.length > 0 && t('wall-below-target', {queues: below.join(', ')}),

@@ -2,6 +2,8 @@
 
 use std::path::Path;
 
+use i18n::Language;
+
 use crate::browser::axe::assert_accessible;
 use crate::browser::chromium::Browser;
 use crate::browser::messaging::chat::widget::{Widget, reply};
@@ -51,6 +53,7 @@ pub fn browse_history(dir: &Path, address: &str, sample_page: &str) {
     floor.wait_for_script(
         r"/\d%.*\d agents/.test(document.querySelector('.stat[href$=\'team=billing\']').textContent)",
     );
+    check_ukrainian_fits_laptop(&floor, host);
     drop(floor);
 
     if screenshots_enabled() {
@@ -100,4 +103,19 @@ fn answer_next_call(agent: &Page<'_>) {
         }
         shows("heading", "On call")
     });
+}
+
+/// Checks that no column is clipped and that the account menu is visible, with a busy day's figures.
+fn check_ukrainian_fits_laptop(page: &Page<'_>, host: &str) {
+    page.resize(1366, 768, 1);
+    page.set_language_from_other_tab(Language::Ukrainian);
+    for (path, content) in [("floor", ".queue-table small"), ("floor/agents", "td .btn-group")] {
+        page.navigate(&format!("http://{host}/{path}"));
+        page.wait_for_script(&format!(
+            "document.querySelector('{content}') !== null
+                && [...document.querySelectorAll('qc-table')].every(it => it.scrollWidth <= it.clientWidth)
+                && document.querySelector('.account').getBoundingClientRect().bottom <= innerHeight"
+        ));
+    }
+    page.set_language_from_other_tab(Language::English);
 }

@@ -96,6 +96,12 @@ const DISPOSITIONS = {
   columns: config => [
     ...commonColumns(),
     {
+      id: 'resolves',
+      label: t('config-field-resolves'),
+      class: 'hide-sm',
+      cell: ({resolves}) => (resolves ? badge(t('config-yes'), 'good') : t('config-no')),
+    },
+    {
       id: 'queues',
       label: t('config-field-queues'),
       class: 'config-wide',
@@ -116,7 +122,11 @@ const DISPOSITIONS = {
       hint: t('config-queues-hint'),
       onChange: () => notifyInput(list),
     })
-    return codeForm(entry, list, () => ({queues: Object.keys(values).sort()}))
+    const resolves = switchField(t('config-field-resolves'), 'resolves', entry.resolves)
+    return codeForm(entry, h('div', {class: 'stack'}, resolves, list), form => ({
+      queues: Object.keys(values).sort(),
+      resolves: new FormData(form).has('resolves') || undefined,
+    }))
   },
 }
 

@@ -10,7 +10,7 @@ import {GRANTED_ROLES} from './model.js'
 export function optionsOf(objects) {
   return objects
     .map(({entry}) => ({value: String(entry.id), label: nameOf({name: entry.id, ...entry})}))
-    .sort((a, b) => a.label.localeCompare(b.label))
+    .sort((a, b) => a.label.localeCompare(b.label, undefined, {numeric: true}))
 }
 
 /** @param {Config} config */

@@ -7,7 +7,7 @@ import {formatPhone} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
 import {codeOf} from '../errors.js'
 import {parseNumber} from '../model.js'
-import {queueOptions} from './queue-options.js'
+import {queueOptions, queuesAccepting} from './queue-options.js'
 import {contactIds, numberOf, orFieldError} from './submit.js'
 
 /** Followed by an agent's id, stores the queue of that agent's last outbound call. */
@@ -19,10 +19,11 @@ const LAST_QUEUE_KEY = 'quorumcall.called-for.'
  *   to that customer's history.
  */
 export async function openDial({agent, ownQueues}, {number = '', queue, customer, onOpen}) {
-  const list = async (/** @type {string} */ filter) => (await get('/seat/targets', {filter})).queues
+  const list = async (/** @type {string} */ filter) =>
+    queuesAccepting((await get('/seat/targets', {filter})).queues, 'voice')
   const {queues, selected} = await queueOptions(
     list,
-    queue ?? localStorage.getItem(LAST_QUEUE_KEY + agent) ?? ownQueues[0]?.id,
+    queue ?? localStorage.getItem(LAST_QUEUE_KEY + agent) ?? queuesAccepting(ownQueues, 'voice')[0]?.id,
   )
   const options = [
     ...(selected ? [] : [{value: '', label: ''}]),

@@ -11,3 +11,15 @@ export async function queueOptions(list, wanted) {
   const queues = !wanted || first.some(isWanted) ? first : [...(await list(wanted)).filter(isWanted), ...first]
   return {queues, selected: (wanted ? queues.find(isWanted) : queues[0])?.id ?? ''}
 }
+
+/**
+ * Returns the queues that accept an answered contact of `channel`. A connected callback or outbound call also
+ * counts as voice. Releases before 0.1.6 report no channels, so their queues all stay.
+ * @template {Queue & {channels?: string[]}} Target
+ * @param {Target[]} queues
+ * @param {string} channel
+ */
+export function queuesAccepting(queues, channel) {
+  const accepted = ['callback', 'outgoing'].includes(channel) ? [channel, 'voice'] : [channel]
+  return queues.filter(({channels}) => !channels?.length || channels.some(it => accepted.includes(it)))
+}

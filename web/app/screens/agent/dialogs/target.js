@@ -11,14 +11,16 @@ import {h, icon, patch, setText} from '../../../core/dom.js'
 import {formatDuration, formatPhone, joinParts} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
 import {customerName, isCall, parseNumber} from '../model.js'
+import {queuesAccepting} from './queue-options.js'
 import {matchTarget} from './target-match.js'
 
 /**
  * @typedef {import('./target-match.js').Option & {group: 'number' | 'queues' | 'agents', detail: string, tone: string}} Option
  * @typedef {{
- *   queues: {id: string, name: string, waiting: number, open: boolean, longest_wait_ms: number | null}[],
+ *   queues: {id: string, name: string, waiting: number, open: boolean, longest_wait_ms: number | null, channels?: string[]}[],
  *   colleagues: {id: string, name: string, ready: boolean, site: string}[],
  * }} Targets
+ * @typedef {import('../model.js').Contact} Contact
  */
 
 const DEBOUNCE_MS = 150
@@ -28,18 +30,18 @@ const REACTION_MS = 500
 const ENTER_VALID_MS = 3_000
 const ICONS = {number: 'phone', queues: 'contacts', agents: 'headset'}
 
-/** Returns the options for `text`: a number, then queues, then colleagues. @param {string} text @param {boolean} allowsNumber */
-async function loadOptions(text, allowsNumber) {
+/** Returns the options for `text`: a number, then queues, then colleagues. @param {string} text @param {Contact} contact */
+async function loadOptions(text, contact) {
   /** @type {Targets | null} */
   const found = await get('/seat/targets', {filter: text}).catch(() => null)
   const {queues = [], colleagues = []} = found ?? {}
   await namesOf('sites', [...new Set(colleagues.map(({site}) => site))])
-  const number = allowsNumber && parseNumber(text)
+  const number = isCall(contact) && parseNumber(text)
   /** @type {Option[]} */
   const options = number
     ? [{group: 'number', to: {number}, name: formatPhone(number), detail: t('agent-target-external'), tone: 'neutral'}]
     : []
-  for (const {id, name, waiting, open, longest_wait_ms: longest} of queues) {
+  for (const {id, name, waiting, open, longest_wait_ms: longest} of queuesAccepting(queues, contact.channel)) {
     const backlog = joinParts([
       t('agent-target-waiting', {count: waiting}),
       longest === null ? '' : formatDuration(longest),
@@ -81,9 +83,9 @@ class TargetPicker {
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #debounce
 
-  /** @param {boolean} allowsNumber */
-  constructor(allowsNumber) {
-    this.allowsNumber = allowsNumber
+  /** @param {Contact} contact */
+  constructor(contact) {
+    this.contact = contact
     this.#input.oninput = () => {
       this.#list.inert = true
       this.#enteredAt = undefined
@@ -107,7 +109,7 @@ class TargetPicker {
   async #load() {
     clearTimeout(this.#debounce)
     const text = this.#text
-    const {options, hasFailed} = await loadOptions(text, this.allowsNumber)
+    const {options, hasFailed} = await loadOptions(text, this.contact)
     if (text !== this.#text) return
     const targets = (/** @type {Option[]} */ list) => JSON.stringify(list.map(({to}) => to))
     if (targets(options) !== targets(this.#options)) this.#changedAt = performance.now()
@@ -180,7 +182,7 @@ class TargetPicker {
 
 /** @param {import('../interaction.js').Interaction} interaction @param {'consult' | 'transfer'} purpose */
 export async function chooseTarget(interaction, purpose) {
-  const picker = new TargetPicker(isCall(interaction.contact))
+  const picker = new TargetPicker(interaction.contact)
   await openDialog({
     title: t(`agent-${purpose}`),
     subtitle: customerName(interaction.contact),

@@ -20,8 +20,8 @@ import {StateHistories} from './state-history.js'
 
 /** @typedef {import('../centre.js').Centre} Centre @typedef {import('../centre.js').Agent} Agent */
 
-/** The other teams are in the filter. */
-const TEAM_TILES_MAX = 13
+/** With the tile of all agents, two rows on a laptop. If there are more teams, the last tile counts the rest. */
+const TEAM_TILES_MAX = 11
 
 /** @param {Centre} centre @param {string | null} team Null for all agents. @param {Agent[]} members @param {boolean} isSelected */
 function teamTile(centre, team, members, isSelected) {
@@ -48,10 +48,20 @@ function teamTile(centre, team, members, isSelected) {
 /** @param {Centre} centre @param {URLSearchParams} query */
 function teamTiles(centre, query) {
   const selected = query.get('team')
-  const teams = groupByTeam(centre.agents).slice(0, TEAM_TILES_MAX)
+  const teams = groupByTeam(centre.agents)
+  const rest = teams.length > TEAM_TILES_MAX ? teams.splice(TEAM_TILES_MAX - 1) : []
+  const chosen = rest.find(([team]) => team === selected)
+  if (chosen) teams.splice(-1, 1, chosen)
   return [
     teamTile(centre, null, centre.agents, !selected),
     ...teams.map(([team, members]) => teamTile(centre, team, members, team === selected)),
+    rest.length > 0 &&
+      h(
+        'div',
+        {key: 'rest', class: 'stat team-tile'},
+        h('b', null, t('dashboard-more-teams', {count: rest.length})),
+        h('small', null, t('dashboard-more-teams-hint')),
+      ),
   ]
 }
 

@@ -1,4 +1,5 @@
 /** Filters, groups and ranks agents. */
+import {compareNames} from '../../../core/format.js'
 import {AGENT_GROUPS, agentGroup, groupStatus} from '../agent-status.js'
 import {servedQueues} from '../centre.js'
 
@@ -47,7 +48,7 @@ export function groupByTeam(agents) {
       teams.get(team)?.push(agent)
     }
   }
-  return [...teams].sort(([one], [other]) => one.localeCompare(other))
+  return [...teams].sort(([one], [other]) => compareNames(one, other))
 }
 
 /** Returns whether the current activity has lasted unusually long. @param {Pick<Centre, 'time'>} centre @param {Agent} agent */

@@ -1,6 +1,6 @@
 /** The list of incidents, and the route to one incident. */
 
-import {badge, button, card, emptyState, errorState, loadingState} from '../../../components/widgets.js'
+import {badge, button, card, errorState, loadingState, scopedEmptyState} from '../../../components/widgets.js'
 import {get} from '../../../core/api.js'
 import {h, patch} from '../../../core/dom.js'
 import {formatDuration} from '../../../core/format.js'
@@ -51,7 +51,11 @@ function showList({live, signal}, page) {
       pages += 1
       refresh()
     }
-    const none = emptyState({icon: 'shield', title: t('dashboard-no-incidents'), detail: t('dashboard-incidents-hint')})
+    const none = scopedEmptyState({
+      icon: 'shield',
+      title: t('dashboard-no-incidents'),
+      detail: t('dashboard-incidents-hint'),
+    })
     patch(
       page,
       card(

@@ -1,6 +1,13 @@
 /** Words an incident, for its page and for its post-mortem. */
 import {commandLabel} from '../../../core/commands.js'
-import {formatDateTime, formatDuration, formatNumber, formatPercent, joinParts} from '../../../core/format.js'
+import {
+  formatDateTime,
+  formatDuration,
+  formatMeanDuration,
+  formatNumber,
+  formatPercent,
+  joinParts,
+} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
 import {personName, queueName, siteName} from '../centre.js'
 
@@ -77,7 +84,7 @@ export function evidence({analysis}) {
       t('dashboard-arrivals'),
       `${formatNumber(before.arrivals_per_minute, 1)} → ${formatNumber(after.arrivals_per_minute, 1)}`,
     ],
-    [t('dashboard-aht'), `${formatDuration(before.aht_ms)} → ${formatDuration(after.aht_ms)}`],
+    [t('dashboard-aht'), `${formatMeanDuration(before.aht_ms)} → ${formatMeanDuration(after.aht_ms)}`],
     [t('dashboard-agents-on-duty'), `${formatNumber(before.agents)} → ${formatNumber(after.agents)}`],
     [t('dashboard-service-level'), `${formatPercent(before.service_level)} → ${formatPercent(after.service_level)}`],
   ]

@@ -28,6 +28,7 @@ export function keyFigures(counters) {
     offered,
     answered,
     abandoned: sum(counters, it => it.abandoned),
+    short: sum(counters, it => it.short_abandons),
     // Contacts that reached a closed queue do not count.
     serviceLevel: ratio(inTarget, offered - sum(counters, it => it.closed)),
     abandonRate: ratio(lateAbandons, offered),

@@ -1,9 +1,11 @@
 /** The dashboard's first view: alarms, key figures, intervals, queues, agent states and sites. */
+import {definitionList} from '../../../charts/definitions.js'
 import {intervalChart, intervalLegend} from '../../../charts/interval-chart.js'
-import {button, card, emptyState, errorState, loadingState} from '../../../components/widgets.js'
+import {banner, button, card, emptyState, errorState, loadingState, statTile} from '../../../components/widgets.js'
 import {h, patch} from '../../../core/dom.js'
-import {joinParts} from '../../../core/format.js'
+import {joinParts, timeZone} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
+import {readScope} from '../../../core/store.js'
 import {alarmBanners} from '../alarm-banners.js'
 import {siteName} from '../centre.js'
 import {routeDrawer} from '../drawer-route.js'
@@ -13,9 +15,10 @@ import {contactSearch} from './contact-search.js'
 import {commonTarget, intervalPoints, keyFigures, withEarlierContacts} from './figures.js'
 import {watchHistory} from './history.js'
 import {kpiTiles} from './kpis.js'
+import {ownAgentsCard, ownAgentTiles} from './own-agents.js'
 import {openQueueDrawer} from './queue-drawer.js'
 import {queueTable} from './queue-table.js'
-import {filterControls, filterOf, selectBy} from './selection.js'
+import {filterControls, filterOf, selectBy, statisticsSource} from './selection.js'
 import {agentStatesCard, sitesCard} from './side-cards.js'
 
 /** The number of updates in the trend of waiting contacts. */
@@ -56,7 +59,7 @@ export function mount(context) {
     small: true,
     kind: 'ghost',
     class: 'hide-sm',
-    onclick: () => exportQueues(table.element.sortedRows),
+    onclick: () => exportQueues(table.element.sortedRows, live.current.time),
   })
   const queuesCard = card(
     {
@@ -67,14 +70,24 @@ export function mount(context) {
     },
     table.element,
   )
-  const board = h('div', {class: 'board'}, h('div', {class: 'stack'}, chart, queuesCard), side)
-  root.append(h('div', {class: 'page'}, alarmBanners(context), phoneFilters, tiles, board))
+  const ownAgents = ownAgentsCard()
+  const hiddenQueues = banner({title: t('scope-no-queues'), detail: t('scope-outside-detail')})
+  const definitions = h('details', {class: 'definitions'})
+  const board = h(
+    'div',
+    {class: 'board'},
+    h('div', {class: 'stack'}, hiddenQueues, chart, queuesCard, ownAgents.element),
+    side,
+  )
+  root.append(h('div', {class: 'page'}, alarmBanners(context), phoneFilters, tiles, definitions, board))
 
   const queueHistory = watchHistory('queues', signal)
-  /** Read only once a site has been selected. @type {typeof queueHistory | undefined} */
+  /** Read only once the tiles show sites. @type {typeof queueHistory | undefined} */
   let siteHistory
   /** @type {import('./selection.js').Filter} */
   let filter = {}
+  /** @type {ReturnType<typeof statisticsSource>} */
+  let source = 'queues'
   /** @type {ReturnType<typeof intervalPoints>} */
   let points = []
   /** @type {number[]} */
@@ -82,9 +95,9 @@ export function mount(context) {
   let report = queueHistory.state.intervals
   let completed = withEarlierContacts([], live.current)
 
-  /** Returns the history of the selected site, or else of `queues`. @param {{queue: string}[]} queues */
+  /** Returns the history of the selected sites, or else of `queues`. @param {{queue: string}[]} queues */
   function selectedHistory(queues) {
-    const {state} = (filter.site && siteHistory) || queueHistory
+    const {state} = (source === 'sites' && siteHistory) || queueHistory
     const ids = new Set(filter.site ? [filter.site] : queues.map(({queue}) => queue))
     // Without a filter, queues that were deleted today count too.
     const isSelected = (/** @type {string} */ id) => ids.has(id) || !Object.keys(filter).length
@@ -104,7 +117,7 @@ export function mount(context) {
     const earlier = totals.flatMap(row => (row.earlier ? [row.earlier.contacts] : []))
     const lastWeek = earlier.length ? keyFigures(earlier) : null
     // Sites have no live counters.
-    const counters = filter.site ? (intervals ?? []).map(row => row.contacts) : queues.map(it => it.today)
+    const counters = source === 'sites' ? (intervals ?? []).map(row => row.contacts) : queues.map(it => it.today)
     // The live counters may be incomplete until today's report has been read.
     const hasTotals = report !== null || queueHistory.state.error !== null
     const today = hasTotals && counters.length ? keyFigures(counters) : {}
@@ -115,7 +128,16 @@ export function mount(context) {
     ]
     patch(topFilters, ...filterControls(centre, filter))
     patch(phoneFilters, ...filterControls(centre, filter))
-    patch(tiles, ...kpiTiles({centre, agents, queues, filter, today, intervals: points, lastWeek, backlogs}))
+    const figures =
+      source === 'agents'
+        ? ownAgentTiles(centre, agents)
+        : kpiTiles({centre, agents, queues, filter, today, intervals: points, lastWeek, backlogs})
+    patch(tiles, figures.map(statTile))
+    patch(definitions, definitionList(figures, t('dashboard-figures-period', {zone: timeZone()})))
+    const isScoped = readScope() !== null
+    queuesCard.hidden = isScoped && !queues.length
+    hiddenQueues.hidden = !queuesCard.hidden
+    ownAgents.update(centre, isScoped ? agents : [])
     patch(side, agentStatesCard(context, agents, filter), sitesCard(centre))
     table.update(queues, hasTotals)
   }
@@ -127,9 +149,17 @@ export function mount(context) {
       completed = withEarlierContacts(report ?? [], centre)
     }
     const {queues} = selectBy(centre, filter)
+    source = statisticsSource(filter, queues)
+    chart.hidden = source === 'agents'
+    if (source === 'sites' && !siteHistory) {
+      siteHistory = watchHistory('sites', signal)
+      siteHistory.watch(renderAll, signal)
+    }
     const history = selectedHistory(queues)
     points = intervalPoints(history.intervals ?? [], history.forecast, centre.time)
-    const scope = filter.site ? siteName(centre, filter.site) : filter.team && t('dashboard-chart-team-queues')
+    const sites = filter.site ? [filter.site] : (readScope()?.sites ?? [])
+    const queuesNote = readScope() ? t('dashboard-own-queues') : filter.team && t('dashboard-chart-team-queues')
+    const scope = source === 'sites' ? sites.map(site => siteName(centre, site)).join(', ') : queuesNote
     patch(chart, chartCard(history, points, commonTarget(queues), scope))
     renderLive()
   }
@@ -138,10 +168,6 @@ export function mount(context) {
     const before = JSON.stringify(filter)
     filter = filterOf(query)
     if (JSON.stringify(filter) !== before) backlogs = []
-    if (filter.site && !siteHistory) {
-      siteHistory = watchHistory('sites', signal)
-      siteHistory.watch(renderAll, signal)
-    }
     renderAll()
   })
   queueHistory.watch(renderAll, signal)

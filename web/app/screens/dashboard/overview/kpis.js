@@ -1,16 +1,25 @@
 /** The row of key figures for today. */
 import {meter} from '../../../charts/bars.js'
+import {definitionOf} from '../../../charts/definitions.js'
 import {sparkline} from '../../../charts/sparkline.js'
-import {statTile} from '../../../components/widgets.js'
 import {h, icon} from '../../../core/dom.js'
-import {formatDuration, formatNumber, formatPercent, formatSpan} from '../../../core/format.js'
+import {
+  formatDuration,
+  formatMeanDuration,
+  formatNumber,
+  formatPercent,
+  formatServiceLevel,
+  formatSpan,
+} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
+import {canRead, readScope} from '../../../core/store.js'
 import {queueStatus} from '../queue-status.js'
 import {ratio, urlOf} from '../shared.js'
 import {commonTarget} from './figures.js'
 
 /**
  * @typedef {ReturnType<typeof import('./figures.js').keyFigures>} Figures
+ * @typedef {Parameters<typeof import('../../../components/widgets.js').statTile>[0] & {label: string, title?: string}} Tile
  * @typedef {object} KpiInputs
  * @property {import('../centre.js').Centre} centre
  * @property {import('../centre.js').Queue[]} queues The queues that the filter selects.
@@ -65,13 +74,22 @@ function targetNote(queues) {
 
 /** Returns today's occupancy of the selected agents, with its caption. @param {Pick<KpiInputs, 'centre' | 'agents' | 'filter'>} inputs */
 export function occupancyOf({centre, agents, filter}) {
+  if (!canRead('agent')) return {share: null, note: t('scope-outside')}
   const reported = centre.totals?.occupancy(agents) ?? null
-  if (Object.keys(filter).length) return {share: reported, note: t('dashboard-agent-count', {count: agents.length})}
+  const count = agents.filter(({handled}) => handled !== null).length
+  if (Object.keys(filter).length || readScope()) return {share: reported, note: t('dashboard-agent-count', {count})}
   const live = ratio(centre.handling_ms, centre.handling_ms + centre.available_ms)
   return {share: reported ?? live, note: t('dashboard-all-agents-today')}
 }
 
-/** @param {KpiInputs} inputs */
+/** Describes the tile of waiting contacts for a user who cannot see the selected queues. @returns {Tile} */
+export const hiddenBacklogTile = () => ({
+  label: t('dashboard-in-queue'),
+  value: formatNumber(null),
+  note: t('scope-outside'),
+})
+
+/** @param {KpiInputs} inputs @returns {Tile[]} */
 export function kpiTiles({centre, agents, queues, filter, today, intervals, lastWeek, backlogs}) {
   const recent = intervals.filter(it => it.offered !== undefined).slice(-TREND_INTERVALS)
   const trend = (/** @type {keyof Figures} */ name) => sparkline(recent.map(it => it[name]))
@@ -89,57 +107,67 @@ export function kpiTiles({centre, agents, queues, filter, today, intervals, last
     t('dashboard-points', {points: formatNumber(share * 100, share < 0.1 ? 1 : 0)})
   const occupancy = occupancyOf({centre, agents, filter})
   const isBelowTarget = today.serviceLevel != null && today.serviceLevel < (commonTarget(queues) ?? 0)
+  const isScoped = readScope() !== null
   return [
-    statTile({
+    {
       label: t('dashboard-service-level'),
-      value: formatPercent(today.serviceLevel),
+      title: definitionOf('service-level'),
+      value: formatServiceLevel(today.serviceLevel),
       tone: isBelowTarget ? 'warn' : undefined,
       note: targetNote(queues),
       chart: trend('serviceLevel'),
       href: contacts('offered'),
-    }),
-    statTile({
-      label: t('dashboard-in-queue'),
-      value: formatNumber(waiting),
-      tone: backlogTone,
-      note: waiting ? waitNote : t('dashboard-none-waiting'),
-      chart: sparkline(backlogs, {tone: backlogTone}),
-    }),
-    statTile({
+    },
+    isScoped && !queues.length
+      ? hiddenBacklogTile()
+      : {
+          label: t('dashboard-in-queue'),
+          title: definitionOf('waiting'),
+          value: formatNumber(waiting),
+          tone: backlogTone,
+          note: waiting ? waitNote : t(isScoped ? 'dashboard-own-queues' : 'dashboard-none-waiting'),
+          chart: sparkline(backlogs, {tone: backlogTone}),
+        },
+    {
       label: t('dashboard-offered'),
+      title: definitionOf('offered'),
       value: formatNumber(today.offered),
       note: volumeComparison(today.offered, lastWeek?.offered),
       // The running interval is incomplete, and would always look like a drop.
       chart: sparkline(recent.slice(0, -1).map(it => it.offered)),
       href: contacts('offered'),
-    }),
-    statTile({
+    },
+    {
       label: t('dashboard-abandoned'),
+      title: definitionOf('abandon-rate', today),
       value: formatPercent(today.abandonRate, 1),
       note: comparison(today.abandonRate, lastWeek?.abandonRate, points),
       chart: trend('abandonRate'),
       href: contacts('abandoned'),
-    }),
-    statTile({
+    },
+    {
       label: t('dashboard-asa'),
-      value: formatDuration(today.asa),
-      note: comparison(today.asa, lastWeek?.asa, formatDuration),
+      title: definitionOf('asa'),
+      value: formatMeanDuration(today.asa),
+      note: comparison(today.asa, lastWeek?.asa, formatMeanDuration),
       chart: trend('asa'),
       href: contacts('answered'),
-    }),
-    statTile({
+    },
+    {
       label: t('dashboard-aht'),
-      value: formatDuration(today.aht),
-      note: comparison(today.aht, lastWeek?.aht, formatDuration),
+      title: definitionOf('aht'),
+      value: formatMeanDuration(today.aht),
+      note: comparison(today.aht, lastWeek?.aht, formatMeanDuration),
       chart: trend('aht'),
       href: contacts('answered'),
-    }),
-    statTile({
+    },
+    {
       label: t('dashboard-occupancy'),
+      title: definitionOf('occupancy'),
       value: formatPercent(occupancy.share),
       chart: occupancy.share !== null && meter(occupancy.share),
       note: occupancy.note,
       href: urlOf('/floor/agents', filter),
-    }),
+    },
   ]
 }

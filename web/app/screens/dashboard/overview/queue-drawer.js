@@ -5,7 +5,15 @@ import {toastError} from '../../../components/toast.js'
 import {button, emptyState, errorState, loadingState} from '../../../components/widgets.js'
 import {get} from '../../../core/api.js'
 import {h, patch} from '../../../core/dom.js'
-import {formatDuration, formatNumber, formatPercent, formatRecent, formatSpan, joinParts} from '../../../core/format.js'
+import {
+  formatDuration,
+  formatNumber,
+  formatPercent,
+  formatRecent,
+  formatServiceLevel,
+  formatSpan,
+  joinParts,
+} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
 import {canReadMessages, isWritten} from '../../messages/access.js'
 import {closeQueue, reopenQueue} from '../actions/close-queue.js'
@@ -35,7 +43,7 @@ function queueFacts(queue) {
     : t('dashboard-outside-hours')
   return factList([
     [t('dashboard-status'), h('span', {class: 'row row--wrap'}, queueBadge(queue), !queue.open && closure)],
-    [t('dashboard-rolling-level'), joinParts([formatPercent(serviceLevel(queue)), goal])],
+    [t('dashboard-rolling-level'), joinParts([formatServiceLevel(serviceLevel(queue)), goal])],
     [t('dashboard-in-queue'), formatNumber(queue.waiting)],
     [t('dashboard-longest-wait'), formatDuration(queue.longest_wait_ms)],
     [t('dashboard-expected-wait'), formatDuration(queue.expected_wait_ms)],

@@ -3,7 +3,7 @@ import {meter} from '../../../charts/bars.js'
 import {dataTable} from '../../../components/table.js'
 import {badge, emptyState} from '../../../components/widgets.js'
 import {h, icon} from '../../../core/dom.js'
-import {formatDuration, formatNumber, formatPercent} from '../../../core/format.js'
+import {compareNames, formatDuration, formatNumber, formatServiceLevel} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
 import {isBelowTarget, queueStatus, serviceLevel, waitingTone} from '../queue-status.js'
 import {drawerUrl, urlOf} from '../shared.js'
@@ -41,12 +41,14 @@ const nameCell = queue =>
 /** @param {'offered' | 'abandoned'} figure @param {string} visibility @param {() => boolean} isKnown */
 const todayColumn = (figure, visibility, isKnown) => ({
   id: figure,
-  label: t(`dashboard-${figure}`),
+  label: t(figure === 'offered' ? 'dashboard-offered' : 'dashboard-abandoned-short'),
   numeric: true,
   class: visibility,
   sortBy: (/** @type {Queue} */ queue) => queue.today[figure],
-  cell: (/** @type {Queue} */ {queue, today}) =>
+  cell: (/** @type {Queue} */ {queue, today}) => [
     h('a', {href: urlOf('/contacts', {queue, counted_as: figure})}, formatNumber(isKnown() ? today[figure] : null)),
+    figure === 'abandoned' && isKnown() && h('small', null, ` (${formatNumber(today.short_abandons)})`),
+  ],
 })
 
 export function queueTable() {
@@ -92,7 +94,7 @@ export function queueTable() {
         numeric: true,
         class: 'last-sm',
         sortBy: serviceLevel,
-        cell: queue => toned(formatPercent(serviceLevel(queue)), isBelowTarget(queue) && waitingTone(queue)),
+        cell: queue => toned(formatServiceLevel(serviceLevel(queue)), isBelowTarget(queue) && waitingTone(queue)),
       },
       {
         id: 'available',
@@ -118,7 +120,7 @@ export function queueTable() {
     scale = Math.max(BACKLOG_SCALE_MIN, ...queues.map(({waiting}) => waiting))
     // Only troubled queues move up, so that rows do not jump with every contact.
     const urgency = (/** @type {Queue} */ queue) => (waitingTone(queue) ? queueStatus(queue).rank : 9)
-    table.rows = queues.toSorted((one, other) => urgency(one) - urgency(other) || one.name.localeCompare(other.name))
+    table.rows = queues.toSorted((one, other) => urgency(one) - urgency(other) || compareNames(one.name, other.name))
   }
   return {element: table, update}
 }

@@ -1,7 +1,9 @@
 /** The dashboard's filters. Statistics are kept per queue and per site, not per pair, so one filter applies at a time. */
 import {setQuery} from '../../../core/router.js'
+import {readScope} from '../../../core/store.js'
 import {filterAgents} from '../agents/roster.js'
 import {queueOptions, servedQueues, siteOptions, teamOptions} from '../centre.js'
+import {hasSite} from '../scope.js'
 import {queryFilter} from '../shared.js'
 
 /**
@@ -25,12 +27,26 @@ export function selectBy(centre, filter) {
   return {agents, queues}
 }
 
+/**
+ * Returns whose statistics the tiles show. If the user's scope has none of the selected queues or sites, only the
+ * agents' statistics remain.
+ * @param {Filter} filter
+ * @param {unknown[]} queues The visible queues that the filter selects.
+ * @returns {'queues' | 'sites' | 'agents'}
+ */
+export function statisticsSource(filter, queues) {
+  const scope = readScope()
+  if (filter.site) return hasSite(scope, filter.site) ? 'sites' : 'agents'
+  if (!scope || queues.length) return 'queues'
+  return scope.sites.length && !filter.team && !filter.queue ? 'sites' : 'agents'
+}
+
 /** Builds the filters that offer a choice. @param {Centre} centre @param {Filter} filter */
 export function filterControls(centre, filter) {
   const [active] = Object.keys(filter)
   return Object.entries(FILTERS).map(([name, optionsOf]) => {
     const options = optionsOf(centre)
-    if (name !== active && name !== 'queue' && options.length < 2) return null
+    if (name !== active && options.length < (name === 'queue' ? 1 : 2)) return null
     const choose = (/** @type {string | null} */ value) =>
       setQuery({site: null, team: null, queue: null, [name]: value}, {replace: true})
     return queryFilter(name, options, new URLSearchParams(filter), choose)

@@ -4,11 +4,13 @@ import {avatar, badge, card} from '../../../components/widgets.js'
 import {h, icon} from '../../../core/dom.js'
 import {formatDuration, formatNumber, joinParts} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
+import {readScope} from '../../../core/store.js'
 import {agentButtons} from '../actions/agent-buttons.js'
 import {agentStatus, MAIN_GROUPS} from '../agent-status.js'
 import {countByGroup, isLong, watchList} from '../agents/roster.js'
 import {quorumOf, timeInState} from '../centre.js'
 import {siteTone} from '../notices.js'
+import {hasSite} from '../scope.js'
 import {urlOf} from '../shared.js'
 
 /** @typedef {import('../centre.js').Centre} Centre @typedef {import('../centre.js').Agent} Agent */
@@ -83,7 +85,8 @@ function siteItem({nodes}, {site, name, state: recorded, agents}) {
       h('b', {class: 'truncate'}, name),
       h('small', null, joinParts([own.some(node => node.leader && node.up) && t('dashboard-leader'), health])),
     ),
-    h('a', {class: 'num muted', href: urlOf('/floor/agents', {site})}, t('dashboard-agent-count', {count})),
+    hasSite(readScope(), site) &&
+      h('a', {class: 'num muted', href: urlOf('/floor/agents', {site})}, t('dashboard-agent-count', {count})),
     badge(t(`status-site-${state}`), siteTone({state}), {dot: true}),
   )
 }

@@ -4,7 +4,7 @@ import {badge, button, card, emptyState, loadingState} from '../../../components
 import {get} from '../../../core/api.js'
 import {h, icon, patch} from '../../../core/dom.js'
 import {
-  formatDuration,
+  formatMeanDuration,
   formatNumber,
   formatPercent,
   formatSpan,
@@ -47,7 +47,7 @@ function balanceCard(centre, {queues, horizon_ms: horizon}) {
     ),
     formatNumber(sum(it.sites, ({waiting}) => waiting)),
     formatNumber(it.arrivals_per_minute, 1),
-    formatDuration(it.aht_ms),
+    formatMeanDuration(it.aht_ms),
     formatNumber(it.required, 1),
     h('span', {class: it.allocated < it.required - 0.5 && 'toned is-warn'}, formatNumber(it.allocated, 1)),
     formatPercent(it.target),

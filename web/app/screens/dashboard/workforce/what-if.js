@@ -9,7 +9,7 @@ import {h, patch, setText} from '../../../core/dom.js'
 import {
   addDays,
   dayOf,
-  formatDuration,
+  formatMeanDuration,
   formatNumber,
   formatPercent,
   formatTime,
@@ -54,7 +54,7 @@ function comparisonCard(title, heading, rows, labelOf) {
       `${formatNumber(Math.round(before.contacts))} → ${formatNumber(Math.round(after.contacts))}`,
       h('span', {class: tone && `toned is-${tone}`}, levelChange(before.service_level, after.service_level)),
       `${formatPercent(before.abandoned, 1)} → ${formatPercent(after.abandoned, 1)}`,
-      `${formatDuration(before.asa_ms)} → ${formatDuration(after.asa_ms)}`,
+      `${formatMeanDuration(before.asa_ms)} → ${formatMeanDuration(after.asa_ms)}`,
     ]
   })
   const headings = [heading, ...['offered', 'service-level', 'abandoned', 'asa'].map(id => t(`dashboard-${id}`))]
@@ -91,8 +91,8 @@ function resultView(centre, result) {
       }),
       statTile({
         label: t('dashboard-asa'),
-        value: formatDuration(after.asa_ms),
-        note: baseline(formatDuration(before.asa_ms)),
+        value: formatMeanDuration(after.asa_ms),
+        note: baseline(formatMeanDuration(before.asa_ms)),
       }),
       statTile({
         label: t('dashboard-offered'),
