@@ -5,6 +5,7 @@ mod cross_site;
 mod drill_service;
 mod late_events;
 mod randomised;
+mod recording_pauses;
 mod rescue;
 
 use acd::channel::Channel;
