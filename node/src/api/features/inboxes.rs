@@ -16,8 +16,8 @@ use tonic::{Request, Response, Status};
 use super::StateGauge;
 use super::messages::MessagesService;
 use crate::api::auth::permissions::AccessRule::AnyOf;
-use crate::api::auth::permissions::Method;
 use crate::api::auth::permissions::ScopePolicy::{Commands, Denied};
+use crate::api::auth::permissions::{ApiKeyUse, Method};
 use crate::api::commands::administration::AdministrationService;
 use crate::api::common::intake::{MESSAGE_BYTES_MAX, authenticated_caller, rejection_response};
 use crate::api::common::missing_records::retry_later_response;
@@ -28,7 +28,8 @@ use crate::streams::SessionSection;
 
 pub(super) const METHODS: &[Method] = &[
     Method::new("/quorumcall.api.v1.Inboxes/Submit", AnyOf(&[Supervisor, Admin]), Commands)
-        .administrative(),
+        .administrative()
+        .api_keys(ApiKeyUse::WithQuorum),
     Method::new("/quorumcall.api.v1.Inboxes/List", AnyOf(&[Operator, Admin]), Denied).read_only(),
 ];
 pub(super) const SECTIONS: &[SessionSection] = &[];
