@@ -157,12 +157,14 @@ fn campaign_lifecycle_is_audited_without_numbers() {
         centre.ok(ADMIN, &format!("audit undo {request} --yes"));
         assert_eq!(centre.campaign()[field], created[field]);
     }
+    centre.ok(ADMIN, "campaign reset spring --result invalid-number --yes");
+    assert!(centre.ok(ADMIN, "audit list").contains("campaign reset"));
     centre.ok(ADMIN, "campaign end spring --yes");
     centre.fails(ADMIN, "campaign resume spring", "campaign-ended");
     let csv = centre.ok(ADMIN, "campaign export spring -");
     let rows = [
-        "2,'+380671234567,pending,0,,,Anna,web form",
-        "3,'+380501234567,pending,0,,,Borys,contract",
+        "2,'+380671234567,pending,0,,,Anna,web form,,",
+        "3,'+380501234567,pending,0,,,Borys,contract,,",
     ];
     assert_eq!(csv.lines().skip(1).collect::<Vec<_>>(), rows);
     centre.ok(ADMIN, "campaign delete spring --yes");
@@ -189,7 +191,11 @@ fn roles_and_scope_restrict_campaigns_and_the_do_not_call_list() {
     centre.ok(ADMIN, "campaign set spring --queue sales");
     let sees = |user| centre.ok(user, "campaign list --linearizable").contains("spring");
     assert_eq!(["oleh", "vera"].map(sees), [true, false]);
-    for line in ["campaign pause spring", "campaign export spring -"] {
+    for line in [
+        "campaign pause spring",
+        "campaign reset spring --result busy --yes",
+        "campaign export spring -",
+    ] {
         centre.fails("oleh", line, "permission denied");
         centre.fails("vera", line, "E-NOT-FOUND");
     }

@@ -42,6 +42,17 @@ pub enum Event {
         channel: Channel,
         /// The Q.850 hang-up cause.
         cause: u32,
+        /// The SIP status with which the call failed, or 0.
+        #[serde(default)]
+        tech_cause: u32,
+    },
+    /// A dialled channel has made progress.
+    Dial {
+        /// The dialled channel.
+        peer: Channel,
+        /// `PROGRESS` for early media, which does not change the channel's state.
+        #[serde(default)]
+        dialstatus: String,
     },
     /// A phone put its call on hold.
     ChannelHold {

@@ -224,10 +224,19 @@ impl Call {
 
     /// Reports a predictive line that was not dialled or not answered.
     pub(super) fn on_line_failed(&mut self, failure: BridgeFailure) {
-        if matches!(self.campaign.line, Some(LineStage::Confirming | LineStage::Ringing)) {
-            self.campaign.line = Some(LineStage::Ended);
+        if self.end_unanswered_line() {
             self.actions.push(CallAction::ReportLine(Some(failure)));
         }
+    }
+
+    /// Ends a predictive line that has not been answered. Returns `false` for any other call.
+    pub(super) fn end_unanswered_line(&mut self) -> bool {
+        let is_unanswered =
+            matches!(self.campaign.line, Some(LineStage::Confirming | LineStage::Ringing));
+        if is_unanswered {
+            self.campaign.line = Some(LineStage::Ended);
+        }
+        is_unanswered
     }
 
     /// Requests an agent for the customer of a predictive line.

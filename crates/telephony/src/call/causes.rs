@@ -66,7 +66,8 @@ pub(super) fn hang_up_cause(end: stored::OfferEnd) -> u32 {
 }
 
 /// Maps the Q.850 `cause` of an unanswered call to a customer to the failure reason that is
-/// reported to the cluster.
+/// reported to the cluster. Applies to calls that the trunk monitor has not followed: consultations,
+/// and calls that began before a restart.
 pub(super) fn customer_failure(cause: u32) -> stored::BridgeFailure {
     use stored::BridgeFailure as F;
     match cause {

@@ -6,7 +6,7 @@ use acd::PromptId;
 use acd::features::campaigns::CAMPAIGN_ATTRIBUTE;
 use client::{ClientError, Committed};
 use proto::api::v1 as api;
-use proto::stored::v1::campaign_command::ReportLine;
+use proto::stored::v1::campaign_command::{ReportDial, ReportLine};
 use proto::stored::v1::{BridgeFailure, Channel};
 use tokio::time::Instant;
 use upstream::contact::decode_attributes;
@@ -23,6 +23,8 @@ pub(super) enum DialDenial {
     Island,
     #[error("the attempt has ended or is about to expire")]
     Expired,
+    #[error("the campaign does not exist")]
+    UnknownCampaign,
     #[error(transparent)]
     Unconfirmed(#[from] ClientError),
 }
@@ -35,10 +37,27 @@ pub(super) struct LinePermit {
     expires: Instant,
 }
 
-/// The cluster's response to a request about a predictive line.
+/// The cluster's response to a request about a predictive line or an unanswered call.
 pub(super) enum LineResponse {
     Confirmation(Result<LinePermit, DialDenial>),
     Report(Option<BridgeFailure>, Result<Committed, ClientError>),
+    DialReport(ReportDial, Result<Committed, ClientError>),
+}
+
+/// Lets a callback show the site's caller ID only if its campaign certainly does not exist: it was
+/// deleted, or the attribute is a dial plan's own. After any other error the callback is retried.
+fn for_callback(
+    lookup: Result<CampaignDialling, DialDenial>,
+) -> Result<Option<CampaignDialling>, DialDenial> {
+    match lookup {
+        Err(DialDenial::UnknownCampaign) => Ok(None),
+        Err(DialDenial::Unconfirmed(ClientError::Refused { code, .. }))
+            if code == "needs-upgrade" =>
+        {
+            Ok(None)
+        }
+        lookup => lookup.map(Some),
+    }
 }
 
 impl ClusterAccess {
@@ -46,7 +65,7 @@ impl ClusterAccess {
     ///
     /// # Errors
     ///
-    /// Fails if `contact` is an attempt that must not be dialled.
+    /// Fails if `contact` must not be dialled, or its caller ID cannot be read.
     pub(super) async fn campaign_of(
         &self,
         contact: &api::ContactStatus,
@@ -57,9 +76,7 @@ impl ClusterAccess {
         let is_attempt = contact.channel() == Channel::Outgoing && is_attempt_id(&contact.id);
         match contact.channel() {
             _ if is_attempt => self.campaign_dialling(id, true).await.map(Some),
-            // The campaign may be deleted, or the attribute may be a dial plan's own. The callback
-            // then shows the site's caller ID.
-            Channel::Callback => Ok(self.campaign_dialling(id, false).await.ok()),
+            Channel::Callback => for_callback(self.campaign_dialling(id, false).await),
             _ => Ok(None),
         }
     }
@@ -74,7 +91,8 @@ impl ClusterAccess {
         }
         let request = api::ListCampaignsRequest { linearizable: true, campaign: Some(campaign) };
         let report = self.client.ask(request).await?.campaigns.pop();
-        let settings = report.and_then(|it| it.campaign?.settings).ok_or(DialDenial::Expired)?;
+        let settings =
+            report.and_then(|it| it.campaign?.settings).ok_or(DialDenial::UnknownCampaign)?;
         let abandon_prompt = settings.abandon_prompt.and_then(|id| PromptId::new(&id).ok());
         Ok(CampaignDialling { caller_id: settings.caller_id, abandon_prompt, is_attempt })
     }
@@ -115,6 +133,9 @@ impl Connector {
             LineResponse::Report(failure, result) => {
                 return self.with_call(contact, |call| call.on_line_report_result(failure, result));
             }
+            LineResponse::DialReport(report, result) => {
+                return self.with_call(contact, |call| call.on_dial_report_result(report, result));
+            }
             LineResponse::Confirmation(_) if self.cluster.is_island() => Err(DialDenial::Island),
             LineResponse::Confirmation(Ok(permit)) if Instant::now() >= permit.expires => {
                 Err(DialDenial::Expired)
@@ -132,5 +153,18 @@ impl Connector {
             }
         };
         self.with_call(contact, |call| call.on_line_decision(decision));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn callback_is_not_dialled_with_an_unknown_caller_id() {
+        let timeout =
+            ClientError::Failed { code: tonic::Code::DeadlineExceeded, message: String::new() };
+        assert!(for_callback(Err(timeout.into())).is_err());
+        assert!(matches!(for_callback(Err(DialDenial::UnknownCampaign)), Ok(None)));
     }
 }

@@ -165,6 +165,9 @@ impl Connector {
             return false;
         }
         for endpoint in offline_endpoints(body) {
+            if let Some(trunk) = &self.trunk {
+                trunk.on_endpoint_state(&endpoint, "offline");
+            }
             self.on_endpoint_offline(&endpoint, false);
         }
         true
@@ -172,6 +175,9 @@ impl Connector {
 
     /// Handles a phone or trunk going offline or coming back online.
     pub(super) fn on_endpoint_changed(&mut self, endpoint: &Endpoint) {
+        if let Some(trunk) = &self.trunk {
+            trunk.on_endpoint_state(&endpoint.resource, &endpoint.state);
+        }
         match endpoint.is_offline() {
             true => self.on_endpoint_offline(&endpoint.resource, true),
             false => self.phones.offline.mark_online(&endpoint.resource),

@@ -147,6 +147,7 @@ fn campaign_with_several_parts_is_created_changed_exported_and_deleted() {
     assert_eq!([csv.matches("surname").count(), csv.matches("'=1+1").count()], [1, 20_001]);
 
     assert_eq!(olena.expect(409, "DELETE /v1/campaigns/renewals", "")["code"], "campaign-active");
+    olena.expect(200, "POST /v1/campaigns/renewals/reset", r#"{"result": "invalid-number"}"#);
     olena.expect(200, "POST /v1/campaigns/renewals/end", "{}");
     assert_eq!(
         olena.expect(409, "POST /v1/campaigns/renewals/resume", "{}")["code"],

@@ -107,7 +107,7 @@ impl Call {
                 // The connect timeout expired first. Without this report the attempt would not
                 // count.
                 let contact = self.contact.clone();
-                self.report_offer_failure(&contact, token, stored::BridgeFailure::CustomerNoAnswer);
+                self.report_offer_failure(&contact, token, self.dial_timeout_failure());
             }
         }
     }

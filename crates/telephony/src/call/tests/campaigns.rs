@@ -161,3 +161,18 @@ fn restart_continues_ringing_lines_and_abandons_answered_ones() {
         assert_eq!(scenario.take_actions()[0], first_action);
     }
 }
+
+#[test]
+fn dial_report_is_retried_and_falls_back_below_level_6() {
+    let mut scenario = ringing_line();
+    scenario.call.on_dial_failed(BridgeFailure::NoLine, Default::default());
+    let needs_upgrade =
+        client::ClientError::Refused { code: "needs-upgrade".into(), message: String::new() };
+    for error in [unavailable(), needs_upgrade] {
+        let Some(CallAction::ReportDial(report)) = scenario.call.take_actions().pop() else {
+            panic!("expected a report");
+        };
+        scenario.call.on_dial_report_result(report, Err(error));
+    }
+    assert_eq!(scenario.take_actions(), ["reportline(some(noline))"]);
+}

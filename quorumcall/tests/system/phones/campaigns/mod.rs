@@ -1,6 +1,7 @@
 //! Outbound campaigns, requested callbacks and the do-not-call list.
 
 mod callbacks;
+mod carrier_fault;
 mod predictive;
 mod preview;
 mod site_loss;
