@@ -2879,6 +2879,11 @@ pub struct GetContactResponse {
     /// Whether this node may lack a record or amendment that another node has.
     #[prost(bool, tag = "6")]
     pub incomplete: bool,
+    /// The periods to discard from the contact's recordings.
+    #[prost(message, repeated, tag = "7")]
+    pub unconfirmed_pauses: ::prost::alloc::vec::Vec<
+        super::super::stored::v1::UnconfirmedPause,
+    >,
 }
 /// A request to explain a contact's routing.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -3389,6 +3394,9 @@ pub struct GetReportResponse {
     /// Present if requested, except from nodes of releases before 0.1.5.
     #[prost(message, optional, tag = "5")]
     pub surveys: ::core::option::Option<SurveyReport>,
+    /// Whether the caller has a scope, outside which rows are omitted. Since release 0.1.6.
+    #[prost(bool, tag = "6")]
+    pub scoped: bool,
 }
 /// Survey results.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -5222,6 +5230,10 @@ pub struct CampaignReport {
     /// Whether today's abandonment leaves room for predictive lines. If not, a predictive campaign dials progressively.
     #[prost(bool, tag = "10")]
     pub can_overdial: bool,
+    /// The pending callbacks that agents have promised in the campaign, oldest first. Only for a supervisor or an
+    /// administrator who requests a single campaign.
+    #[prost(string, repeated, tag = "11")]
+    pub callbacks: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// Nested message and enum types in `CampaignReport`.
 pub mod campaign_report {
@@ -5270,6 +5282,9 @@ pub mod list_campaign_rows_response {
         /// The time of the result, rounded up to a minute. Absent while the row is pending.
         #[prost(uint64, optional, tag = "3")]
         pub at_ms: ::core::option::Option<u64>,
+        /// How the latest call ended, if it was unanswered. Since feature level 6.
+        #[prost(message, optional, tag = "4")]
+        pub cause: ::core::option::Option<super::super::super::stored::v1::DialCause>,
     }
 }
 /// What a campaign is doing, or why it is not dialling.
@@ -5295,6 +5310,8 @@ pub enum CampaignActivity {
     NoAgents = 8,
     /// The remaining rows wait for their retry times or their own calling hours.
     Waiting = 9,
+    /// The carriers of all sites reject the calls. See `Campaign.rejection_runs`.
+    Suspended = 10,
 }
 impl CampaignActivity {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -5313,6 +5330,7 @@ impl CampaignActivity {
             Self::NoTrunk => "CAMPAIGN_ACTIVITY_NO_TRUNK",
             Self::NoAgents => "CAMPAIGN_ACTIVITY_NO_AGENTS",
             Self::Waiting => "CAMPAIGN_ACTIVITY_WAITING",
+            Self::Suspended => "CAMPAIGN_ACTIVITY_SUSPENDED",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -5328,6 +5346,7 @@ impl CampaignActivity {
             "CAMPAIGN_ACTIVITY_NO_TRUNK" => Some(Self::NoTrunk),
             "CAMPAIGN_ACTIVITY_NO_AGENTS" => Some(Self::NoAgents),
             "CAMPAIGN_ACTIVITY_WAITING" => Some(Self::Waiting),
+            "CAMPAIGN_ACTIVITY_SUSPENDED" => Some(Self::Suspended),
             _ => None,
         }
     }
@@ -5427,7 +5446,7 @@ pub mod campaigns_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
-        /// Creates, configures, pauses, resumes, ends or deletes a campaign whose queue is in the caller's scope.
+        /// Creates, configures, pauses, resumes, resets, ends or deletes a campaign whose queue is in the caller's scope.
         pub async fn submit(
             &mut self,
             request: impl tonic::IntoRequest<super::SubmitCampaignRequest>,
@@ -5468,6 +5487,17 @@ pub mod campaigns_client {
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
             let path = "/quorumcall.api.v1.Campaigns/ReportLine";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Reports an unanswered call to a customer with its cause. Since feature level 6.
+        pub async fn report_dial(
+            &mut self,
+            request: impl tonic::IntoRequest<
+                super::super::super::stored::v1::campaign_command::ReportDial,
+            >,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
+            let path = "/quorumcall.api.v1.Campaigns/ReportDial";
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
@@ -5516,7 +5546,7 @@ pub mod campaigns_server {
             tonic::Response<super::super::super::stored::v1::CallListPart>,
             tonic::Status,
         >;
-        /// Creates, configures, pauses, resumes, ends or deletes a campaign whose queue is in the caller's scope.
+        /// Creates, configures, pauses, resumes, resets, ends or deletes a campaign whose queue is in the caller's scope.
         async fn submit(
             &self,
             request: tonic::Request<super::SubmitCampaignRequest>,
@@ -5542,6 +5572,13 @@ pub mod campaigns_server {
             &self,
             request: tonic::Request<
                 super::super::super::stored::v1::campaign_command::ReportLine,
+            >,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
+        /// Reports an unanswered call to a customer with its cause. Since feature level 6.
+        async fn report_dial(
+            &self,
+            request: tonic::Request<
+                super::super::super::stored::v1::campaign_command::ReportDial,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
         /// Creates a callback. The number may be in national format, with separators.
@@ -5641,6 +5678,7 @@ pub mod campaigns_server {
                 "/quorumcall.api.v1.Campaigns/List" => crate::rpc::dispatch!(self, <T as Campaigns>::list, req),
                 "/quorumcall.api.v1.Campaigns/ListRows" => crate::rpc::dispatch!(self, <T as Campaigns>::list_rows, req),
                 "/quorumcall.api.v1.Campaigns/ReportLine" => crate::rpc::dispatch!(self, <T as Campaigns>::report_line, req),
+                "/quorumcall.api.v1.Campaigns/ReportDial" => crate::rpc::dispatch!(self, <T as Campaigns>::report_dial, req),
                 "/quorumcall.api.v1.Campaigns/RequestCallback" => crate::rpc::dispatch!(self, <T as Campaigns>::request_callback, req),
                 "/quorumcall.api.v1.Campaigns/CancelCallback" => crate::rpc::dispatch!(self, <T as Campaigns>::cancel_callback, req),
                 _ => {
@@ -6947,6 +6985,14 @@ pub mod desktop_event {
         /// Whether any part of the contact was recorded.
         #[prost(bool, tag = "16")]
         pub recorded: bool,
+        /// The state that the ingress has confirmed, whereas `muted` and `stage` are as requested. Absent if unknown.
+        #[prost(message, optional, tag = "20")]
+        pub confirmed: ::core::option::Option<
+            super::super::super::stored::v1::ConfirmedControls,
+        >,
+        /// An unconfirmed request to record (true) or to pause (false).
+        #[prost(bool, optional, tag = "21")]
+        pub recording_request: ::core::option::Option<bool>,
     }
     /// A consultation with another agent.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -9354,7 +9400,7 @@ pub mod inboxes_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Executes an administrative command, such as the deletion of an inbox.
+        /// Executes an administrative command: the deletion of an inbox, or the release of a set-aside message.
         pub async fn submit(
             &mut self,
             request: impl tonic::IntoRequest<super::SubmitInboxRequest>,
@@ -9390,7 +9436,7 @@ pub mod inboxes_server {
     /// Generated trait containing gRPC methods that should be implemented for use with InboxesServer.
     #[async_trait]
     pub trait Inboxes: std::marker::Send + std::marker::Sync + 'static {
-        /// Executes an administrative command, such as the deletion of an inbox.
+        /// Executes an administrative command: the deletion of an inbox, or the release of a set-aside message.
         async fn submit(
             &self,
             request: tonic::Request<super::SubmitInboxRequest>,
@@ -11482,6 +11528,9 @@ pub struct RecordedMessage {
     /// Why the delivery failed.
     #[prost(string, tag = "9")]
     pub failure: ::prost::alloc::string::String,
+    /// Whether the message was set aside, and has been released.
+    #[prost(bool, tag = "10")]
+    pub released: bool,
 }
 /// Nested message and enum types in `RecordedMessage`.
 pub mod recorded_message {
@@ -11732,7 +11781,7 @@ pub struct GetOutboxResponse {
 /// A search for messages.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SearchMessagesRequest {
-    /// Words that must all occur in the text or subject, ignoring case: 1-200 bytes.
+    /// Words that must all occur in the text or subject, ignoring case: at most 200 bytes. Required without `only`.
     #[prost(string, tag = "1")]
     pub text: ::prost::alloc::string::String,
     /// The start of the period: ms since 1970.
@@ -11753,6 +11802,55 @@ pub struct SearchMessagesRequest {
     /// Only messages written while this agent handled their contact.
     #[prost(string, optional, tag = "7")]
     pub agent: ::core::option::Option<::prost::alloc::string::String>,
+    /// Only messages that no agent has handled. Nodes of release 0.1.5 ignore this filter.
+    #[prost(enumeration = "search_messages_request::Only", tag = "8")]
+    pub only: i32,
+}
+/// Nested message and enum types in `SearchMessagesRequest`.
+pub mod search_messages_request {
+    /// A kind of unhandled message.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Only {
+        /// All messages.
+        Unspecified = 0,
+        /// Set-aside messages that have not been released.
+        SetAside = 1,
+        /// Visitors' messages in chats that closed while they were waiting. Without `text`, each chat's first message.
+        Missed = 2,
+    }
+    impl Only {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "ONLY_UNSPECIFIED",
+                Self::SetAside => "ONLY_SET_ASIDE",
+                Self::Missed => "ONLY_MISSED",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "ONLY_UNSPECIFIED" => Some(Self::Unspecified),
+                "ONLY_SET_ASIDE" => Some(Self::SetAside),
+                "ONLY_MISSED" => Some(Self::Missed),
+                _ => None,
+            }
+        }
+    }
 }
 /// A page of matches. A request examines a bounded number of messages, so a page can be empty and still have a `next`.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -13535,6 +13633,87 @@ pub struct PutTranscriptRequest {
 /// Confirms that a part no longer awaits transcription.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct PutTranscriptResponse {}
+/// A request for a customer's parts.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FindRecordingsRequest {
+    /// A phone number or customer id.
+    #[prost(string, tag = "1")]
+    pub customer: ::prost::alloc::string::String,
+}
+/// A customer's parts.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct FindRecordingsResponse {
+    /// In order of time. They have no duration, channels or pauses, and their reference is only the site.
+    #[prost(message, repeated, tag = "1")]
+    pub parts: ::prost::alloc::vec::Vec<super::super::stored::v1::RecordingPart>,
+    /// Whether parts may be missing: a holder did not respond, or has more than 5,000.
+    #[prost(bool, tag = "2")]
+    pub incomplete: bool,
+}
+/// A request for the parts that need an operator's attention.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListRecordingProblemsRequest {
+    /// Only the parts before the one with this id. Empty for the newest.
+    #[prost(string, tag = "1")]
+    pub before: ::prost::alloc::string::String,
+    /// Only the parts with these ids, at most 250. Empty for all.
+    #[prost(string, repeated, tag = "2")]
+    pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// A page of at most 250 parts that need an operator's attention.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListRecordingProblemsResponse {
+    /// One for each affected copy, newest first.
+    #[prost(message, repeated, tag = "1")]
+    pub problems: ::prost::alloc::vec::Vec<RecordingProblem>,
+    /// The `before` of the next page. Empty on the last page.
+    #[prost(string, tag = "2")]
+    pub next: ::prost::alloc::string::String,
+    /// The sites of the holders that did not respond, or that cannot list one of their directories.
+    #[prost(string, repeated, tag = "3")]
+    pub unreachable_sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The sites of the holders that report only damage, because they have yet to attribute their parts.
+    #[prost(string, repeated, tag = "4")]
+    pub migrating_sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// One holder's copy of a part that needs an operator's attention.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RecordingProblem {
+    /// The part's id, which is the name of its files without the extension.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The holder.
+    #[prost(uint64, tag = "2")]
+    pub node: u64,
+    /// The part's start.
+    #[prost(uint64, tag = "3")]
+    pub started_ms: u64,
+    /// Absent if unknown.
+    #[prost(string, optional, tag = "4")]
+    pub contact: ::core::option::Option<::prost::alloc::string::String>,
+    /// Absent if unknown.
+    #[prost(string, optional, tag = "5")]
+    pub queue: ::core::option::Option<::prost::alloc::string::String>,
+    /// The contact's recording reference, for `RECORDING_PROBLEM_KIND_NO_CUSTOMER`.
+    #[prost(string, optional, tag = "6")]
+    pub reference: ::core::option::Option<::prost::alloc::string::String>,
+    /// The first kind that applies.
+    #[prost(enumeration = "RecordingProblemKind", tag = "7")]
+    pub kind: i32,
+}
+/// A request to erase parts.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EraseRecordingsRequest {
+    /// Required. Makes retries idempotent.
+    #[prost(message, optional, tag = "1")]
+    pub request: ::core::option::Option<super::super::stored::v1::Request>,
+    /// The reason, for the audit log.
+    #[prost(string, optional, tag = "2")]
+    pub reason: ::core::option::Option<::prost::alloc::string::String>,
+    /// 1-250 ids from `ListProblems`.
+    #[prost(string, repeated, tag = "3")]
+    pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
 /// What happened to an uploaded part.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -13605,6 +13784,43 @@ impl TranscriptState {
             "TRANSCRIPT_STATE_PENDING" => Some(Self::Pending),
             "TRANSCRIPT_STATE_FAILED" => Some(Self::Failed),
             "TRANSCRIPT_STATE_READY" => Some(Self::Ready),
+            _ => None,
+        }
+    }
+}
+/// What is wrong with a copy of a part.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum RecordingProblemKind {
+    /// Not used.
+    Unspecified = 0,
+    /// A file is corrupt, missing or unreadable, so the copy is quarantined.
+    Damaged = 1,
+    /// The customer is unknown, so a customer's erasure or export cannot find the part.
+    NoCustomer = 2,
+    /// The retention period is unknown, so the part never expires.
+    NoExpiry = 3,
+}
+impl RecordingProblemKind {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "RECORDING_PROBLEM_KIND_UNSPECIFIED",
+            Self::Damaged => "RECORDING_PROBLEM_KIND_DAMAGED",
+            Self::NoCustomer => "RECORDING_PROBLEM_KIND_NO_CUSTOMER",
+            Self::NoExpiry => "RECORDING_PROBLEM_KIND_NO_EXPIRY",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "RECORDING_PROBLEM_KIND_UNSPECIFIED" => Some(Self::Unspecified),
+            "RECORDING_PROBLEM_KIND_DAMAGED" => Some(Self::Damaged),
+            "RECORDING_PROBLEM_KIND_NO_CUSTOMER" => Some(Self::NoCustomer),
+            "RECORDING_PROBLEM_KIND_NO_EXPIRY" => Some(Self::NoExpiry),
             _ => None,
         }
     }
@@ -13807,6 +14023,40 @@ pub mod recordings_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
+        /// Finds a customer's parts in the caller's scope, even without their contacts' records. The search is audited. Finds
+        /// nothing below feature level 6.
+        pub async fn find_by_customer(
+            &mut self,
+            request: impl tonic::IntoRequest<super::FindRecordingsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::FindRecordingsResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.Recordings/FindByCustomer";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Lists the parts that are damaged, or that erasure or retention cannot reach, newest first.
+        pub async fn list_problems(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListRecordingProblemsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListRecordingProblemsResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.Recordings/ListProblems";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Erases every copy of parts that `ListProblems` returns. Since feature level 6.
+        pub async fn erase(
+            &mut self,
+            request: impl tonic::IntoRequest<super::EraseRecordingsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
+            let path = "/quorumcall.api.v1.Recordings/Erase";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
     }
 }
 /// Generated server implementations.
@@ -13889,6 +14139,28 @@ pub mod recordings_server {
             tonic::Response<super::PutTranscriptResponse>,
             tonic::Status,
         >;
+        /// Finds a customer's parts in the caller's scope, even without their contacts' records. The search is audited. Finds
+        /// nothing below feature level 6.
+        async fn find_by_customer(
+            &self,
+            request: tonic::Request<super::FindRecordingsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::FindRecordingsResponse>,
+            tonic::Status,
+        >;
+        /// Lists the parts that are damaged, or that erasure or retention cannot reach, newest first.
+        async fn list_problems(
+            &self,
+            request: tonic::Request<super::ListRecordingProblemsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListRecordingProblemsResponse>,
+            tonic::Status,
+        >;
+        /// Erases every copy of parts that `ListProblems` returns. Since feature level 6.
+        async fn erase(
+            &self,
+            request: tonic::Request<super::EraseRecordingsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
     }
     /// Stores and serves recordings. Only holders, the nodes with a recordings directory, keep files, but any node serves
     /// every method. In island mode, `List` is empty and the other methods are unavailable.
@@ -14023,6 +14295,9 @@ pub mod recordings_server {
                 "/quorumcall.api.v1.Recordings/ClaimTranscription" => crate::rpc::dispatch!(self, <T as Recordings>::claim_transcription, req),
                 "/quorumcall.api.v1.Recordings/ReadClaimedAudio" => crate::rpc::dispatch!(self, <T as Recordings>::read_claimed_audio, req),
                 "/quorumcall.api.v1.Recordings/PutTranscript" => crate::rpc::dispatch!(self, <T as Recordings>::put_transcript, req),
+                "/quorumcall.api.v1.Recordings/FindByCustomer" => crate::rpc::dispatch!(self, <T as Recordings>::find_by_customer, req),
+                "/quorumcall.api.v1.Recordings/ListProblems" => crate::rpc::dispatch!(self, <T as Recordings>::list_problems, req),
+                "/quorumcall.api.v1.Recordings/Erase" => crate::rpc::dispatch!(self, <T as Recordings>::erase, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -14530,6 +14805,13 @@ pub mod targets {
         /// if ready.
         #[prost(bool, tag = "6")]
         pub needs_you: bool,
+        /// The channels that the queue accepts. Empty from nodes of releases before 0.1.6.
+        #[prost(
+            enumeration = "super::super::super::stored::v1::Channel",
+            repeated,
+            tag = "7"
+        )]
+        pub channels: ::prost::alloc::vec::Vec<i32>,
     }
     /// A colleague.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -15020,6 +15302,389 @@ pub mod seat_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+/// The heartbeat of one gateway process.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ReportServicesRequest {
+    /// The gateway's site.
+    #[prost(string, tag = "1")]
+    pub site: ::prost::alloc::string::String,
+    /// A random number that the process chose at its start.
+    #[prost(fixed64, tag = "2")]
+    pub process: u64,
+    /// All services that the process currently uses, at most 256.
+    #[prost(message, repeated, tag = "3")]
+    pub services: ::prost::alloc::vec::Vec<ServiceReport>,
+    /// Whether the process is shutting down on request.
+    #[prost(bool, tag = "4")]
+    pub stopping: bool,
+    /// Whether the node should forward the report, because the gateway cannot reach the leader.
+    #[prost(bool, tag = "5")]
+    pub relay: bool,
+}
+/// A gateway process's observation of one service.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ServiceReport {
+    /// Required.
+    #[prost(enumeration = "super::super::stored::v1::ServiceKind", tag = "1")]
+    pub kind: i32,
+    /// 1-63 bytes of printable ASCII without spaces.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// Required.
+    #[prost(enumeration = "super::super::stored::v1::ServiceState", tag = "3")]
+    pub state: i32,
+    /// How long the state has lasted, in ms.
+    #[prost(uint64, tag = "4")]
+    pub age_ms: u64,
+    /// The latest error, without secrets or customer data: 1-200 bytes. Absent if there was none.
+    #[prost(string, optional, tag = "5")]
+    pub last_error: ::core::option::Option<::prost::alloc::string::String>,
+    /// The number of items that wait for the service. Absent if unknown.
+    #[prost(uint64, optional, tag = "6")]
+    pub backlog: ::core::option::Option<u64>,
+}
+/// The acknowledgement of a heartbeat.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReportServicesResponse {
+    /// Whether the responding node leads a quorum.
+    #[prost(bool, tag = "1")]
+    pub is_leader: bool,
+}
+/// A request for the health of gateways and services.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListServicesRequest {
+    /// Whether the response must reflect everything committed before the call.
+    #[prost(bool, tag = "1")]
+    pub linearizable: bool,
+}
+/// The health of gateways and services.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListServicesResponse {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub freshness: ::core::option::Option<Freshness>,
+    /// By site and principal.
+    #[prost(message, repeated, tag = "2")]
+    pub gateways: ::prost::alloc::vec::Vec<GatewayStatus>,
+}
+/// The gateway processes that share a principal and a site.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GatewayStatus {
+    /// The principal of the gateway's identity.
+    #[prost(string, tag = "1")]
+    pub principal: ::prost::alloc::string::String,
+    /// The gateway's site.
+    #[prost(string, tag = "2")]
+    pub site: ::prost::alloc::string::String,
+    /// The number of processes that are expected to report.
+    #[prost(uint32, tag = "3")]
+    pub processes: u32,
+    /// Since when a process has not reported, in ms of log time. Absent while all report.
+    #[prost(uint64, optional, tag = "4")]
+    pub silent_since_ms: ::core::option::Option<u64>,
+    /// By kind and name.
+    #[prost(message, repeated, tag = "5")]
+    pub services: ::prost::alloc::vec::Vec<ServiceStatus>,
+}
+/// A service's replicated state, with the details that its gateway last sent to the responding node.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ServiceStatus {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub health: ::core::option::Option<super::super::stored::v1::ServiceHealth>,
+    /// The latest error, even if the service has recovered. Absent if there was none, or if unknown.
+    #[prost(string, optional, tag = "2")]
+    pub last_error: ::core::option::Option<::prost::alloc::string::String>,
+    /// The number of items that wait for the service. Absent if unknown.
+    #[prost(uint64, optional, tag = "3")]
+    pub backlog: ::core::option::Option<u64>,
+}
+/// A request to retire a gateway.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SubmitServiceHealthRequest {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub request: ::core::option::Option<super::super::stored::v1::Request>,
+    /// The reason, 1-200 bytes. Absent if none was given.
+    #[prost(string, optional, tag = "2")]
+    pub reason: ::core::option::Option<::prost::alloc::string::String>,
+    /// Required.
+    #[prost(message, optional, tag = "3")]
+    pub command: ::core::option::Option<super::super::stored::v1::ServiceHealthCommand>,
+}
+/// Generated client implementations.
+pub mod services_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Monitors gateways, PBXs, trunks, inboxes, CRMs, webhook receivers and transcription services.
+    #[derive(Debug, Clone)]
+    pub struct ServicesClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl<T> ServicesClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> ServicesClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            ServicesClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Receives a gateway's heartbeat, which the gateway sends to every node every 5 s. Requires the gateway role. The node
+        /// keeps the report in memory; from feature level 6, the leader writes changes to the log.
+        pub async fn report(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReportServicesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ReportServicesResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.Services/Report";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Lists the gateways and their services. Fails with FAILED_PRECONDITION below feature level 6.
+        pub async fn list(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListServicesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListServicesResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.Services/List";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Retires a gateway. Requires the operator or admin role. Rejected with `needs-upgrade` below feature level 6.
+        pub async fn submit(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SubmitServiceHealthRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
+            let path = "/quorumcall.api.v1.Services/Submit";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+    }
+}
+/// Generated server implementations.
+pub mod services_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with ServicesServer.
+    #[async_trait]
+    pub trait Services: std::marker::Send + std::marker::Sync + 'static {
+        /// Receives a gateway's heartbeat, which the gateway sends to every node every 5 s. Requires the gateway role. The node
+        /// keeps the report in memory; from feature level 6, the leader writes changes to the log.
+        async fn report(
+            &self,
+            request: tonic::Request<super::ReportServicesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ReportServicesResponse>,
+            tonic::Status,
+        >;
+        /// Lists the gateways and their services. Fails with FAILED_PRECONDITION below feature level 6.
+        async fn list(
+            &self,
+            request: tonic::Request<super::ListServicesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListServicesResponse>,
+            tonic::Status,
+        >;
+        /// Retires a gateway. Requires the operator or admin role. Rejected with `needs-upgrade` below feature level 6.
+        async fn submit(
+            &self,
+            request: tonic::Request<super::SubmitServiceHealthRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
+    }
+    /// Monitors gateways, PBXs, trunks, inboxes, CRMs, webhook receivers and transcription services.
+    #[derive(Debug)]
+    pub struct ServicesServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> ServicesServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for ServicesServer<T>
+    where
+        T: Services,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/quorumcall.api.v1.Services/Report" => crate::rpc::dispatch!(self, <T as Services>::report, req),
+                "/quorumcall.api.v1.Services/List" => crate::rpc::dispatch!(self, <T as Services>::list, req),
+                "/quorumcall.api.v1.Services/Submit" => crate::rpc::dispatch!(self, <T as Services>::submit, req),
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for ServicesServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "quorumcall.api.v1.Services";
+    impl<T> tonic::server::NamedService for ServicesServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
 /// A user name and password, as entered.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 #[prost(skip_debug)]
@@ -15256,6 +15921,9 @@ pub struct Person {
     /// The user's scope for closing queues, which operators may also do. Absent if unrestricted.
     #[prost(message, optional, tag = "7")]
     pub closes: ::core::option::Option<super::super::stored::v1::Scope>,
+    /// The user's scope for reading. Absent if unrestricted, and from nodes of releases before 0.1.6.
+    #[prost(message, optional, tag = "8")]
+    pub reads: ::core::option::Option<super::super::stored::v1::Scope>,
 }
 /// Generated client implementations.
 pub mod sign_in_client {

@@ -361,6 +361,9 @@ pub struct ProbeResponse {
     /// Whether the node has a recordings directory.
     #[prost(bool, tag = "38")]
     pub holds_recordings: bool,
+    /// Whether the node has quarantined recordings, or cannot read their directory.
+    #[prost(bool, tag = "45")]
+    pub has_damaged_recordings: bool,
     /// Whether the node detected a disk rollback at a start within the last few minutes.
     #[prost(bool, tag = "16")]
     pub went_back: bool,
@@ -483,6 +486,19 @@ pub struct EndDrillResponse {
     #[prost(message, optional, tag = "1")]
     pub applied: ::core::option::Option<super::super::stored::v1::LogId>,
 }
+/// A gateway's heartbeat, which the calling node has authorised.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RelayServiceReportRequest {
+    /// The gateway's principal.
+    #[prost(string, tag = "1")]
+    pub principal: ::prost::alloc::string::String,
+    /// Required.
+    #[prost(message, optional, tag = "2")]
+    pub report: ::core::option::Option<super::super::api::v1::ReportServicesRequest>,
+}
+/// The acknowledgement of a relayed heartbeat.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RelayServiceReportResponse {}
 /// Generated client implementations.
 pub mod peer_client {
     #![allow(
@@ -806,6 +822,18 @@ pub mod peer_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
+        /// Passes the heartbeat of a gateway that cannot reach the leader on to the leader.
+        pub async fn relay_service_report(
+            &mut self,
+            request: impl tonic::IntoRequest<super::RelayServiceReportRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RelayServiceReportResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.peer.v1.Peer/RelayServiceReport";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
         /// Returns the members known to this node, for a node whose log is behind.
         pub async fn members(
             &mut self,
@@ -1014,6 +1042,14 @@ pub mod peer_server {
             &self,
             request: tonic::Request<super::ProbeRequest>,
         ) -> std::result::Result<tonic::Response<super::ProbeResponse>, tonic::Status>;
+        /// Passes the heartbeat of a gateway that cannot reach the leader on to the leader.
+        async fn relay_service_report(
+            &self,
+            request: tonic::Request<super::RelayServiceReportRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RelayServiceReportResponse>,
+            tonic::Status,
+        >;
         /// Returns the members known to this node, for a node whose log is behind.
         async fn members(
             &self,
@@ -1417,6 +1453,7 @@ pub mod peer_server {
                 "/quorumcall.peer.v1.Peer/HandOver" => crate::rpc::dispatch!(self, <T as Peer>::hand_over, req),
                 "/quorumcall.peer.v1.Peer/RaiseVersion" => crate::rpc::dispatch!(self, <T as Peer>::raise_version, req),
                 "/quorumcall.peer.v1.Peer/Probe" => crate::rpc::dispatch!(self, <T as Peer>::probe, req),
+                "/quorumcall.peer.v1.Peer/RelayServiceReport" => crate::rpc::dispatch!(self, <T as Peer>::relay_service_report, req),
                 "/quorumcall.peer.v1.Peer/Members" => crate::rpc::dispatch!(self, <T as Peer>::members, req),
                 "/quorumcall.peer.v1.Peer/FetchAuthority" => crate::rpc::dispatch!(self, <T as Peer>::fetch_authority, req),
                 "/quorumcall.peer.v1.Peer/Renew" => crate::rpc::dispatch!(self, <T as Peer>::renew, req),
@@ -1462,6 +1499,15 @@ pub mod peer_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+/// The keyed hashes of one customer's ids.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct CustomerHashes {
+    /// Their log indexes are ignored.
+    #[prost(message, repeated, tag = "1")]
+    pub hashes: ::prost::alloc::vec::Vec<
+        super::super::stored::v1::RecordingCustomerHash,
+    >,
+}
 /// A request for a part.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetPartRequest {
@@ -1486,6 +1532,11 @@ pub struct HeldPart {
     /// Whether the part awaits transcription.
     #[prost(bool, tag = "3")]
     pub is_pending: bool,
+    /// Since feature level 6.
+    #[prost(message, optional, tag = "4")]
+    pub attribution: ::core::option::Option<
+        super::super::stored::v1::RecordingAttribution,
+    >,
 }
 /// A position in a holder's changes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1779,6 +1830,32 @@ pub mod recording_holder_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
+        /// Finds a customer's parts.
+        pub async fn find_by_customer(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CustomerHashes>,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::api::v1::FindRecordingsResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.peer.v1.RecordingHolder/FindByCustomer";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Lists the damaged and unattributed parts.
+        pub async fn list_problems(
+            &mut self,
+            request: impl tonic::IntoRequest<
+                super::super::super::api::v1::ListRecordingProblemsRequest,
+            >,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::api::v1::ListRecordingProblemsResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.peer.v1.RecordingHolder/ListProblems";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
     }
 }
 /// Generated server implementations.
@@ -1876,6 +1953,24 @@ pub mod recording_holder_server {
             request: tonic::Request<super::super::super::api::v1::PutTranscriptRequest>,
         ) -> std::result::Result<
             tonic::Response<super::super::super::api::v1::PutTranscriptResponse>,
+            tonic::Status,
+        >;
+        /// Finds a customer's parts.
+        async fn find_by_customer(
+            &self,
+            request: tonic::Request<super::CustomerHashes>,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::api::v1::FindRecordingsResponse>,
+            tonic::Status,
+        >;
+        /// Lists the damaged and unattributed parts.
+        async fn list_problems(
+            &self,
+            request: tonic::Request<
+                super::super::super::api::v1::ListRecordingProblemsRequest,
+            >,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::api::v1::ListRecordingProblemsResponse>,
             tonic::Status,
         >;
     }
@@ -2064,6 +2159,8 @@ pub mod recording_holder_server {
                 "/quorumcall.peer.v1.RecordingHolder/Search" => crate::rpc::dispatch!(self, <T as RecordingHolder>::search, req),
                 "/quorumcall.peer.v1.RecordingHolder/Claim" => crate::rpc::dispatch!(self, <T as RecordingHolder>::claim, req),
                 "/quorumcall.peer.v1.RecordingHolder/PutTranscript" => crate::rpc::dispatch!(self, <T as RecordingHolder>::put_transcript, req),
+                "/quorumcall.peer.v1.RecordingHolder/FindByCustomer" => crate::rpc::dispatch!(self, <T as RecordingHolder>::find_by_customer, req),
+                "/quorumcall.peer.v1.RecordingHolder/ListProblems" => crate::rpc::dispatch!(self, <T as RecordingHolder>::list_problems, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(

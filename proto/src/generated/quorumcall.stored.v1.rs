@@ -1141,9 +1141,14 @@ pub struct WholeChoice {
     #[prost(message, optional, tag = "2")]
     pub options: ::core::option::Option<ChoiceOptions>,
 }
-/// Options for breaks and dispositions, since feature level 4. Currently empty.
+/// Options for breaks and dispositions, since feature level 4.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ChoiceOptions {}
+pub struct ChoiceOptions {
+    /// Whether the disposition marks its contacts as resolved. Ignored for a break. Since feature
+    /// level 6.
+    #[prost(bool, tag = "1")]
+    pub resolves: bool,
+}
 /// Opening hours with all their fields.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct WholeCalendar {
@@ -4148,6 +4153,119 @@ pub mod config_command {
         DeleteScript(DeleteScript),
     }
 }
+/// The state of a call on its PBX, as reported by its ingress.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ConfirmedControls {
+    /// Whether the call is being recorded.
+    #[prost(enumeration = "RecordingState", tag = "1")]
+    pub recording: i32,
+    /// Whether the agent is muted.
+    #[prost(bool, tag = "2")]
+    pub muted: bool,
+    /// Whether the other party is on hold.
+    #[prost(bool, tag = "3")]
+    pub held: bool,
+    /// The `recording_request_id` of the latest request that the ingress has applied, or 0.
+    #[prost(uint64, tag = "4")]
+    pub recording_request_id: u64,
+}
+/// The state that an ingress must apply to a call.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RequestedControls {
+    /// The current offer.
+    #[prost(uint64, tag = "1")]
+    pub token: u64,
+    /// An unconfirmed request to record (true) or to pause (false).
+    #[prost(bool, optional, tag = "2")]
+    pub recording_request: ::core::option::Option<bool>,
+    /// Identifies the latest request to record or pause. Later requests have higher ids.
+    #[prost(uint64, tag = "3")]
+    pub recording_request_id: u64,
+    /// Whether the agent is to be muted.
+    #[prost(bool, tag = "4")]
+    pub muted: bool,
+    /// Whether the contact is on hold.
+    #[prost(bool, tag = "5")]
+    pub held: bool,
+    /// Whether the hold is an unconfirmed request, as opposed to one that the ingress has reported.
+    #[prost(bool, tag = "6")]
+    pub is_hold_pending: bool,
+    /// The ingress's latest report, if any. An unknown state has the default values.
+    #[prost(message, optional, tag = "7")]
+    pub confirmed: ::core::option::Option<ConfirmedControls>,
+}
+/// A period in which a pause was committed but not confirmed. Its audio must be discarded.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UnconfirmedPause {
+    /// The log time of the request.
+    #[prost(uint64, tag = "1")]
+    pub from_ms: u64,
+    /// The log time at which the pause was confirmed or ended. If absent, the period lasts until the end of the call.
+    #[prost(uint64, optional, tag = "2")]
+    pub until_ms: ::core::option::Option<u64>,
+}
+/// The stored controls of one contact.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ContactControls {
+    /// The contact, live or closed.
+    #[prost(string, tag = "1")]
+    pub contact: ::prost::alloc::string::String,
+    /// The offer to which the requests and the confirmation apply.
+    #[prost(uint64, tag = "2")]
+    pub token: u64,
+    /// As in RequestedControls.
+    #[prost(bool, optional, tag = "3")]
+    pub recording_request: ::core::option::Option<bool>,
+    /// As in RequestedControls.
+    #[prost(uint64, tag = "4")]
+    pub recording_request_id: u64,
+    /// As in RequestedControls.
+    #[prost(bool, tag = "5")]
+    pub is_hold_pending: bool,
+    /// As in RequestedControls.
+    #[prost(message, optional, tag = "6")]
+    pub confirmed: ::core::option::Option<ConfirmedControls>,
+    /// Of all offers, oldest first. At most 32.
+    #[prost(message, repeated, tag = "7")]
+    pub unconfirmed_pauses: ::prost::alloc::vec::Vec<UnconfirmedPause>,
+}
+/// Whether a call is being recorded.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum RecordingState {
+    /// Unknown.
+    Unspecified = 0,
+    /// Not recorded at present, for example during a hold. Recording may start without a request.
+    Off = 1,
+    /// Being recorded.
+    On = 2,
+    /// Not recorded until the agent resumes recording or transfers the call.
+    Paused = 3,
+}
+impl RecordingState {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "RECORDING_STATE_UNSPECIFIED",
+            Self::Off => "RECORDING_STATE_OFF",
+            Self::On => "RECORDING_STATE_ON",
+            Self::Paused => "RECORDING_STATE_PAUSED",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "RECORDING_STATE_UNSPECIFIED" => Some(Self::Unspecified),
+            "RECORDING_STATE_OFF" => Some(Self::Off),
+            "RECORDING_STATE_ON" => Some(Self::On),
+            "RECORDING_STATE_PAUSED" => Some(Self::Paused),
+            _ => None,
+        }
+    }
+}
 /// A command that an ingress sends about a contact. Contact ids are 1-128 printable ASCII bytes; a token identifies an
 /// offer.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -4155,7 +4273,7 @@ pub struct ContactCommand {
     /// Required.
     #[prost(
         oneof = "contact_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 31, 37, 38, 39, 40, 41, 42"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 31, 37, 38, 39, 40, 41, 42, 45"
     )]
     pub command: ::core::option::Option<contact_command::Command>,
 }
@@ -4167,6 +4285,19 @@ pub mod contact_command {
         /// Required.
         #[prost(message, optional, tag = "1")]
         pub session: ::core::option::Option<super::IvrSession>,
+    }
+    /// Reports a call's recording, mute and hold state. The event `controls_requested` follows. Since feature level 6.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct ReportControls {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The offer. A report for any but the current offer changes nothing.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+        /// Absent if the state is unknown.
+        #[prost(message, optional, tag = "3")]
+        pub state: ::core::option::Option<super::ConfirmedControls>,
     }
     /// Reports that the customer has disconnected.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4489,6 +4620,8 @@ pub mod contact_command {
         Discard(Discard),
         #[prost(message, tag = "42")]
         RecordSurvey(RecordSurvey),
+        #[prost(message, tag = "45")]
+        ReportControls(ReportControls),
     }
 }
 /// Enqueues a contact.
@@ -7943,7 +8076,7 @@ pub struct CampaignCommand {
     /// Required.
     #[prost(
         oneof = "campaign_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14"
     )]
     pub command: ::core::option::Option<campaign_command::Command>,
 }
@@ -8086,6 +8219,42 @@ pub mod campaign_command {
         #[prost(string, tag = "1")]
         pub contact: ::prost::alloc::string::String,
     }
+    /// Reports an unanswered call to a customer with its cause. Replaces `ReportLine` or `BridgeFailedBecause`. Since feature level 6.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct ReportDial {
+        /// The call's contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The agent's offer. Absent for a predictive line.
+        #[prost(uint64, optional, tag = "2")]
+        pub token: ::core::option::Option<u64>,
+        /// Required.
+        #[prost(enumeration = "super::BridgeFailure", tag = "3")]
+        pub failure: i32,
+        /// Required.
+        #[prost(message, optional, tag = "4")]
+        pub cause: ::core::option::Option<super::DialCause>,
+    }
+    /// Makes the rows with one result pending again, with all their attempts. Since feature level 6.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct ResetRows {
+        /// The campaign.
+        #[prost(string, tag = "1")]
+        pub campaign: ::prost::alloc::string::String,
+        /// No answer, busy, invalid number, answering machine, call again, abandoned, failed or skipped.
+        #[prost(enumeration = "super::RowResult", tag = "2")]
+        pub result: i32,
+    }
+    /// Moves a promised callback into its customer's calling hours. Sent by the leader. Since feature level 6.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct PostponeCallback {
+        /// The callback's contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The start of the next calling hours.
+        #[prost(uint64, tag = "2")]
+        pub until_ms: u64,
+    }
     /// Required.
     #[derive(Clone, PartialEq, ::prost::Oneof)]
     pub enum Command {
@@ -8111,7 +8280,71 @@ pub mod campaign_command {
         RequestCallback(RequestCallback),
         #[prost(message, tag = "11")]
         CancelCallback(CancelCallback),
+        #[prost(message, tag = "12")]
+        ReportDial(ReportDial),
+        #[prost(message, tag = "13")]
+        ResetRows(ResetRows),
+        #[prost(message, tag = "14")]
+        PostponeCallback(PostponeCallback),
     }
+}
+/// How an unanswered call ended.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DialCause {
+    /// The final SIP status, or 0 if Asterisk reported none.
+    #[prost(uint32, tag = "1")]
+    pub sip_status: u32,
+    /// The Q.850 cause, or 0 if Asterisk reported none.
+    #[prost(uint32, tag = "2")]
+    pub q850_cause: u32,
+    /// The connector's classification.
+    #[prost(enumeration = "DialFault", tag = "3")]
+    pub fault: i32,
+}
+/// A campaign's rejected calls at one site, after which no call has got through.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RejectionRun {
+    /// The site.
+    #[prost(string, tag = "1")]
+    pub site: ::prost::alloc::string::String,
+    /// One per row, oldest first; at most 1,000. Empty during a suspension.
+    #[prost(message, repeated, tag = "2")]
+    pub rows: ::prost::alloc::vec::Vec<RejectedRow>,
+    /// Present while dialling is suspended at the site.
+    #[prost(message, optional, tag = "3")]
+    pub suspension: ::core::option::Option<DialSuspension>,
+}
+/// A row in a RejectionRun.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RejectedRow {
+    /// The row's index.
+    #[prost(uint32, tag = "1")]
+    pub row: u32,
+    /// The sequence number of its latest contact.
+    #[prost(uint64, tag = "2")]
+    pub seq: u64,
+    /// The time of its first rejection in the run.
+    #[prost(uint64, tag = "3")]
+    pub since_ms: u64,
+    /// The CampaignDay in which the attempt counts. Absent if there is no attempt to return.
+    #[prost(uint64, optional, tag = "4")]
+    pub day_ms: ::core::option::Option<u64>,
+    /// Whether the row was rejected in the same way before the run. Such a row is no evidence against the carrier.
+    #[prost(bool, tag = "5")]
+    pub is_repeat: bool,
+}
+/// A campaign's suspension at one site.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DialSuspension {
+    /// The start.
+    #[prost(uint64, tag = "1")]
+    pub since_ms: u64,
+    /// The time from which one call may test the trunk.
+    #[prost(uint64, tag = "2")]
+    pub probe_at_ms: u64,
+    /// The rejection that began the suspension.
+    #[prost(message, optional, tag = "3")]
+    pub cause: ::core::option::Option<DialCause>,
 }
 /// A campaign's settings. No field has an implicit default.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -8305,6 +8538,9 @@ pub struct Campaign {
     /// The agents who are reserved for ringing lines, longest first.
     #[prost(string, repeated, tag = "11")]
     pub reserved: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// At most one per site. Since feature level 6.
+    #[prost(message, repeated, tag = "12")]
+    pub rejection_runs: ::prost::alloc::vec::Vec<RejectionRun>,
 }
 /// The progress of 1,024 consecutive rows.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -8319,6 +8555,9 @@ pub struct CampaignProgress {
     /// and the minutes from the campaign's creation to the result (20).
     #[prost(fixed32, repeated, tag = "3")]
     pub rows: ::prost::alloc::vec::Vec<u32>,
+    /// Per row, the latest DialCause, from the lowest bit: fault (2), Q.850 cause (7) and SIP status. May be empty. Since feature level 6.
+    #[prost(uint32, repeated, tag = "4")]
+    pub causes: ::prost::alloc::vec::Vec<u32>,
 }
 /// An attempt whose contact is live, or closed so recently that its disposition may still arrive.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -8364,6 +8603,43 @@ pub struct TrunkBackoff {
     /// The end of the backoff.
     #[prost(uint64, tag = "2")]
     pub until_ms: u64,
+}
+/// The probable origin of a call's rejection.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum DialFault {
+    /// No rejection: the customer's phone rang or was busy.
+    Unspecified = 0,
+    /// Usually the number, such as SIP 404.
+    Number = 1,
+    /// Usually the carrier, such as SIP 403 or 503, or no response.
+    Carrier = 2,
+    /// Never the number: the trunk is unavailable, or lacks credentials or credit.
+    Trunk = 3,
+}
+impl DialFault {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "DIAL_FAULT_UNSPECIFIED",
+            Self::Number => "DIAL_FAULT_NUMBER",
+            Self::Carrier => "DIAL_FAULT_CARRIER",
+            Self::Trunk => "DIAL_FAULT_TRUNK",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "DIAL_FAULT_UNSPECIFIED" => Some(Self::Unspecified),
+            "DIAL_FAULT_NUMBER" => Some(Self::Number),
+            "DIAL_FAULT_CARRIER" => Some(Self::Carrier),
+            "DIAL_FAULT_TRUNK" => Some(Self::Trunk),
+            _ => None,
+        }
+    }
 }
 /// How a campaign's calls start.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
@@ -8462,7 +8738,7 @@ pub enum RowResult {
     Abandoned = 9,
     /// The call failed, or its result is unknown.
     Failed = 10,
-    /// Not dialled, because the agent was unreachable or the customer was in another call.
+    /// Not counted, because the agent was unreachable, the customer was in another call, or the carrier failed.
     Deferred = 11,
     /// Not dialled, because the agent skipped the preview.
     Skipped = 12,
@@ -8527,7 +8803,7 @@ pub struct ConversationCommand {
     /// Required.
     #[prost(
         oneof = "conversation_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12"
     )]
     pub command: ::core::option::Option<conversation_command::Command>,
 }
@@ -8569,7 +8845,8 @@ pub mod conversation_command {
         #[prost(message, optional, tag = "6")]
         pub progress: ::core::option::Option<super::InboxProgress>,
     }
-    /// Removes a reply from the outbox, and records the result of its delivery.
+    /// Removes a reply from the outbox, and records the result of its delivery. From feature level 6, an agent's failed reply
+    /// returns to an agent, and `Messages.Submit` also accepts the failure of a reply that was reported as sent.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct ReportDelivery {
         /// The inbox.
@@ -8664,6 +8941,35 @@ pub mod conversation_command {
         #[prost(string, tag = "1")]
         pub inbox: ::prost::alloc::string::String,
     }
+    /// Passes a set-aside message to the agents, as a customer's message. Administrative. Since feature level 6.
+    #[derive(Clone, PartialEq, ::prost::Message)]
+    pub struct Release {
+        /// The closed contact that holds the message.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// Set by the receiving node, and omitted from the audit log.
+        #[prost(message, optional, tag = "2")]
+        pub origin: ::core::option::Option<super::MessageOrigin>,
+        /// Set by the receiving node, and omitted from the audit log.
+        #[prost(message, optional, tag = "3")]
+        pub content: ::core::option::Option<super::MessageContent>,
+    }
+    /// Returns a reply that failed after it was reported as sent. Nodes derive it from ReportDelivery. Since feature level 6.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct ReportBounce {
+        /// The reply's contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The reply's sequence number.
+        #[prost(uint32, tag = "2")]
+        pub seq: u32,
+        /// Why the reply was not delivered, 1-200 bytes.
+        #[prost(string, tag = "3")]
+        pub failure: ::prost::alloc::string::String,
+        /// Required.
+        #[prost(message, optional, tag = "4")]
+        pub origin: ::core::option::Option<super::MessageOrigin>,
+    }
     /// Required.
     #[derive(Clone, PartialEq, ::prost::Oneof)]
     pub enum Command {
@@ -8687,7 +8993,40 @@ pub mod conversation_command {
         MarkRead(MarkRead),
         #[prost(message, tag = "10")]
         DeleteInbox(DeleteInbox),
+        #[prost(message, tag = "11")]
+        Release(Release),
+        #[prost(message, tag = "12")]
+        ReportBounce(ReportBounce),
     }
+}
+/// The parameters of a contact that continues a closed conversation.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReturnRoute {
+    /// The queue. If it no longer takes the channel, another queue is used.
+    #[prost(string, tag = "1")]
+    pub queue: ::prost::alloc::string::String,
+    /// Required.
+    #[prost(enumeration = "Channel", tag = "2")]
+    pub channel: i32,
+    /// An encoded Attributes message.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub attributes: ::prost::bytes::Bytes,
+}
+/// The thread and contact of a recorded message.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MessageOrigin {
+    /// The inbox.
+    #[prost(string, tag = "1")]
+    pub inbox: ::prost::alloc::string::String,
+    /// The thread.
+    #[prost(string, tag = "2")]
+    pub thread: ::prost::alloc::string::String,
+    /// Required.
+    #[prost(message, optional, tag = "3")]
+    pub route: ::core::option::Option<ReturnRoute>,
+    /// The log index of the message's record.
+    #[prost(uint64, tag = "4")]
+    pub index: u64,
 }
 /// The parameters of a new conversation's contact.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -8749,6 +9088,16 @@ pub struct MessageContent {
     /// The author's display name. For an agent's reply, the cluster sets it.
     #[prost(string, tag = "10")]
     pub sender_name: ::prost::alloc::string::String,
+    /// When an incoming message reached its mailbox or messenger. A new contact's wait counts from then. Since feature level 6.
+    #[prost(uint64, optional, tag = "11")]
+    pub arrived_at_ms: ::core::option::Option<u64>,
+    /// Makes an incoming message with a route a notice. Without an open conversation, the notice is stored under a discarded
+    /// contact, and only such a record keeps the reason. Below feature level 6, the message is routed like any other.
+    #[prost(enumeration = "SetAsideReason", tag = "12")]
+    pub set_aside: i32,
+    /// In the cluster's notice about an undelivered reply: the reply's contact. The text is the failure. Since feature level 6.
+    #[prost(string, tag = "13")]
+    pub undelivered_contact: ::prost::alloc::string::String,
 }
 /// A file attached to a message.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -8827,7 +9176,7 @@ pub struct PostedMessage {
     #[prost(bytes = "bytes", tag = "8")]
     pub about: ::prost::bytes::Bytes,
 }
-/// The result of a reply's delivery.
+/// The result of a reply's delivery. For a set-aside message, it records the release.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct MessageDelivery {
     /// Why the reply was not delivered. Absent if it was sent.
@@ -8920,6 +9269,21 @@ pub struct Conversation {
     /// The log index of the first message.
     #[prost(uint64, tag = "15")]
     pub first_index: u64,
+    /// The last message that an earlier agent had read. This and the following fields exist since feature level 6.
+    #[prost(uint32, tag = "16")]
+    pub seen_seq: u32,
+    /// The last failed reply, or notice about one, that the agent has yet to see. 0 if there is none.
+    #[prost(uint32, tag = "17")]
+    pub failed_seq: u32,
+    /// Whether the customer ended the conversation before an agent had read it. It accepts no further messages.
+    #[prost(bool, tag = "18")]
+    pub ended_unread: bool,
+    /// Whether the agent had other work during the latest offer.
+    #[prost(bool, tag = "19")]
+    pub is_extra_offer: bool,
+    /// The earlier contact whose undelivered reply last returned to this conversation.
+    #[prost(string, optional, tag = "20")]
+    pub returned_from: ::core::option::Option<::prost::alloc::string::String>,
 }
 /// A reference to a reply that awaits delivery.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -8945,6 +9309,12 @@ pub struct OutboxEntry {
     /// The attached files.
     #[prost(message, repeated, tag = "7")]
     pub assets: ::prost::alloc::vec::Vec<Asset>,
+    /// Where an agent's reply returns if it fails. Absent for acknowledgements. Since feature level 6.
+    #[prost(message, optional, tag = "8")]
+    pub route: ::core::option::Option<ReturnRoute>,
+    /// When the reply fails unless a result is reported. Since feature level 6.
+    #[prost(uint64, optional, tag = "9")]
+    pub expires_ms: ::core::option::Option<u64>,
 }
 /// A recent message, remembered so that a retry adds nothing.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -8961,6 +9331,47 @@ pub struct MessageReceipt {
     /// The message's sequence number.
     #[prost(uint32, tag = "4")]
     pub seq: u32,
+}
+/// Why an incoming message needs no agent.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum SetAsideReason {
+    /// The message is not set aside.
+    Unspecified = 0,
+    /// An automatic response, such as an out-of-office reply.
+    AutomaticReply = 1,
+    /// A delivery or read report that is not the bounce of an agent's reply.
+    DeliveryReport = 2,
+    /// A copy of a message that the inbox sent.
+    OwnMessage = 3,
+    /// Any other reason.
+    Other = 4,
+}
+impl SetAsideReason {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "SET_ASIDE_REASON_UNSPECIFIED",
+            Self::AutomaticReply => "SET_ASIDE_REASON_AUTOMATIC_REPLY",
+            Self::DeliveryReport => "SET_ASIDE_REASON_DELIVERY_REPORT",
+            Self::OwnMessage => "SET_ASIDE_REASON_OWN_MESSAGE",
+            Self::Other => "SET_ASIDE_REASON_OTHER",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "SET_ASIDE_REASON_UNSPECIFIED" => Some(Self::Unspecified),
+            "SET_ASIDE_REASON_AUTOMATIC_REPLY" => Some(Self::AutomaticReply),
+            "SET_ASIDE_REASON_DELIVERY_REPORT" => Some(Self::DeliveryReport),
+            "SET_ASIDE_REASON_OWN_MESSAGE" => Some(Self::OwnMessage),
+            "SET_ASIDE_REASON_OTHER" => Some(Self::Other),
+            _ => None,
+        }
+    }
 }
 /// The author of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
@@ -10003,6 +10414,183 @@ impl PromptCallStatus {
         }
     }
 }
+/// A command about a gateway's health.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ServiceHealthCommand {
+    /// Required.
+    #[prost(oneof = "service_health_command::Command", tags = "1, 2")]
+    pub command: ::core::option::Option<service_health_command::Command>,
+}
+/// Nested message and enum types in `ServiceHealthCommand`.
+pub mod service_health_command {
+    /// Replaces a gateway's health. Sent by the leader when the health changes.
+    #[derive(Clone, PartialEq, ::prost::Message)]
+    pub struct Record {
+        /// Required.
+        #[prost(message, optional, tag = "1")]
+        pub gateway: ::core::option::Option<super::GatewayHealth>,
+    }
+    /// Forgets the gateways of a principal, so that their silence raises no alarm. A gateway that reports again is listed again.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Retire {
+        /// The principal.
+        #[prost(string, tag = "1")]
+        pub gateway: ::prost::alloc::string::String,
+    }
+    /// Required.
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Command {
+        #[prost(message, tag = "1")]
+        Record(Record),
+        #[prost(message, tag = "2")]
+        Retire(Retire),
+    }
+}
+/// The health of the gateway processes that share a principal and a site.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GatewayHealth {
+    /// The principal of the gateway's identity.
+    #[prost(string, tag = "1")]
+    pub principal: ::prost::alloc::string::String,
+    /// The site in `gateway.toml`.
+    #[prost(string, tag = "2")]
+    pub site: ::prost::alloc::string::String,
+    /// The number of processes that are expected to report.
+    #[prost(uint32, tag = "3")]
+    pub processes: u32,
+    /// Since when a process has not reported, in ms of log time. Absent while all report.
+    #[prost(uint64, optional, tag = "4")]
+    pub silent_since_ms: ::core::option::Option<u64>,
+    /// At most 256.
+    #[prost(message, repeated, tag = "5")]
+    pub services: ::prost::alloc::vec::Vec<ServiceHealth>,
+}
+/// The state of one external service at one gateway.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ServiceHealth {
+    /// Required.
+    #[prost(enumeration = "ServiceKind", tag = "1")]
+    pub kind: i32,
+    /// Unique for its kind: 1-63 bytes of printable ASCII without spaces.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// Required.
+    #[prost(enumeration = "ServiceState", tag = "3")]
+    pub state: i32,
+    /// When the state began, in ms of log time.
+    #[prost(uint64, tag = "4")]
+    pub since_ms: u64,
+}
+/// A kind of external service.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum ServiceKind {
+    /// Invalid.
+    Unspecified = 0,
+    /// An Asterisk, named after its site.
+    Pbx = 1,
+    /// A trunk for outbound calls.
+    Trunk = 2,
+    /// The reading of a mailbox or bot.
+    InboxReceive = 3,
+    /// The delivery of an inbox's replies.
+    InboxSend = 4,
+    /// A queue's CRM lookup.
+    Crm = 5,
+    /// A webhook's receiver.
+    Webhook = 6,
+    /// A transcription service.
+    Transcription = 7,
+    /// The PBX's recording directory.
+    RecordingFiles = 8,
+}
+impl ServiceKind {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "SERVICE_KIND_UNSPECIFIED",
+            Self::Pbx => "SERVICE_KIND_PBX",
+            Self::Trunk => "SERVICE_KIND_TRUNK",
+            Self::InboxReceive => "SERVICE_KIND_INBOX_RECEIVE",
+            Self::InboxSend => "SERVICE_KIND_INBOX_SEND",
+            Self::Crm => "SERVICE_KIND_CRM",
+            Self::Webhook => "SERVICE_KIND_WEBHOOK",
+            Self::Transcription => "SERVICE_KIND_TRANSCRIPTION",
+            Self::RecordingFiles => "SERVICE_KIND_RECORDING_FILES",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "SERVICE_KIND_UNSPECIFIED" => Some(Self::Unspecified),
+            "SERVICE_KIND_PBX" => Some(Self::Pbx),
+            "SERVICE_KIND_TRUNK" => Some(Self::Trunk),
+            "SERVICE_KIND_INBOX_RECEIVE" => Some(Self::InboxReceive),
+            "SERVICE_KIND_INBOX_SEND" => Some(Self::InboxSend),
+            "SERVICE_KIND_CRM" => Some(Self::Crm),
+            "SERVICE_KIND_WEBHOOK" => Some(Self::Webhook),
+            "SERVICE_KIND_TRANSCRIPTION" => Some(Self::Transcription),
+            "SERVICE_KIND_RECORDING_FILES" => Some(Self::RecordingFiles),
+            _ => None,
+        }
+    }
+}
+/// The state of an external service. Every state after `HEALTHY` is a failure.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum ServiceState {
+    /// Invalid.
+    Unspecified = 0,
+    /// The gateway has not used the service yet, or has stopped reporting.
+    Unknown = 1,
+    /// The service worked when it was last used.
+    Healthy = 2,
+    /// Connections fail.
+    Unreachable = 3,
+    /// Requests time out.
+    Timeout = 4,
+    /// The service rejects the credentials.
+    Credentials = 5,
+    /// A rate limit or quota is exhausted.
+    Throttled = 6,
+    /// The service responds with another error, or with invalid data.
+    Rejected = 7,
+}
+impl ServiceState {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "SERVICE_STATE_UNSPECIFIED",
+            Self::Unknown => "SERVICE_STATE_UNKNOWN",
+            Self::Healthy => "SERVICE_STATE_HEALTHY",
+            Self::Unreachable => "SERVICE_STATE_UNREACHABLE",
+            Self::Timeout => "SERVICE_STATE_TIMEOUT",
+            Self::Credentials => "SERVICE_STATE_CREDENTIALS",
+            Self::Throttled => "SERVICE_STATE_THROTTLED",
+            Self::Rejected => "SERVICE_STATE_REJECTED",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "SERVICE_STATE_UNSPECIFIED" => Some(Self::Unspecified),
+            "SERVICE_STATE_UNKNOWN" => Some(Self::Unknown),
+            "SERVICE_STATE_HEALTHY" => Some(Self::Healthy),
+            "SERVICE_STATE_UNREACHABLE" => Some(Self::Unreachable),
+            "SERVICE_STATE_TIMEOUT" => Some(Self::Timeout),
+            "SERVICE_STATE_CREDENTIALS" => Some(Self::Credentials),
+            "SERVICE_STATE_THROTTLED" => Some(Self::Throttled),
+            "SERVICE_STATE_REJECTED" => Some(Self::Rejected),
+            _ => None,
+        }
+    }
+}
 /// A command about a voicemail.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct VoicemailCommand {
@@ -10544,7 +11132,7 @@ pub struct Submission {
     /// The command. Required.
     #[prost(
         oneof = "submission::Command",
-        tags = "4, 5, 6, 7, 8, 9, 11, 12, 13, 17, 18, 19, 25, 26, 27, 28, 30, 31"
+        tags = "4, 5, 6, 7, 8, 9, 11, 12, 13, 17, 18, 19, 25, 26, 27, 28, 30, 31, 36"
     )]
     pub command: ::core::option::Option<submission::Command>,
 }
@@ -10589,6 +11177,8 @@ pub mod submission {
         Conversation(super::ConversationCommand),
         #[prost(message, tag = "31")]
         Quality(super::QualityCommand),
+        #[prost(message, tag = "36")]
+        ServiceHealth(super::ServiceHealthCommand),
     }
 }
 /// A command of any group.
@@ -10597,7 +11187,7 @@ pub struct AnyCommand {
     /// Required.
     #[prost(
         oneof = "any_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 18, 19, 20, 21, 22, 23"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 18, 19, 20, 21, 22, 23, 28"
     )]
     pub command: ::core::option::Option<any_command::Command>,
 }
@@ -10642,6 +11232,8 @@ pub mod any_command {
         Conversation(super::ConversationCommand),
         #[prost(message, tag = "23")]
         Quality(super::QualityCommand),
+        #[prost(message, tag = "28")]
+        ServiceHealth(super::ServiceHealthCommand),
     }
 }
 /// One item of a snapshot, at most 128 KiB.
@@ -10650,7 +11242,7 @@ pub struct SnapshotItem {
     /// Required.
     #[prost(
         oneof = "snapshot_item::Item",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 43, 44, 45, 49, 50, 51, 52, 53, 54, 55, 56, 57, 58, 59, 60, 61, 62, 63, 64, 65, 66, 67, 70, 14"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 43, 44, 45, 49, 50, 51, 52, 53, 54, 55, 56, 57, 58, 59, 60, 61, 62, 63, 64, 65, 66, 67, 70, 85, 78, 14"
     )]
     pub item: ::core::option::Option<snapshot_item::Item>,
 }
@@ -10836,6 +11428,12 @@ pub mod snapshot_item {
         /// By id and revision.
         #[prost(message, tag = "70")]
         ScriptRevision(super::ScriptRevision),
+        /// By contact.
+        #[prost(message, tag = "85")]
+        ContactControls(super::ContactControls),
+        /// By site and principal, at most 256.
+        #[prost(message, tag = "78")]
+        GatewayHealth(super::GatewayHealth),
         /// Last, once.
         #[prost(message, tag = "14")]
         Trailer(super::SnapshotTrailer),
@@ -11423,7 +12021,7 @@ pub struct ContactEvent {
     /// Required.
     #[prost(
         oneof = "contact_event::Event",
-        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 50"
+        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 50, 55"
     )]
     pub event: ::core::option::Option<contact_event::Event>,
 }
@@ -11796,6 +12394,9 @@ pub mod contact_event {
         /// A review of the contact was scored or disputed, or a dispute was decided. Since feature level 5.
         #[prost(message, tag = "50")]
         Reviewed(super::ReviewNotice),
+        /// The response to `ContactCommand.report_controls`. Since feature level 6.
+        #[prost(message, tag = "55")]
+        ControlsRequested(super::RequestedControls),
     }
 }
 /// An event about an agent.
@@ -12125,6 +12726,51 @@ pub struct RecordingMetadata {
     /// A Bloom filter of the transcript's word beginnings.
     #[prost(bytes = "bytes", tag = "5")]
     pub word_filter: ::prost::bytes::Bytes,
+    /// Since feature level 6.
+    #[prost(message, optional, tag = "6")]
+    pub attribution: ::core::option::Option<RecordingAttribution>,
+    /// Whether the audio is quarantined. Since feature level 6.
+    #[prost(bool, tag = "7")]
+    pub is_damaged: bool,
+}
+/// What retention and erasure need once a part's queue or contact record is gone.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RecordingAttribution {
+    /// The expiry under the queue's last known `recording.keep`. Absent if unknown.
+    #[prost(uint64, optional, tag = "1")]
+    pub expires_ms: ::core::option::Option<u64>,
+    /// Absent if the contact was not found.
+    #[prost(message, optional, tag = "2")]
+    pub customer: ::core::option::Option<RecordingCustomer>,
+}
+/// The customer of a recorded call.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RecordingCustomer {
+    /// Identifies the erasure key of the hashes, without revealing it.
+    #[prost(fixed64, tag = "1")]
+    pub key_id: u64,
+    /// One for each spelling of each customer id. Empty for an anonymous caller.
+    #[prost(message, repeated, tag = "2")]
+    pub hashes: ::prost::alloc::vec::Vec<RecordingCustomerHash>,
+    /// The cluster epoch to which the hashes' log indexes refer.
+    #[prost(uint64, tag = "3")]
+    pub epoch: u64,
+    /// Whether the contact was still live, so that its customer ids could change.
+    #[prost(bool, tag = "4")]
+    pub is_provisional: bool,
+}
+/// The keyed hash of a customer id, as in `Erasure`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RecordingCustomerHash {
+    /// The upper 64 bits.
+    #[prost(fixed64, tag = "1")]
+    pub high: u64,
+    /// The lower 64 bits.
+    #[prost(fixed64, tag = "2")]
+    pub low: u64,
+    /// The log index of the id's last erasure before the call, which does not cover the call; or 0.
+    #[prost(uint64, tag = "3")]
+    pub earlier_erasure: u64,
 }
 /// A side of a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
@@ -12472,7 +13118,7 @@ pub struct Attribute {
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct IslandItem {
     /// Required.
-    #[prost(oneof = "island_item::Item", tags = "1, 2, 3, 4, 5")]
+    #[prost(oneof = "island_item::Item", tags = "1, 2, 3, 4, 5, 6")]
     pub item: ::core::option::Option<island_item::Item>,
 }
 /// Nested message and enum types in `IslandItem`.
@@ -12495,6 +13141,9 @@ pub mod island_item {
         /// A sign-in session started on the island.
         #[prost(message, tag = "5")]
         SignInSession(super::SignInSession),
+        /// The controls of a call whose recording requests changed on the island. Since feature level 6.
+        #[prost(message, tag = "6")]
+        ContactControls(super::ContactControls),
     }
 }
 /// An agent's state in an island merge. The fields match those of Agent.
