@@ -115,9 +115,10 @@ impl PlacementFeed {
     /// Advice that prefers none of the endpoints is ignored, so at least one endpoint always
     /// remains usable.
     pub fn apply(&mut self, endpoints: &mut [EndpointState]) -> bool {
-        let changed = self.0.as_mut().filter(|feed| feed.has_changed().unwrap_or(false));
-        let Some(feed) = changed else { return false };
-        let placement = feed.borrow_and_update();
+        // `Receiver::has_changed` would fail once the sender is dropped, and the unconsumed change
+        // would complete every later `changed` at once.
+        let placement = self.0.as_mut().map(watch::Receiver::borrow_and_update);
+        let Some(placement) = placement.filter(watch::Ref::has_changed) else { return false };
         let advice =
             |endpoint_state: &EndpointState| placement.advice(&endpoint_state.node.address);
         let applies = endpoints.iter().any(|endpoint_state| advice(endpoint_state).is_preferred());
@@ -184,5 +185,20 @@ pub(crate) fn reset_failures(endpoints: &mut [EndpointState]) {
     for endpoint_state in endpoints {
         endpoint_state.worked();
         endpoint_state.unresponsive_at = None;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures::FutureExt;
+
+    use super::*;
+
+    #[test]
+    fn closed_feed_stays_pending_after_its_last_advice() {
+        let mut feed = PlacementFeed::new(watch::Sender::default().subscribe());
+        assert!(feed.apply(&mut []));
+        assert!(!feed.apply(&mut []));
+        assert_eq!(feed.changed().now_or_never(), None);
     }
 }
