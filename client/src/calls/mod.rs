@@ -7,6 +7,7 @@ pub(crate) mod dashboard;
 pub(crate) mod export;
 pub(crate) mod features;
 mod history;
+mod older_node;
 pub(crate) mod query;
 pub(crate) mod replicas;
 pub(crate) mod watch;
