@@ -20,6 +20,7 @@ use tokio::time::timeout;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{IslandConnection, Options};
 use crate::output::missing_field_failure;
+use crate::terminal::Terminal;
 
 pub use self::access::{Access, addresses};
 pub use self::island::QUERY_TIMEOUT;
@@ -107,12 +108,19 @@ impl ClusterConnection {
         Ok(self.block_on(self.client.ask(query))?)
     }
 
-    /// Fails if the object that `query` names does not exist. Ignores other failures, because the
-    /// caller's role may not permit the query.
-    pub(crate) fn check_exists(&self, query: impl Question) -> Result<(), Failure> {
+    /// Fails unless the object that `query` names exists. Only warns if the caller's role does not
+    /// permit the query.
+    pub(crate) fn check_exists(
+        &self,
+        query: impl Question,
+        terminal: &mut dyn Terminal,
+    ) -> Result<(), Failure> {
         match self.read(query) {
-            Err(failure) if failure.code == ErrorCode::NotFound => Err(failure),
-            _ => Ok(()),
+            Err(failure) if failure.code == ErrorCode::NotPermitted => {
+                terminal.say(tr!("client-id-not-checked"));
+                Ok(())
+            }
+            result => result.map(drop),
         }
     }
 

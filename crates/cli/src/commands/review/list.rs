@@ -111,7 +111,7 @@ pub(super) fn run(
         request.before = page.next;
     };
     if list.reviews.is_empty() && !incomplete {
-        args.filter.check_ids(&connection)?;
+        args.filter.check_ids(&connection, terminal)?;
     }
     args.file.emit(options, &list, || list.sheet(&clock), incomplete_warning(incomplete), terminal)
 }
