@@ -118,6 +118,7 @@ const SECTIONS: &[Section] = &[
             "too-many-requests";
             "events-gone";
             "unavailable";
+            "query-timeout";
             "outcome-unknown";
             "node-failed";
         },

@@ -28,7 +28,7 @@ macro_rules! exports {
                         node.max_decoding_message_size(ANSWER_BYTES_MAX).$method(request).await
                     }
                 };
-                client.read_fresh(ask).await
+                client.for_long_query().read_fresh(ask).await
             });
         })+
     };

@@ -72,8 +72,10 @@ pub(crate) use boxed_put;
 /// The pending response to a query of type `Q`.
 pub(crate) type BoxedAnswer<'a, Q> = BoxFuture<'a, Result<<Q as Question>::Answer, ClientError>>;
 
+/// Implements [`Question`] for groups of methods. Each group names the gRPC client, the [`Client`]
+/// method that sets the deadline policy, and the one that sends the query.
 macro_rules! questions {
-    ($($client:ident, $read:ident { $($method:ident($question:ident) -> $answer:ident,)+ })+) => {
+    ($($client:ident, $prepare:ident, $read:ident { $($method:ident($question:ident) -> $answer:ident,)+ })+) => {
         $($(impl Question for api::$question {
             type Answer = api::$answer;
 
@@ -85,52 +87,56 @@ macro_rules! questions {
                         node.max_decoding_message_size(ANSWER_BYTES_MAX).$method(request).await
                     }
                 };
-                client.$read(ask).await
+                client.$prepare().$read(ask).await
             });
         })+)+
     };
 }
 
 questions! {
-    ReadsClient, read_fresh {
+    ReadsClient, clone, read_fresh {
         explain_contact(ExplainContactRequest) -> ExplainContactResponse,
         get_agent(GetAgentRequest) -> GetAgentResponse,
         get_cluster(GetClusterRequest) -> GetClusterResponse,
         get_contact(GetContactRequest) -> GetContactResponse,
         get_drill(GetDrillRequest) -> GetDrillResponse,
-        get_report(GetReportRequest) -> GetReportResponse,
         get_site_impact(GetSiteImpactRequest) -> GetSiteImpactResponse,
-        list_agent_states(ListAgentStatesRequest) -> ListAgentStatesResponse,
         list_agents(ListAgentsRequest) -> ListAgentsResponse,
-        list_audit(ListAuditRequest) -> ListAuditResponse,
         list_contacts(ListContactsRequest) -> ListContactsResponse,
         list_drills(ListDrillsRequest) -> ListDrillsResponse,
         list_erasures(ListErasuresRequest) -> ListErasuresResponse,
         list_queues(ListQueuesRequest) -> ListQueuesResponse,
-        list_records(ListRecordsRequest) -> ListRecordsResponse,
         list_webhooks(ListWebhooksRequest) -> ListWebhooksResponse,
+    }
+    ReadsClient, for_long_query, read_fresh {
+        get_report(GetReportRequest) -> GetReportResponse,
+        list_agent_states(ListAgentStatesRequest) -> ListAgentStatesResponse,
+        list_audit(ListAuditRequest) -> ListAuditResponse,
+        list_records(ListRecordsRequest) -> ListRecordsResponse,
         preview(PreviewRequest) -> PreviewResponse,
     }
-    IdentitiesClient, read_fresh {
+    IdentitiesClient, clone, read_fresh {
         list(ListIdentitiesRequest) -> ListIdentitiesResponse,
     }
-    ReadsClient, read {
+    ReadsClient, clone, read {
         get_rules(GetRulesRequest) -> GetRulesResponse,
     }
-    HistoryClient, read {
+    HistoryClient, for_long_query, read {
         get_screen(GetScreenRequest) -> GetScreenResponse,
     }
-    SeatClient, read {
-        find_contacts(FindContactsRequest) -> FoundContacts,
+    SeatClient, clone, read {
         get_card(GetCardRequest) -> Card,
-        get_day(GetDayRequest) -> Day,
         get_names(GetNamesRequest) -> Names,
-        get_returned(GetReturnedRequest) -> Returned,
         list_canned_replies(ListCannedRepliesRequest) -> CannedReplies,
         list_own_queues(ListOwnQueuesRequest) -> OwnQueues,
         list_targets(ListTargetsRequest) -> Targets,
     }
-    SignInClient, read {
+    SeatClient, for_long_query, read {
+        find_contacts(FindContactsRequest) -> FoundContacts,
+        get_day(GetDayRequest) -> Day,
+        get_returned(GetReturnedRequest) -> Returned,
+    }
+    SignInClient, clone, read {
         get_person(GetPersonRequest) -> Person,
         get_provider(GetProviderRequest) -> GetProviderResponse,
     }

@@ -71,7 +71,8 @@ pub enum ClientError {
         /// Human-readable description of what was not found.
         message: String,
     },
-    /// The node did not understand the RPC, or failed to execute it.
+    /// The node did not understand the RPC, or failed to execute it. The code is
+    /// [`Code::DeadlineExceeded`] if a live node did not finish a report or a search in time.
     #[error("{code:?}: {message}")]
     Failed {
         /// The gRPC status code.

@@ -91,7 +91,7 @@ pub async fn until_silent(
 
 /// Completes when `node` responds to a probe. Never completes if the node is unreachable, in which
 /// case the call itself fails too.
-async fn probe_node(node: Channel) {
+pub(super) async fn probe_node(node: Channel) {
     let response = HealthClient::new(node).check(HealthCheckRequest::default()).await;
     // An error response is also a sign of life. Only connection errors have a source.
     if response.is_err_and(|status| status.source().is_some()) {

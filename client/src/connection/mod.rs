@@ -70,6 +70,8 @@ pub struct Client {
     /// Whether each node gets only its share of the deadline. A query that computes for seconds needs
     /// all of it, or every node would start the same work in turn. A silent node is skipped either way.
     pub(crate) splits_deadline: bool,
+    /// Whether a timeout at a live node is reported as a slow query instead of as an outage.
+    pub(crate) reports_slow_query: bool,
     /// The id of the elevation (time-limited write access) attached to administrative requests.
     pub(crate) elevation: Option<u64>,
     /// A common prefix for request ids, or `None` for fully random ids.
@@ -132,6 +134,7 @@ impl Client {
             elevation: None,
             request_id_prefix: None,
             splits_deadline: true,
+            reports_slow_query: false,
             clock,
         };
         named.with_cached_nodes(identity, cached)
@@ -184,6 +187,12 @@ impl Client {
     /// Sets the deadline of each call.
     pub fn with_deadline(self, deadline: Duration) -> Self {
         Self { deadline, ..self }
+    }
+
+    /// Returns a clone for a query that may compute for seconds, such as a report or a search. A node
+    /// that answers probes keeps the whole deadline.
+    pub(crate) fn for_long_query(&self) -> Self {
+        Self { splits_deadline: false, reports_slow_query: true, ..self.clone() }
     }
 
     /// Attaches this client's elevation to a request.

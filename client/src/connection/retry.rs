@@ -6,6 +6,7 @@
 use std::mem::take;
 use std::time::Duration;
 
+use futures::future::join;
 use proto::api::v1 as api;
 use tokio::time::{Instant, sleep, sleep_until, timeout_at};
 use tonic::transport::Channel;
@@ -15,7 +16,7 @@ use super::error::{
     ClientError, can_retry_elsewhere, failed, format_status, is_retry_later, may_have_started,
     was_not_sent,
 };
-use super::liveness::{PROBE_DELAY, until_silent};
+use super::liveness::{PROBE_DELAY, probe_node, until_silent};
 use super::outcome::{Committed, Outcome, outcome, timeout_error};
 use super::response_freshness::ResponseQuality;
 use super::{
@@ -40,6 +41,8 @@ struct RetryRounds<'a> {
     last_responder: Option<&'a (String, Channel)>,
     /// Number of nodes in this round that responded with "retry later".
     retry_later_count: usize,
+    /// Whether a live node was still computing a long query at the deadline.
+    is_query_slow: bool,
     responses: LastResponses,
 }
 
@@ -57,6 +60,7 @@ impl<'a> RetryRounds<'a> {
             tried_at: started,
             last_responder: None,
             retry_later_count: 0,
+            is_query_slow: false,
             responses: LastResponses::default(),
         }
     }
@@ -64,6 +68,9 @@ impl<'a> RetryRounds<'a> {
     /// Returns the next node to try and the deadline for its response. `cached_deadline` is the
     /// deadline for cached nodes.
     fn next_node(&mut self, cached_deadline: Option<Instant>) -> Option<(Channel, Instant)> {
+        if self.is_query_slow {
+            return None;
+        }
         let now = Instant::now();
         let is_too_late = cached_deadline.is_some_and(|until| until <= now);
         let (endpoint, channel, is_named) = loop {
@@ -89,7 +96,7 @@ impl<'a> RetryRounds<'a> {
 
     /// Returns the latest deadline for configured nodes, which reserves some time for cached nodes.
     fn configured_nodes_deadline(&self, now: Instant) -> Instant {
-        if self.configured_count == self.nodes.len() {
+        if self.configured_count == self.nodes.len() || !self.client.splits_deadline {
             return self.deadline;
         }
         let left = (self.client.deadline / 4).min(2 * ATTEMPT_TIMEOUT_MIN);
@@ -118,8 +125,23 @@ impl<'a> RetryRounds<'a> {
         let (call, others) = self.nodes.split_at(self.tried_count);
         let Some(node) = call.last() else { return sleep_until(deadline).await };
         let others: Vec<_> = others.iter().copied().chain(self.last_responder).collect();
-        let unresponsive = timeout_at(deadline, until_silent(node, &others, PROBE_DELAY)).await;
-        if let Ok(other) = unresponsive
+        let half_timeout = self.client.deadline / 2;
+        let is_main_attempt = deadline == self.deadline && self.tried_at + half_timeout <= deadline;
+        let mut is_alive = false;
+        let final_probe = async {
+            if self.client.reports_slow_query && is_main_attempt {
+                sleep_until(deadline - half_timeout.min(ATTEMPT_TIMEOUT_MIN)).await;
+                probe_node(node.1.clone()).await;
+                is_alive = true;
+            }
+        };
+        let replacement = tokio::select! {
+            biased;
+            other = until_silent(node, &others, PROBE_DELAY) => Some(other),
+            _ = join(timeout_at(deadline, final_probe), sleep_until(deadline)) => None,
+        };
+        self.is_query_slow = is_alive && replacement.is_none();
+        if let Some(other) = replacement
             && self.tried_count + other < self.nodes.len()
         {
             self.nodes[self.tried_count..=self.tried_count + other].rotate_right(1);
@@ -161,6 +183,10 @@ impl<'a> RetryRounds<'a> {
     ///
     /// Fails if the deadline has passed or the nodes keep asking to retry later.
     async fn next_round(&mut self) -> Result<(), ClientError> {
+        if self.is_query_slow {
+            let message = format!("the query was still running after {:?}", self.client.deadline);
+            return Err(ClientError::Failed { code: Code::DeadlineExceeded, message });
+        }
         sleep(RETRY_DELAY).await;
         (self.tried_count, self.last_responder) = (0, None);
         let too_early = take(&mut self.retry_later_count);
@@ -313,7 +339,7 @@ impl<'a> ReadRetry<'a> {
     /// implement the call and the rest are down.
     pub async fn begin_again(&mut self) -> Result<(), ClientError> {
         let again = self.rounds.next_round().await;
-        if let Err(ClientError::NotYet { .. }) = again {
+        if let Err(ClientError::NotYet { .. } | ClientError::Failed { .. }) = again {
             return again;
         }
         // Some callers can fall back if the call is unimplemented. Report that promptly, and also

@@ -16,7 +16,7 @@ use tokio::io::{DuplexStream, duplex};
 use tokio::sync::mpsc;
 use tonic::Code;
 use tonic::codegen::Service;
-use tonic::codegen::http::Uri;
+use tonic::codegen::http::{self, Uri};
 use tonic::metadata::MetadataValue;
 use tonic::service::Routes;
 use tonic::transport::{Endpoint, Server};
@@ -52,11 +52,15 @@ fn channel_with(dial: MemoryConnector) -> Channel {
 
 /// Returns a channel to a node that implements no calls, which is enough to answer a probe.
 fn live_channel() -> Channel {
+    channel_to(Routes::default())
+}
+
+fn channel_to(routes: Routes) -> Channel {
     let (dialled, incoming) = mpsc::unbounded_channel();
     let incoming = stream::unfold(incoming, |mut incoming| async move {
         Some((Ok::<DuplexStream, Infallible>(incoming.recv().await?), incoming))
     });
-    let server = Server::builder().add_routes(Routes::default());
+    let server = Server::builder().add_routes(routes);
     tokio::spawn(server.serve_with_incoming(incoming));
     channel_with(MemoryConnector(Some(dialled)))
 }
@@ -77,6 +81,7 @@ fn three_node_client(configured_count: usize) -> Client {
         configured_count,
         deadline,
         splits_deadline: true,
+        reports_slow_query: false,
         elevation: None,
         request_id_prefix: None,
         clock,
@@ -423,4 +428,56 @@ async fn cached_nodes_are_tried_when_configured_nodes_fail() {
     attempts.set(0);
     let hangs = every_third_hangs(&attempts);
     assert_eq!(three_node_client(1).read(hangs).await.expect("an answer"), 1);
+}
+
+/// Returns a client of three nodes that answer probes at once, and reads after `delay`, with the
+/// status `OutOfRange`.
+fn client_of_slow_nodes(configured_count: usize, delay: Duration) -> Client {
+    let mut client = three_node_client(configured_count);
+    for (_, channel) in &mut client.nodes {
+        *channel = channel_to(Routes::new(SlowReads(delay)));
+    }
+    client
+}
+
+#[derive(Clone)]
+struct SlowReads(Duration);
+
+impl tonic::server::NamedService for SlowReads {
+    const NAME: &str = "quorumcall.api.v1.Reads";
+}
+
+impl<B> Service<http::Request<B>> for SlowReads {
+    type Response = http::Response<tonic::body::Body>;
+    type Error = Infallible;
+    type Future = BoxFuture<'static, Result<Self::Response, Infallible>>;
+
+    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), Infallible>> {
+        Poll::Ready(Ok(()))
+    }
+
+    fn call(&mut self, _: http::Request<B>) -> Self::Future {
+        tokio::time::sleep(self.0).map(|()| Ok(Status::out_of_range("").into_http())).boxed()
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn report_gets_whole_deadline_at_live_node() {
+    for configured_count in [1, 3] {
+        let client = client_of_slow_nodes(configured_count, Duration::from_secs(9));
+        let error = client.ask(api::GetReportRequest::default()).await.expect_err("the answer");
+        assert!(matches!(error, ClientError::Failed { code: Code::OutOfRange, .. }), "{error}");
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn slow_report_is_distinguished_from_outage() {
+    let (busy, started) = (client_of_slow_nodes(3, Duration::from_secs(11)), Instant::now());
+    let error = busy.ask(api::GetReportRequest::default()).await.expect_err("a timeout");
+    assert!(matches!(error, ClientError::Failed { code: Code::DeadlineExceeded, .. }), "{error}");
+    assert_eq!(started.elapsed().as_secs(), 10);
+
+    let hung = client().for_long_query();
+    let error = hung.read::<(), _>(|_| pending()).await.expect_err("a timeout");
+    assert!(matches!(error, ClientError::Unavailable { .. }), "{error}");
 }

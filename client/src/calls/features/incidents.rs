@@ -23,7 +23,7 @@ pub(super) async fn administer(
 }
 
 queries!(
-    IncidentsClient, splits_deadline: true;
+    IncidentsClient, splits_deadline: false;
     list(ListIncidentsRequest) -> ListIncidentsResponse,
     get(GetIncidentRequest) -> GetIncidentResponse
 );

@@ -46,7 +46,7 @@ macro_rules! queries {
                     let request = on_behalf_of(owner, query.clone());
                     async move { node.$method(request).await }
                 };
-                let client = $crate::Client { splits_deadline: $splits, ..client.clone() };
+                let client = if $splits { client.clone() } else { client.for_long_query() };
                 client.read_fresh(call).await.map_err(super::level_5::explain_upgrade)
             });
         }

@@ -36,7 +36,7 @@ macro_rules! questions {
                         QualityClient::new(channel).max_decoding_message_size(RESPONSE_BYTES_MAX);
                     async move { service.$method(request).await }
                 };
-                client.read_fresh(read).await
+                client.for_long_query().read_fresh(read).await
             });
         }
 

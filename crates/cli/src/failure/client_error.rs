@@ -98,6 +98,14 @@ impl Failure {
                     tr!("client-invalid-option-remedy"),
                 );
             }
+            ClientError::Failed { code: Code::DeadlineExceeded, .. } => {
+                return Self::new(
+                    ErrorCode::Unavailable,
+                    tr!("client-query-slow"),
+                    tr!("client-query-slow-cause"),
+                    tr!("client-query-slow-remedy"),
+                );
+            }
             ClientError::Failed { .. } => {
                 (ErrorCode::NodeFailed, tr!("client-node-failed"), tr!("client-node-failed-remedy"))
             }

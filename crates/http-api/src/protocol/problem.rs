@@ -283,6 +283,10 @@ impl From<ClientError> for Problem {
             ClientError::Failed { code: Code::InvalidArgument, message } => {
                 Self::bad_request(message)
             }
+            ClientError::Failed { code: Code::DeadlineExceeded, message } => {
+                let detail = format!("{message}: choose a shorter period or a narrower filter");
+                Self::new(StatusCode::SERVICE_UNAVAILABLE, "query-timeout", detail)
+            }
             // The nodes' messages contain their addresses, which must not leak.
             ClientError::Unavailable { .. } | ClientError::NotYet { .. } => {
                 tracing::debug!(%error, "the cluster is not responding");

@@ -238,6 +238,7 @@ async fn problems_match_released_format() {
         (refused("stale-revision").into(), 409, "stale-revision"),
         (failed(Code::InvalidArgument).into(), 400, "bad-request"),
         (failed(Code::Internal).into(), 502, "node-failed"),
+        (failed(Code::DeadlineExceeded).into(), 503, "query-timeout"),
     ] {
         let output = body(problem).await;
         let detail = output["detail"].as_str().expect("a text");
