@@ -310,7 +310,8 @@ pub const REATTACH_CONTACTS_MAX: usize = 1_000;
 /// Maximum number of commands per log entry.
 pub const COMMANDS_PER_ENTRY_MAX: usize = 10_000;
 /// The maximum number of votes in one checkpoint. A vote is the state hash that a voter or learner
-/// reports, so that diverged replicas can be detected.
+/// reports, so that diverged replicas can be detected. Applies up to feature level 5; see
+/// [`checkpoint_votes_max`].
 pub const CHECKPOINT_VOTES_MAX: usize = 16;
 /// The maximum number of reporting days whose start times the centre's settings may list.
 pub const REPORTING_DAYS_MAX: usize = 800;
@@ -448,3 +449,8 @@ pub const WEBHOOK_QUEUES_MAX: usize = 64;
 
 /// The maximum number of private IP addresses that one webhook may be configured to connect to.
 pub const WEBHOOK_ADDRESSES_MAX: usize = 16;
+
+/// Returns the maximum number of votes in one checkpoint at a feature level.
+pub const fn checkpoint_votes_max(level: u32) -> usize {
+    if level >= crate::level::FULL_CHECKPOINTS { NODES_MAX } else { CHECKPOINT_VOTES_MAX }
+}

@@ -194,7 +194,8 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             let others = self.peer_probes.checkpoints();
             let others = others.iter().map(|(node, reported)| vote(*node, Some(*reported)));
             let votes = std::iter::once(vote(self.node, own)).chain(others).flatten();
-            let votes: Vec<_> = votes.take(acd::limits::CHECKPOINT_VOTES_MAX).collect();
+            let level = self.state.view().centre().version();
+            let votes: Vec<_> = votes.take(acd::limits::checkpoint_votes_max(level)).collect();
             if votes.iter().any(|vote| own.is_some_and(|(_, hash)| vote.hash != hash)) {
                 tracing::error!(about, ?votes, "replica states have diverged");
             }

@@ -1,6 +1,6 @@
 //! Cluster commands: log time, gaps and checkpoints.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
@@ -251,8 +251,8 @@ impl Centre {
     /// `votes` are the nodes' hashes for the previous checkpoint, at log index `about`. If a quorum
     /// agrees on a hash that differs from this replica's, emits `Event::Diverged`.
     fn take_checkpoint(&mut self, about: u64, votes: &[CheckpointVote]) -> Outcome {
-        if votes.len() > limits::CHECKPOINT_VOTES_MAX {
-            let max = limits::CHECKPOINT_VOTES_MAX as u64;
+        let max = limits::checkpoint_votes_max(self.version()) as u64;
+        if votes.len() as u64 > max {
             return Err(Rejection::LimitReached { what: "votes of a checkpoint", max });
         }
         if let Some((index, own)) = self.checkpoint.filter(|(index, _)| *index == about) {
@@ -284,9 +284,6 @@ impl Centre {
 /// Returns the first checkpoint vote (state hash) from each node, skipping any further votes from
 /// the same node.
 fn first_votes(votes: &[CheckpointVote]) -> impl Iterator<Item = &CheckpointVote> {
-    let first = |(at, vote): &(usize, &CheckpointVote)| {
-        let earlier: Vec<_> = votes[..*at].iter().map(|v| v.node).collect();
-        !earlier.contains(&vote.node)
-    };
-    votes.iter().enumerate().filter(first).map(|(_, vote)| vote)
+    let mut seen = BTreeSet::new();
+    votes.iter().filter(move |vote| seen.insert(vote.node))
 }

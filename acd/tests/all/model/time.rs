@@ -467,8 +467,8 @@ impl Model {
     }
 
     fn checkpoint(&mut self, about: u64, votes: &[CheckpointVote]) -> Outcome {
-        if votes.len() > limits::CHECKPOINT_VOTES_MAX {
-            let max = limits::CHECKPOINT_VOTES_MAX as u64;
+        let max = limits::checkpoint_votes_max(self.feature_level) as u64;
+        if votes.len() as u64 > max {
             return Err(Rejection::LimitReached { what: "votes of a checkpoint", max });
         }
         if let Some((index, own)) = self.checkpoint

@@ -287,6 +287,23 @@ fn replica_in_minority_reports_divergence() {
 }
 
 #[test]
+fn divergence_is_detected_in_large_clusters() {
+    for node_count in [32, acd::limits::NODES_MAX as u64] {
+        let mut s = staffed_scene();
+        for _ in 3..node_count {
+            s.apply_ok("olena", acd::command::SiteCommand::AddNode { site: site("kyiv") });
+        }
+        for (dissenters, expected) in [(node_count / 2, false), (node_count / 2 + 1, true)] {
+            let (index, own) = checkpoint(&mut s, 0, &[]);
+            let vote = |node| (node, own ^ u128::from(node <= dissenters));
+            checkpoint(&mut s, index, &(1..=node_count).map(vote).collect::<Vec<_>>());
+            let has_diverged = s.events.iter().any(|event| matches!(event, Event::Diverged { .. }));
+            assert_eq!(has_diverged, expected, "{dissenters} of {node_count}");
+        }
+    }
+}
+
+#[test]
 fn no_divergence_is_reported_without_majority() {
     assert_eq!(reported_divergence(|own| vec![own, own + 1]), None);
     assert_eq!(reported_divergence(|own| vec![own, own + 1, own + 2]), None);
