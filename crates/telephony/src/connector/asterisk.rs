@@ -22,7 +22,7 @@ pub(super) const EXITED_TIMEOUT: Duration = Duration::from_secs(10);
 const RECENT_KEYS_MAX: usize = 256;
 /// The ARI event types that are filtered out because the connector does not use them. They make up
 /// most of Asterisk's events.
-const FILTERED_EVENTS: [&str; 9] = [
+const FILTERED_EVENTS: [&str; 8] = [
     "ChannelVarset",
     "ChannelDialplan",
     "ChannelConnectedLine",
@@ -31,7 +31,6 @@ const FILTERED_EVENTS: [&str; 9] = [
     "ChannelLeftBridge",
     "BridgeCreated",
     "BridgeDestroyed",
-    "Dial",
 ];
 
 /// The state of the connection to Asterisk.
@@ -326,5 +325,18 @@ impl Connector {
             Event::Answer { .. } | Event::ChannelUserevent {} | Event::Other => {}
         }
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_handled_event_is_filtered_out() {
+        for kind in FILTERED_EVENTS {
+            let event = serde_json::from_value(serde_json::json!({ "type": kind }));
+            assert_eq!(event.ok(), Some(Event::Other), "{kind}");
+        }
     }
 }
