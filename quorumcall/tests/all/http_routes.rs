@@ -98,6 +98,7 @@ const EXPECTED_ROLES: &str = "
     GET    /v1/contacts/{contact}/voicemail listener
     GET    /v1/contacts/{contact}/messages viewer supervisor operator admin gateway
     GET    /v1/contacts/{contact}/original viewer supervisor operator admin gateway
+    POST   /v1/contacts/{contact}/release  supervisor
     GET    /v1/messages                    viewer supervisor operator admin gateway
     POST   /v1/inboxes/{inbox}/messages    ingress gateway
     GET    /v1/inboxes/{inbox}/outbox      ingress gateway

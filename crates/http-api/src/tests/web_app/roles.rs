@@ -121,6 +121,7 @@ fn is_mocked(path: &str) -> bool {
         "/ivr",
         "/voicemail",
         "/messages",
+        "/release",
         "/original",
         "/v1/inboxes/",
         "/seat/contacts/",
