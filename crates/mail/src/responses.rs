@@ -49,6 +49,10 @@ const SMTP_LIMITS: &[&str] = &[
     "limit reached",
     "too many messages",
     "too many emails",
+    "too many recipients",
+    "number of messages",
+    "message limit",
+    "send limit",
     "too much mail",
     "too many connections",
     "too many login",
@@ -123,6 +127,7 @@ pub(crate) fn classify_smtp(stage: SmtpStage, code: u16, text: &str) -> MailErro
 
     // Microsoft reports the sender's own full mailbox as 5.2.2, with this exception's name.
     let is_sender_quota = matches!(detail, "4.5" | "1.90" | "7.28" | "7.232" | "7.233" | "7.236")
+        || says(&["sender quota", "sending quota", "unusual sending activity"])
         || (says(&["submission"]) && says(&["quotaexceeded"]));
     let concerns_mail = knows_recipient
         && (matches!(
@@ -135,8 +140,10 @@ pub(crate) fn classify_smtp(stage: SmtpStage, code: u16, text: &str) -> MailErro
     if is_sender_quota || (!concerns_mail && says(SMTP_LIMITS)) {
         MailError::Throttled { reason, retry_after: None }
     } else if !is_permanent {
+        // Servers also report their own faults at `RCPT TO`, such as denied relaying.
         let is_individual = concerns_mail
             || (stage == SmtpStage::Recipient
+                && (detail.starts_with("2.") || says(&["recipient", "graylist"]))
                 && !detail.starts_with("3.")
                 && !says(SMTP_SENDER_FAULTS));
         if is_individual && code != 421 {
@@ -222,7 +229,14 @@ mod tests {
             (Sender, 550, "Account suspended", "Rejected"),
             (Recipient, 553, "5.7.1 <a@shop.test>: Sender address rejected", "Rejected"),
             (Recipient, 550, "Domain has exceeded the max emails per hour", "Throttled"),
+            (Recipient, 550, "5.7.1 Maximum number of messages exceeded", "Throttled"),
+            (Recipient, 554, "Recipient address rejected: Sender quota exceeded", "Throttled"),
+            (Content, 550, "5.4.6 Unusual sending activity detected", "Throttled"),
             (Recipient, 421, "Closing", "Temporary"),
+            (Recipient, 454, "4.7.1 <a@c.test>: Relay access denied", "Temporary"),
+            (Recipient, 451, "Temporary local problem", "Temporary"),
+            (Recipient, 451, "4.7.500 Server busy", "Temporary"),
+            (Recipient, 451, "4.7.1 <a@c.test>: Recipient address rejected: Later", "Deferred"),
             (Recipient, 451, "4.3.0 <a@c.test>: Lookup failure", "Temporary"),
             (Recipient, 450, "4.2.0 <a@c.test>: Greylisted", "Deferred"),
             (Recipient, 452, "4.2.2 Quota exceeded", "Deferred"),

@@ -58,7 +58,7 @@ impl TriagedMail {
                     self.content.reply_to.clear();
                     !sent.is_automatic
                 }
-                None => report.message_ids.is_empty() && !report.recipient.is_empty(),
+                None => !report.quotes_other_mail,
             };
         if !(report.is_failure && may_concern_reply) {
             self.handling = MessageHandling::Notice(SetAsideReason::DeliveryReport);
@@ -234,6 +234,22 @@ mod tests {
         };
         assert_eq!(report("no such user").handling, Route);
         assert_ne!(report("delivery attempts will continue").handling, Route);
+    }
+
+    #[test]
+    fn bounce_without_an_own_message_id_is_routed_unless_it_quotes_other_mail() {
+        let quoting = "mailer-daemon@c.test\n\nMessage-ID: <1@relay>\nFrom: <support@shop.test>";
+        for (raw, is_routed) in [
+            ("mailer-daemon@c.test\nIn-Reply-To: <1@relay>\n\nolena@customer.test: unknown", true),
+            ("mailer-daemon@c.test\n\nYour mail could not be delivered", true),
+            ("postmaster@c.test\nAuto-Submitted: auto-replied\n\nUser unknown", true),
+            ("QUOTING\nSubject: Re: Order 7", true),
+            ("QUOTING\nSubject: Re: Order 7\nAuto-Submitted: auto-replied", false),
+            ("QUOTING\nSubject: Newsletter", false),
+        ] {
+            let mail = receive(&format!("From: {}", raw.replace("QUOTING", quoting)));
+            assert_eq!(mail.handling == Route, is_routed, "{raw}");
+        }
     }
 
     #[test]

@@ -43,7 +43,11 @@ fn is_equivalent(plain: &str, rendered: &str) -> bool {
     let words: HashSet<&str> = plain.split(is_separator).chain([""]).collect();
     let is_image = |line: &&str| line.starts_with('[') && line.ends_with(']');
     let lines = rendered.lines().filter(|line| !is_image(line));
-    lines.flat_map(|line| line.split(is_separator)).all(|word| words.contains(word))
+    // An alternative in a legacy character set loses currency signs and emoji.
+    let is_symbol = |c: &char| matches!(c, '¢'..='¥' | '\u{20a0}'..='\u{2bff}' | '\u{1f000}'..);
+    let symbols: HashSet<char> = plain.chars().filter(is_symbol).collect();
+    lines.clone().flat_map(str::chars).filter(is_symbol).all(|c| symbols.contains(&c))
+        && lines.flat_map(|line| line.split(is_separator)).all(|word| words.contains(word))
 }
 
 fn quote_mail(raw: &[u8], depth: usize) -> String {

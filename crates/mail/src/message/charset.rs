@@ -43,9 +43,19 @@ fn detect(bytes: &[u8]) -> &'static Encoding {
     // Accented Latin letters adjoin ASCII letters, whereas Cyrillic ones adjoin each other.
     if mixed >= pairs().filter(|&(low, _)| low >= 0xc0).count() {
         WINDOWS_1252
+    } else if is_upper_case_windows_1251(bytes) {
+        WINDOWS_1251
     } else {
         guess(bytes)
     }
+}
+
+/// Upper case in windows-1251 has the bytes of lower case in KOI8, so letter frequencies decide.
+fn is_upper_case_windows_1251(bytes: &[u8]) -> bool {
+    let frequent = |encoding: &'static Encoding| {
+        encoding.decode(bytes).0.chars().filter(|&c| "аеиінотАЕИІНОТ".contains(c)).count()
+    };
+    bytes.iter().all(|&byte| byte < 0xe0) && 2 * frequent(WINDOWS_1251) > 3 * frequent(KOI8_U)
 }
 
 /// Decodes `bytes` from `charset`, or from a guess if `charset` is missing, unknown or ASCII.

@@ -79,7 +79,9 @@ struct OpenElement {
     is_hidden: bool,
     is_deleted: bool,
     link: Option<String>,
-    /// The number of an ordered list's next item.
+    /// Whether a table has a border or header cells, and so holds data instead of a layout.
+    is_data_table: bool,
+    /// The number of an ordered list's next item, or of a row's next cell.
     next_item: i64,
 }
 
@@ -133,6 +135,9 @@ impl TextRenderer {
         {
             self.close(name);
         }
+        if name == "br" && self.output.ends_with('\n') && !self.output.ends_with("\n\n") {
+            self.output.push('\n');
+        }
         self.separate(name);
         let start = self.output.len();
         self.write_generated_text(&tag);
@@ -154,6 +159,7 @@ impl TextRenderer {
             || tag.attribute("hidden").is_some();
         let link = tag.attribute("href").filter(|_| name == "a");
         let next_item = tag.attribute("start").and_then(|text| text.parse().ok()).unwrap_or(1);
+        let is_data_table = tag.attribute("border").is_some_and(|width| width != "0");
         let name = tag.name;
         self.elements.push(OpenElement {
             name,
@@ -162,6 +168,7 @@ impl TextRenderer {
             is_hidden,
             is_deleted,
             link,
+            is_data_table,
             next_item,
         });
         if is_deleted {
@@ -172,7 +179,7 @@ impl TextRenderer {
     /// Writes the text that a mail client derives from a start tag.
     fn write_generated_text(&mut self, tag: &HtmlTag<'_>) {
         let label = match tag.name.as_str() {
-            "img" => tag.attribute("alt"),
+            "img" => tag.attribute("alt").filter(|alt| !alt.is_empty()).or(image_placeholder(tag)),
             "input" => match tag.attribute("type").unwrap_or_default().to_lowercase().as_str() {
                 "hidden" | "password" => None,
                 "checkbox" | "radio" => Some(tag.attribute("checked").map_or(" ", |_| "x").into()),
@@ -201,7 +208,21 @@ impl TextRenderer {
                 };
             }
             "sup" => self.write("^"),
+            "td" | "th" => self.separate_cell(tag.name == "th"),
             _ => {}
+        }
+    }
+
+    /// Writes `|` between a data table's cells, so that values stay in their columns.
+    fn separate_cell(&mut self, is_header: bool) {
+        let mut ancestors = self.elements.iter_mut().rev();
+        let Some(row) = ancestors.find(|it| it.name == "tr") else { return };
+        let Some(table) = ancestors.find(|it| it.name == "table") else { return };
+        table.is_data_table |= is_header;
+        row.next_item = row.next_item.saturating_add(1);
+        let follows_block = self.output.len() > row.start && self.output.ends_with('\n');
+        if table.is_data_table && row.next_item > 2 && !follows_block {
+            self.write("| ");
         }
     }
 
@@ -232,6 +253,11 @@ impl TextRenderer {
             }
         }
     }
+}
+
+/// Returns a symbol for an image in a `data:` URL, which has no attachment of its own.
+fn image_placeholder(tag: &HtmlTag<'_>) -> Option<String> {
+    tag.attribute("src")?.starts_with("data:").then(|| "🖼".to_owned())
 }
 
 /// Returns whether `link` is an external address that its `label` does not already show.

@@ -79,7 +79,10 @@ impl<'a> ParsedMail<'a> {
         };
         let mut attachments: Vec<_> = self.files().take(listed).map(describe).collect();
         let is_empty = text.is_empty() && headers.subject.is_empty() && attachments.is_empty();
-        if is_empty || is_partial || self.parts.is_incomplete || self.files().count() > listed {
+        let omits_parts = self.parts.is_incomplete
+            || self.files().count() > listed
+            || self.bodies("text/html").any(|html| html.text().contains("data:image/"));
+        if is_empty || is_partial || omits_parts {
             attachments.push(MessageAttachment {
                 name: "message.eml".to_owned(),
                 media_type: "message/rfc822".to_owned(),

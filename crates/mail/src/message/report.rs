@@ -51,6 +51,8 @@ pub(crate) struct DeliveryReport {
     pub is_failure: bool,
     /// The Message-IDs that the report quotes or refers to, the most reliable first.
     pub message_ids: Vec<String>,
+    /// Whether the report quotes a mail whose sender, subject or origin rules out an agent's reply.
+    pub quotes_other_mail: bool,
     /// The sent mail's recipient. Empty if it is unknown.
     pub recipient: String,
 }
@@ -74,9 +76,9 @@ impl DeliveryReport {
         let title = headers.subject.split(':').next().unwrap_or_default().to_lowercase();
         let explanation = explanation(text);
         let sender = headers.from.to_ascii_lowercase();
-        let resembles_report = status.is_some()
-            || sender.starts_with("postmaster@")
-            || contains_any(&format!("{title} {explanation}"), FAILURE_PHRASES);
+        let names_failure = contains_any(&format!("{title} {explanation}"), FAILURE_PHRASES);
+        let resembles_report =
+            status.is_some() || sender.starts_with("postmaster@") || names_failure;
         let concerns_reply = message_ids.iter().any(|id| OwnMessageId::parse(id).is_some());
         let recipient = find_recipient(&source, headers, own_address);
         // A customer who writes through a list may use the same words as a bounce.
@@ -84,7 +86,10 @@ impl DeliveryReport {
             || headers.is_from_system
             || status.is_some();
         let is_report = headers.origin == MailOrigin::MailServer
-            || (may_be_server && resembles_report && concerns_reply);
+            || (may_be_server && resembles_report && concerns_reply)
+            || (headers.origin == MailOrigin::AutoResponder
+                && headers.is_from_system
+                && (names_failure || status.is_some()));
 
         let status = status.map(|part| part.text().to_ascii_lowercase()).unwrap_or_default();
         let actions: Vec<_> = field_values(&status, "action").collect();
@@ -95,8 +100,18 @@ impl DeliveryReport {
             let harmless = ["delayed", "delivered", "relayed", "expanded"];
             actions.iter().any(|action| !harmless.iter().any(|word| action.starts_with(word)))
         };
-        is_report.then_some(Self { is_failure, message_ids, recipient })
+        let quotes_other_mail = quotes_other_mail(&source, own_address);
+        is_report.then_some(Self { is_failure, message_ids, quotes_other_mail, recipient })
     }
+}
+
+/// An unknown Message-ID alone proves nothing, because sending services replace it.
+fn quotes_other_mail(source: &str, own_address: &str) -> bool {
+    let mut senders = field_values(source, "From").flat_map(words);
+    let is_reply = senders.any(|word| word.eq_ignore_ascii_case(own_address))
+        && field_values(source, "Subject").any(|text| text.to_lowercase().starts_with("re:"))
+        && field_values(source, "Auto-Submitted").next().is_none();
+    !is_reply && field_values(source, "Message-ID").next().is_some()
 }
 
 /// Returns the text before the returned mail, in lower case and on one line.

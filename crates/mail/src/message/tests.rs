@@ -131,6 +131,8 @@ fn html_keeps_its_meaning() {
             "No\n> a\n> b\n> > c\nYes",
         ),
         ("<blockquote style='border: none'>Indented</blockquote>", "Indented"),
+        ("<div>a<br></div><div>b</div><div><br></div>c<br><br><br>d", "a\nb\n\nc\n\nd"),
+        ("<table><tr><th>a<th>b<th>c<tr><td>1<td><td>200</table>", "a | b | c\n1 | | 200"),
         ("<ol start=3><li><p>a</p><ul><li>b</ul><li>c<li></ol>d", "3. a\n- b\n4. c\nd"),
         ("<pre>a\n  b</pre><div style='white-space: pre-wrap'>c\nd</div>e\nf", "a\n  b\nc\nd\ne f"),
         ("<s>3</s> 10<sup>2</sup>&nbsp&#128; <input type=checkbox checked>", "~~3~~ 10^2 € [x]"),
@@ -142,11 +144,19 @@ fn html_keeps_its_meaning() {
 }
 
 #[test]
+fn image_in_a_data_url_is_available_in_the_whole_mail() {
+    let mail = content("Content-Type: text/html\n\nSee <img src='data:image/png;base64,AAAA'>");
+    assert_eq!([&*mail.text, &*mail.attachments[0].name], ["See [🖼]", "message.eml"]);
+}
+
+#[test]
 fn html_replaces_an_incomplete_alternative() {
     for (plain, html, text) in [
         ("Use an HTML viewer to read this message", "Cancel", "Cancel"),
         ("See this", "See <a href=http://f.test>this</a>", "See this <http://f.test>"),
         ("Send 3 2", "Send <del>3</del> 2", "Send ~~3~~ 2"),
+        ("Pay 5 ?", "Pay 5 €", "Pay 5 €"),
+        ("Use an HTML viewer", "👍", "👍"),
         ("Send *two*", "Send <b>two</b>", "Send *two*"),
         ("The offer", "<img alt=Banner>", "The offer"),
     ] {
@@ -187,6 +197,8 @@ fn irregular_bodies_are_readable() {
 fn wrong_character_sets_are_corrected() {
     for (encoding, label, text) in [
         (WINDOWS_1251, "utf-8", "Де мій рахунок?"),
+        (WINDOWS_1251, "utf-8", "ДЕ МОЄ ЗАМОВЛЕННЯ"),
+        (KOI8_U, "utf-8", "де моє замовлення"),
         (KOI8_U, "iso-8859-1", "Де мій рахунок?"),
         (UTF_8, "windows-1251", "Де мій рахунок?"),
         (UTF_8, "iso-8859-1", "café"),
