@@ -55,7 +55,8 @@ fn render_body(message: &Value) -> MessageContent {
     let rich = render_rich(&message["rich_message"], "\n", &mut content);
     let plain = join(message, &["text", "caption"]);
     // A rich message's `text`, if any, may only repeat its beginning.
-    let mut lines = if rich.contains(&plain) { vec![rich] } else { vec![plain, rich] };
+    let mut lines =
+        if rich.contains(&plain) { vec![rich] } else { vec![mark_entities(&plain, message), rich] };
     let media = render_media(message, &mut content);
     if media.is_empty() && content.attachments.is_empty() {
         // A caption belongs to media, which is then of an unknown kind.
@@ -75,6 +76,38 @@ fn render_body(message: &Value) -> MessageContent {
         }
     }
     content
+}
+
+/// Marks the deletions and quotations in a message's `text`. Entities count UTF-16 code units.
+fn mark_entities(text: &str, message: &Value) -> String {
+    /// Telegram's own limit.
+    const ENTITIES_MAX: usize = 100;
+    let [deletions, quotations] = ["strikethrough", "blockquote"].map(|kind| {
+        let all = items(&message["entities"]).iter().chain(items(&message["caption_entities"]));
+        let ranges = all.filter(|it| join(it, &["type"]).ends_with(kind)).filter_map(|entity| {
+            let start = entity["offset"].as_u64()?;
+            Some(start..start.checked_add(entity["length"].as_u64()?)?)
+        });
+        ranges.take(ENTITIES_MAX).collect::<Vec<_>>()
+    });
+    let is_deleted = |offset: u64| deletions.iter().any(|range| range.contains(&offset));
+    let (mut marked, mut offset) = (String::new(), 0_u64);
+    for c in text.chars() {
+        let starts_line = marked.is_empty() || marked.ends_with('\n');
+        if starts_line && quotations.iter().any(|range| range.contains(&offset)) {
+            marked.push_str("> ");
+        }
+        let next = offset + c.len_utf16() as u64;
+        if is_deleted(offset) && (offset == 0 || !is_deleted(offset - 1)) {
+            marked.push('~');
+        }
+        marked.push(c);
+        if is_deleted(offset) && !is_deleted(next) {
+            marked.push('~');
+        }
+        offset = next;
+    }
+    marked
 }
 
 /// Attaches the file of a message or a rich block, and describes its other media.

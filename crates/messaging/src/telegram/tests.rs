@@ -34,6 +34,13 @@ fn content_and_its_context_become_plain_text() {
             json!({ "poll": { "question": "When?", "options": [{ "text": "Now" }] } }),
             "📊 When?\n• Now",
         ),
+        (
+            json!({ "text": "📦\nSix?\n30 5", "entities": [
+                { "type": "expandable_blockquote", "offset": 0, "length": 7 },
+                { "type": "strikethrough", "offset": 8, "length": 2 },
+            ] }),
+            "> 📦\n> Six?\n~30~ 5",
+        ),
         (json!({ "voice": { "file_id": "v" } }), ""),
         (json!({ "story": { "id": 1 } }), "❓ [story]"),
         (json!({ "hologram": {}, "caption": "Look" }), "Look\n❓ [hologram]"),
