@@ -22,5 +22,6 @@ mod speech;
 mod tests;
 
 pub use progress::{Progress, parse_path};
+pub use secrets::Secrets;
 pub use session::{Attributes, Exit, Input, Instruction, LookupResult, OpeningHours, Session};
 pub use speech::Utterance;

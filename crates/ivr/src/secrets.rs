@@ -15,9 +15,9 @@ const ZEROS: [u32; 5] = [0x30, 0x660, 0x6f0, 0x966, 0xff10];
 
 /// A caller's sensitive input.
 #[derive(Default)]
-pub(crate) struct Secrets {
+pub struct Secrets {
     /// The latest input for each attribute.
-    pub latest: Attributes,
+    pub(crate) latest: Attributes,
     /// Every input of the session, because a CRM may echo an earlier one.
     all: BTreeSet<String>,
 }
@@ -29,6 +29,12 @@ impl fmt::Debug for Secrets {
 }
 
 impl Secrets {
+    /// Returns the secrets for detection only, or `None` if there are none.
+    pub(crate) fn into_history(self) -> Option<Self> {
+        (!self.all.is_empty()).then(|| Self { latest: Attributes::new(), all: self.all })
+    }
+
+    /// Records `digits` as the latest input for `attribute`.
     pub fn insert(&mut self, attribute: String, digits: String) {
         self.all.insert(digits.clone());
         self.latest.insert(attribute, digits);
@@ -57,7 +63,8 @@ fn reveals(text: &str, secret: &str) -> bool {
     let digits = groups.concat();
     // A JSON number has no leading zeros.
     let is_same = |other: &String| other.trim_start_matches('0') == secret.trim_start_matches('0');
-    if !digits.is_empty() && is_same(&digits) {
+    let is_distinctive = secret.trim_start_matches('0').len() >= FRAGMENT_DIGITS;
+    if (!digits.is_empty() && is_same(&digits)) || (is_distinctive && groups.iter().any(is_same)) {
         return true;
     }
     match secret.len() {
@@ -115,6 +122,7 @@ mod tests {
             (CARD, &["4.92958301746229e15"]),
             (CARD, &["2285", "1746", "49295830"]),
             ("0042", &["42", "００４２"]),
+            ("00739146", &["account 739146, branch 12"]),
             ("731", &["CVV 731, expires 2029", "7 3 1"]),
         ] {
             assert!(kept(secret, values).is_empty(), "{values:?}");

@@ -225,6 +225,16 @@ impl Session {
         all.into_iter().flat_map(Clone::clone).collect()
     }
 
+    /// Ends the session, and returns any sensitive input, for filtering the call's later lookups.
+    pub fn into_secrets(self) -> Option<Secrets> {
+        self.secrets.into_history()
+    }
+
+    /// Makes a new session filter its lookups by the `secrets` of the call's earlier sessions.
+    pub fn inherit_secrets(&mut self, secrets: Secrets) {
+        self.secrets = secrets;
+    }
+
     /// Returns whether the caller has entered the attribute `name` as sensitive input.
     pub fn is_sensitive(&self, name: &str) -> bool {
         self.secrets.latest.contains_key(name)

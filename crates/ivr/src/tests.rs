@@ -218,6 +218,15 @@ fn sensitive_input_reaches_only_the_lookup() {
 }
 
 #[test]
+fn next_flow_neither_sends_nor_stores_earlier_sensitive_input() {
+    let (mut first, mut next) = (Caller::new(), Caller::new());
+    first.press("1432187");
+    next.session.inherit_secrets(first.session.into_secrets().unwrap());
+    assert!(!next.session.lookup_attributes().contains_key("pin"));
+    assert_eq!(next.press("1432196").find(&[("previous", "87")]).attribute("previous"), None);
+}
+
+#[test]
 fn crm_can_neither_store_nor_replace_sensitive_input() {
     let mut caller = Caller::new();
     caller.press("1432187").find(&[("pin", "**"), ("code", "8-7"), ("balance", "5")]);

@@ -44,7 +44,10 @@ impl Connector {
     }
 
     pub(super) fn enqueue_after_lookup(&mut self, looked_up: EnrichedContact) {
-        let EnrichedContact { contact, original } = looked_up;
+        let EnrichedContact { mut contact, original } = looked_up;
+        if let Some(original) = &original {
+            self.remove_secrets(&mut contact, original);
+        }
         let number = decode_attributes(&contact.attributes).remove(CALLBACK_ATTRIBUTE);
         self.with_call(&contact.contact, |call| call.set_callback_number(number));
         self.new_callers

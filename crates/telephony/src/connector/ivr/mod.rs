@@ -11,6 +11,7 @@
 mod catalogue;
 mod media;
 mod requests;
+mod retained_secrets;
 mod voicemail;
 
 use std::collections::HashMap;
@@ -23,6 +24,7 @@ use tokio::time::Instant;
 
 use self::catalogue::Catalogue;
 use self::media::DOWNLOAD_CHECK_INTERVAL;
+use self::retained_secrets::RetainedSecrets;
 use self::voicemail::VoicemailPhase;
 use super::{Connector, Scheduled};
 use crate::ari::{Channel, Request};
@@ -50,6 +52,8 @@ pub(super) struct Ivr {
     plays: HashMap<u64, String>,
     /// The channel and turn that await each requested callback, by contact id.
     callbacks: HashMap<String, (String, u64)>,
+    /// By channel id.
+    retained_secrets: HashMap<String, RetainedSecrets>,
     pending_reports: usize,
     last_turn: u64,
 }
@@ -91,6 +95,11 @@ pub(super) enum IvrEvent {
     RetryStop(String),
     /// Stop waiting for the end of this recording, whose caller has hung up.
     RecordingOverdue(String),
+    /// Drop the sensitive input of the session that ended at `turn`.
+    ForgetSecrets {
+        channel: String,
+        turn: u64,
+    },
 }
 
 impl Ivr {
@@ -166,6 +175,9 @@ impl Connector {
             voicemail: None,
         };
         let channel = &channel.id;
+        if let Some(retained) = self.ivr.retained_secrets.remove(channel) {
+            caller.session.inherit_secrets(retained.secrets);
+        }
         if is_resumed {
             tracing::info!(channel, flow = id, "resumed an IVR session");
             // A recording blocks the channel. The spool delivers what the caller has said so far.
@@ -207,6 +219,11 @@ impl Connector {
                 {
                     let caller = caller.remove();
                     self.instruct(caller, Instruction::Play(utterances));
+                }
+            }
+            IvrEvent::ForgetSecrets { channel, turn } => {
+                if self.ivr.retained_secrets.get(&channel).is_some_and(|it| it.turn == turn) {
+                    self.ivr.retained_secrets.remove(&channel);
                 }
             }
             IvrEvent::RetryStop(playback) => self.stop_flow_playback(playback),
@@ -334,7 +351,8 @@ impl Connector {
             Instruction::RecordVoicemail(queue) => self.record_voicemail(&mut caller, queue),
             Instruction::Exit(exit) => {
                 self.leave_flow(&channel, &exit, caller.asterisk_language().as_deref());
-                return self.report_flow_session(&caller);
+                self.report_flow_session(&caller);
+                return self.retain_secrets(caller);
             }
         }
         self.ivr.callers.insert(channel, caller);
