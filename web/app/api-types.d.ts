@@ -329,10 +329,12 @@ export type CallTranscript = {
 
 /** An outbound campaign with its progress. */
 export type Campaign = {
-  /** `dialling`, or the reason why not: `paused`, `ended`, `completed`, `outside-hours`, `queue-closed`, `no-trunk`, `no-agents` or `waiting`. */
+  /** `dialling`, or the reason why not: `paused`, `ended`, `completed`, `outside-hours`, `queue-closed`, `no-trunk`, `suspended`, `no-agents` or `waiting`. */
   activity: string
   /** The time at which this data was current. */
   as_of?: string | null
+  /** The IDs of the pending callbacks that agents have promised. Omitted if there are none, from the list of campaigns, and for roles other than supervisor and admin. */
+  callbacks?: string[] | null
   /** The calls in progress. */
   calls: number
   /** Whether today's abandonment leaves room for more lines than agents. */
@@ -358,6 +360,8 @@ export type Campaign = {
   settings: CampaignSettings
   /** `running`, `paused` or `ended`. */
   status: string
+  /** The sites whose carriers reject the campaign's calls. */
+  suspensions: CampaignSuspension[]
   today: CampaignCounts
   total: CampaignCounts
 }
@@ -386,6 +390,14 @@ export type CampaignCounts = {
   machines: number
   /** The start of the day in the campaign's time zone. Null for the total. */
   start: string | null
+}
+
+/** A request to call the rows with one result again. */
+export type CampaignReset = {
+  /** Reason for the audit log. */
+  reason?: string | null
+  /** The rows' latest result. */
+  result: "no-answer" | "busy" | "invalid-number" | "answering-machine" | "call-again" | "abandoned" | "failed" | "skipped"
 }
 
 /** A campaign's settings. */
@@ -476,6 +488,17 @@ export type CampaignSettingsPatch = {
 export type CampaignStatusChange = {
   /** Reason for the audit log. */
   reason?: string | null
+}
+
+/** A site at which a campaign makes only test calls, until one gets through. */
+export type CampaignSuspension = {
+  /** The hang-up cause; null if Asterisk could not use the trunk. */
+  q850_cause: number | null
+  /** An RFC 3339 timestamp. */
+  since: string | null
+  /** The carrier's final response; null if there was none. */
+  sip_status: number | null
+  site: string
 }
 
 /** A closed contact: all fields of `Record`, and its amendments. */
@@ -1254,13 +1277,13 @@ export type Counters = {
   abandoned: number
   /** Contacts abandoned within the service level threshold. */
   abandoned_in_target: number
-  /** Average handling time. */
+  /** Average handling time: (talk + hold + wrap-up) / handled. */
   aht_ms: number | null
   /** Contacts answered. */
   answered: number
   /** Contacts answered within the queue's service level threshold. */
   answered_in_target: number
-  /** Average speed of answer. */
+  /** Average speed of answer: `wait_ms` / answered. */
   asa_ms: number | null
   /** Contacts converted to callbacks. */
   callbacks: number
@@ -1288,7 +1311,7 @@ export type Counters = {
     answered: number | null
     /** Answered in target / (offered − abandoned in target). */
     ignore: number | null
-    /** Answered in target / offered. */
+    /** Answered in target / (offered − closed). Tables and dashboards show this variant. */
     negative: number | null
     /** (Answered + abandoned) in target / offered. */
     positive: number | null
@@ -1345,7 +1368,7 @@ export type DashboardAgent = {
     queue: string
     state: string
   }[]
-  /** Contacts handled today; null unless the agent is wholly within the caller's scope. */
+  /** Contacts handled today, with outbound conversations; null unless the agent is wholly within the caller's scope. */
   handled: number | null
   /** The agent's home site. */
   home_site: string
@@ -1512,7 +1535,7 @@ export type DispositionCount = {
   disposition: string | null
   /** ID of the queue, agent or site. */
   id: string
-  /** The subset of `contacts` that an agent marked as resolved. */
+  /** The subset of `contacts` that an agent or the disposition marked as resolved. */
   resolved: number
 }
 
@@ -1618,6 +1641,38 @@ export type ErasureQuery = {
 
 /** An event of a stream or a webhook. Later releases may add types and fields. */
 export type Event = ContactEnqueuedEvent | ContactQueuedEvent | ContactOfferedEvent | ContactOfferEndedEvent | ContactAcceptedEvent | ContactConnectedEvent | ContactHeldEvent | ContactRetrievedEvent | ContactTransferredEvent | ContactOverflowedEvent | ContactPriorityChangedEvent | ContactAttributesChangedEvent | ContactAnnotatedEvent | ContactBecameCallbackEvent | ContactWrapUpStartedEvent | ContactDispositionSetEvent | ContactRecordingSetEvent | ContactCsatReceivedEvent | ContactNpsReceivedEvent | ContactClosedEvent | ContactReviewScoredEvent | ContactReviewDisputedEvent | ContactReviewResolvedEvent | AgentLoggedInEvent | AgentReadyEvent | AgentNotReadyEvent | AgentUnreachableEvent | AgentOfflineEvent | AgentLoggedOutEvent | StreamCheckpointEvent | StreamEventsMissedEvent | WebhookTestEvent | WebhookEventsMissedEvent
+
+/** An external service, as observed by one gateway. */
+export type ExternalService = {
+  /** Number of items that wait for the service. Null if unknown. */
+  backlog: number | null
+  /** For a failing service: `unreachable`, `timeout`, `credentials`, `throttled` or `rejected`. */
+  cause: string | null
+  /** The gateway's principal. */
+  gateway: string
+  /** `pbx`, `trunk`, `inbox-receive`, `inbox-send`, `crm`, `webhook`, `transcription` or `recording-files`. */
+  kind: string
+  /** The latest error, even if the service has recovered. Plain text. */
+  last_error: string | null
+  name: string
+  /** When the state began. */
+  since: string | null
+  /** The gateway's site. */
+  site: string
+  /** `healthy`, `failing`, or `unknown` if the service is unused or its gateway is silent. */
+  state: string
+}
+
+/** The gateways and their external services. */
+export type ExternalServices = {
+  /** The time at which this data was current. */
+  as_of?: string | null
+  gateways: MonitoredGateway[]
+  /** Pass this to `/v1/events` as `since` to receive all later changes. Null if the data comes from a site in island mode. */
+  last_event_id?: string | null
+  /** Failing services come first. A service appears once for each gateway that uses it. */
+  services: ExternalService[]
+}
 
 /** The sessions of one IVR flow. */
 export type FlowReport = {
@@ -1920,7 +1975,7 @@ export type MeanScore = {
 export type Message = {
   /** The agent who wrote the message; null for other authors. */
   agent: string | null
-  /** An RFC 3339 timestamp. */
+  /** When the message reached its mailbox or messenger, if known, or else `stored_at`. */
   at: string | null
   attachments: Attachment[]
   /** The kind of author. `system` marks automatic replies, and notices such as bounces. */
@@ -1940,17 +1995,25 @@ export type Message = {
   has_original: boolean
   /** The contact's queue at the time. */
   queue: string
+  /** Whether a supervisor has released the set-aside message. */
+  released: boolean
   /** The address to which replies go. */
   reply_to: string | null
   /** The author's display name. Customers choose their own. */
   sender_name: string | null
   /** The message's number within the contact, from 1. */
   seq: number
+  /** Why the message was set aside instead of being routed to an agent. */
+  set_aside: "automatic-reply" | "delivery-report" | "own-message" | "other" | null
+  /** When the cluster stored the message. A search's period refers to this time. */
+  stored_at: string | null
   subject: string | null
   /** Plain text. Escape it before inserting it into HTML. */
   text: string
   /** Whether the original's text is longer. */
   truncated: boolean
+  /** In a notice about an undelivered reply: the reply's contact. `text` is the failure. */
+  undelivered_contact: string | null
 }
 
 /** The ID of a stored message. */
@@ -1958,6 +2021,17 @@ export type MessageId = {
   contact: string
   /** The message's number within the contact, from 1. */
   seq: number
+}
+
+/** The gateway processes that share a principal and a site. */
+export type MonitoredGateway = {
+  /** The gateway's principal. */
+  id: string
+  /** Number of processes that are expected to report. */
+  processes: number
+  /** Since when a process has not reported. Null while all report. */
+  silent_since: string | null
+  site: string
 }
 
 /** An announcement to post. */
@@ -2340,6 +2414,7 @@ export type QualityReport = {
   /** Pass this to `/v1/events` as `since` to receive all later changes. Null if the data comes from a site in island mode. */
   last_event_id?: string | null
   overall: MeanScore
+  period: ReportPeriod
   /** For an agent, the mean of their teams, if at least three other agents contribute. */
   team: MeanScore | null
   /** Oldest first. Omits weeks without scores. */
@@ -2599,8 +2674,21 @@ export type Report = {
   as_of: string | null
   /** Whether the responding node may lack records for the period, so that counts may be too low. */
   incomplete: boolean
+  period: ReportPeriod
+  /** The window of repeat contacts and first-contact resolution, in days; null unless requested. */
+  repeat_days: number | null
   /** Rows sorted by interval, then by ID. Rows without activity are omitted. */
   rows: ReportRow[]
+  /** Whether the caller has a scope, outside which rows are omitted. */
+  scoped: boolean
+}
+
+/** The period that a report covers, after defaults and rounding. */
+export type ReportPeriod = {
+  /** The start, inclusive, in ms since the Unix epoch. */
+  from_ms: number
+  /** The end, exclusive, in ms since the Unix epoch. */
+  to_ms: number
 }
 
 /** Statistics for one queue, agent or site in one interval. */
