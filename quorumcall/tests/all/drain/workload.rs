@@ -105,7 +105,8 @@ pub fn ingress_name(site: &str) -> String {
     format!("edge-{site}")
 }
 
-/// Pipelines `commands` to one node and returns the replies.
+/// Pipelines `commands` to one node and returns the replies. Resubmits those that the node
+/// declines during an election, as the API requires of its clients.
 pub async fn execute_all(
     client: &Client,
     principal_name: &str,
@@ -116,22 +117,30 @@ pub async fn execute_all(
     let encoded = commands.into_iter().enumerate().map(|(tag, command)| {
         (tag as u64, encode_submission(&Submission::new(principal(principal_name), command)).into())
     });
-    let encoded: Vec<_> = encoded.collect();
-    let count = encoded.len();
-    stream.send(encoded).await.expect("the send succeeds");
-    let mut replies = BTreeMap::new();
-    while replies.len() < count {
-        for (tag, answer) in stream.next().await.expect("answers") {
+    let mut pending: Vec<(u64, _)> = encoded.collect();
+    let (mut replies, deadline) = (BTreeMap::new(), Instant::now() + RPC_TIMEOUT);
+    loop {
+        stream.send(pending.clone()).await.expect("the send succeeds");
+        let mut answers = Vec::new();
+        while answers.len() < pending.len() {
+            answers.extend(stream.next().await.expect("answers"));
+        }
+        for (tag, answer) in answers {
             match answer.answer {
                 Some(Answer::Committed(done)) => {
                     let reply = reply_from_stored(done.reply.unwrap_or_default());
                     replies.insert(tag, reply.expect("a reply"));
                 }
+                Some(Answer::Unavailable(_)) if Instant::now() < deadline => {}
                 other => panic!("the command was not committed: {other:?}"),
             }
         }
+        pending.retain(|(tag, _)| !replies.contains_key(tag));
+        if pending.is_empty() {
+            return replies.into_values().collect();
+        }
+        tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    replies.into_values().collect()
 }
 
 /// Logs in all agents and makes them ready.
