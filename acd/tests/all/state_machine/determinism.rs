@@ -112,7 +112,12 @@ static DAY: LazyLock<RecordedRun> = LazyLock::new(|| {
             _ => {}
         }
     }
-    s.advance(Millis::hours(1));
+    // A call whose end is never reported closes as orphaned.
+    s.put_queue(queue_config("night"));
+    s.add_ready_agent("late", "kyiv", &[("night", 1)]);
+    s.call("last", "night", "kyiv");
+    s.connect("last");
+    s.advance(Millis::hours(13));
     RecordedRun { hash: s.centre.state_hash(), log: s.log, events: s.events }
 });
 
