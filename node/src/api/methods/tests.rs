@@ -196,6 +196,7 @@ fn api_keys_only_read_enqueue_watch_announce_and_configure() {
         "Contacts",
         "DoNotCall",
         "History",
+        "Inboxes",
         "Incidents",
         "Ivr",
         "Messages",
