@@ -105,7 +105,8 @@ mod tests {
             let serve = async {
                 let (stream, _) = listener.accept().await.expect("a connection");
                 let mut lines = BufReader::new(stream).lines();
-                while lines.next_line().await.expect("a request").is_some_and(|it| !it.is_empty()) {}
+                while lines.next_line().await.expect("a request").is_some_and(|it| !it.is_empty()) {
+                }
                 let response = format!("HTTP/1.1 404 Not Found\r\nContent-type: {kind}\r\n\r\n");
                 lines.get_mut().write_all(response.as_bytes()).await.expect("an open connection");
             };

@@ -27,7 +27,9 @@ use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::noun::{Effect, Noun};
 use crate::options::values::{parse_duration, parse_site};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, Printable, PropertyList, format_future, mean_duration, percent, print};
+use crate::output::{
+    Freshness, Printable, PropertyList, format_future, mean_duration, percent, print,
+};
 use crate::status::{IslandRow, SiteRow, StatusReport, Unreachable};
 use crate::terminal::Terminal;
 

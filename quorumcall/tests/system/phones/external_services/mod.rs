@@ -192,7 +192,8 @@ fn broken_services_raise_alarms_and_lose_nothing() {
             // Each site has queued an e-mail and two messages.
             poll_until("each event is delivered once", || {
                 let events = site.web.accepted("/hook");
-                events.iter().filter(|event| event["type"] == "quorumcall.contact.enqueued").count() == 9
+                events.iter().filter(|event| event["type"] == "quorumcall.contact.enqueued").count()
+                    == 9
             });
         }
         let operator = centre.operator_client();
