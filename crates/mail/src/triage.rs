@@ -46,10 +46,30 @@ impl TriagedMail {
         self.content.reply_to = recipient.to_owned();
     }
 
+    /// Gives an unidentified bounce the thread, subject and parent of the `returned` reply, as far
+    /// as they are known, so that the next reply answers the customer's mail instead of the bounce.
+    fn continue_thread_of(&mut self, mut returned: MailHeaders, quoted_subject: &str) {
+        if returned.subject.is_empty() && quoted_subject.to_lowercase().starts_with("re:") {
+            quoted_subject.clone_into(&mut returned.subject);
+        }
+        returned.reply_to.clone_from(&self.customer);
+        self.thread = thread_key(&returned, &self.id);
+        let title = std::mem::replace(&mut self.content.subject, returned.subject);
+        self.content.text = format!("{title}\n\n{}", self.content.text);
+        self.content.message_id = returned.references.pop().unwrap_or_default();
+        self.content.references = returned.references;
+    }
+
     /// A bounced reply needs an agent even after the conversation has ended, because the customer
     /// is still waiting.
-    fn apply_report(&mut self, report: &DeliveryReport) {
+    fn apply_report(&mut self, report: DeliveryReport) {
         self.attribute_to(&report.recipient);
+        // The returned mail stays in the mailbox, because its customer may have been erased.
+        let subject = std::mem::take(&mut self.content.subject);
+        let (title, quoted_subject) = subject.split_once(':').unwrap_or((&subject, ""));
+        self.content.subject = if title.is_empty() { "Delivery report" } else { title }.to_owned();
+        self.content.truncated |= report.diagnosis.len() < self.content.text.len();
+        self.content.text = report.diagnosis;
         let may_concern_reply =
             match report.message_ids.iter().find_map(|id| OwnMessageId::parse(id)) {
                 Some(sent) => {
@@ -58,7 +78,11 @@ impl TriagedMail {
                     self.content.reply_to.clear();
                     !sent.is_automatic
                 }
-                None => !report.quotes_other_mail,
+                None if report.is_failure && !report.quotes_other_mail => {
+                    self.continue_thread_of(report.returned, quoted_subject.trim());
+                    true
+                }
+                None => false,
             };
         if !(report.is_failure && may_concern_reply) {
             self.handling = MessageHandling::Notice(SetAsideReason::DeliveryReport);
@@ -87,7 +111,7 @@ pub(crate) fn triage(raw: &[u8], summary: MailSummary, own_address: &str) -> Tri
         mail.attribute_to(&headers.to);
         mail.handling = MessageHandling::Notice(SetAsideReason::OwnMessage);
     } else if let Some(report) = DeliveryReport::parse(&parsed, &mail.content.text, own_address) {
-        mail.apply_report(&report);
+        mail.apply_report(report);
     } else if headers.origin == MailOrigin::AutoResponder {
         if let Some(sent) = own_ancestors(headers).next() {
             mail.thread = sent.thread.to_owned();
@@ -249,6 +273,40 @@ mod tests {
         ] {
             let mail = receive(&format!("From: {}", raw.replace("QUOTING", quoting)));
             assert_eq!(mail.handling == Route, is_routed, "{raw}");
+        }
+    }
+
+    #[test]
+    fn bounce_omits_the_returned_mail() {
+        let copy = format!("Subject: Re: secret\nMessage-ID: <{}>\n\nsecret", own_id(false));
+        for mail in bounces_returning(&copy) {
+            assert!(!format!("{mail:?}").contains("secret"), "{mail:?}");
+            assert_eq!((mail.content.text.as_str(), mail.content.truncated), ("No user", true));
+        }
+    }
+
+    /// Returns bounces that have `copy` in their text, and as a part.
+    fn bounces_returning(copy: &str) -> [TriagedMail; 2] {
+        ["", "--b\nContent-Type: message/rfc822\n"].map(|part| {
+            receive(&format!(
+                "From: mailer-daemon@c.test\nSubject: Undeliverable: Re: secret\n\
+                 Content-Type: multipart/mixed; boundary=b\n\n--b\n\nNo user\n{part}\n{copy}\n--b--"
+            ))
+        })
+    }
+
+    #[test]
+    fn unidentified_bounce_continues_the_customers_thread() {
+        let first = receive(&format!("{OLENA}\nSubject: Order 7\nMessage-ID: <1@c>\n"));
+        let copy = "From: support@shop.test\nTo: olena@customer.test\nSubject: Re: Order 7\n\
+                    Message-ID: <2@relay>\nReferences: <1@c>\n\nToday";
+        for mail in bounces_returning(copy) {
+            assert_eq!((mail.handling, &mail.thread), (Route, &first.thread));
+            assert_eq!([mail.content.subject, mail.content.message_id], ["Re: Order 7", "1@c"]);
+        }
+        for (subject, expected) in [("Undeliverable: Re: 7", "Re: 7"), ("Failed: see below", "")] {
+            let mail = receive(&format!("From: mailer-daemon@c.test\nSubject: {subject}\n\nSorry"));
+            assert_eq!(mail.content.subject, expected);
         }
     }
 

@@ -24,7 +24,16 @@ pub(super) fn text(parts: &[MimePart<'_>], depth: usize) -> String {
             };
             let plain = join(texts("text/plain"));
             let rendered = join(texts("text/html").map(|html| to_text(&html)));
-            if is_equivalent(&plain, &rendered) { plain } else { rendered }
+            let has_image = |html: String| html.to_ascii_lowercase().contains("<img");
+            if rendered.lines().all(is_image_or_blank) && texts("text/html").any(has_image) {
+                // The plain text may be a stub or the images' only transcription, so both are shown.
+                let images = if rendered.is_empty() { "[🖼]".to_owned() } else { rendered };
+                join([images, plain].into_iter())
+            } else if is_equivalent(&plain, &rendered) {
+                plain
+            } else {
+                rendered
+            }
         }
     }))
 }
@@ -41,13 +50,16 @@ fn is_equivalent(plain: &str, rendered: &str) -> bool {
     }
     let is_separator = |c: char| !c.is_alphanumeric() && c != '~';
     let words: HashSet<&str> = plain.split(is_separator).chain([""]).collect();
-    let is_image = |line: &&str| line.starts_with('[') && line.ends_with(']');
-    let lines = rendered.lines().filter(|line| !is_image(line));
+    let lines = rendered.lines().filter(|line| !is_image_or_blank(line));
     // An alternative in a legacy character set loses currency signs and emoji.
     let is_symbol = |c: &char| matches!(c, '¢'..='¥' | '\u{20a0}'..='\u{2bff}' | '\u{1f000}'..);
     let symbols: HashSet<char> = plain.chars().filter(is_symbol).collect();
     lines.clone().flat_map(str::chars).filter(is_symbol).all(|c| symbols.contains(&c))
         && lines.flat_map(|line| line.split(is_separator)).all(|word| words.contains(word))
+}
+
+fn is_image_or_blank(line: &str) -> bool {
+    line.is_empty() || (line.starts_with('[') && line.ends_with(']'))
 }
 
 fn quote_mail(raw: &[u8], depth: usize) -> String {

@@ -166,7 +166,15 @@ impl<'a> MimeParts<'a> {
             if let Some(children) = children.filter(|children| !children.is_empty()) {
                 let own = (media_type == "multipart/alternative").then_some(self.leaves.len());
                 for child in children {
+                    let index = self.leaves.len();
                     self.walk(child, depth + 1, alternative.or(own));
+                    // A digest's parts are mails by default (RFC 2046, section 5.1.5).
+                    if media_type == "multipart/digest"
+                        && !has_content_type(child)
+                        && let Some(part) = self.leaves.get_mut(index)
+                    {
+                        "message/rfc822".clone_into(&mut part.media_type);
+                    }
                 }
                 return;
             }
@@ -195,6 +203,10 @@ impl<'a> MimeParts<'a> {
             encoded: body.into(),
         });
     }
+}
+
+fn has_content_type(part: &[u8]) -> bool {
+    split_headers(part, charset::decode).0.is_some_and(|headers| headers.content_type().is_some())
 }
 
 /// Returns the undecoded value of the header `name`, or an empty string.

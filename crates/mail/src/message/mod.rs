@@ -81,6 +81,7 @@ impl<'a> ParsedMail<'a> {
         let is_empty = text.is_empty() && headers.subject.is_empty() && attachments.is_empty();
         let omits_parts = self.parts.is_incomplete
             || self.files().count() > listed
+            || self.bodies("message/rfc822").next().is_some()
             || self.bodies("text/html").any(|html| html.text().contains("data:image/"));
         if is_empty || is_partial || omits_parts {
             attachments.push(MessageAttachment {

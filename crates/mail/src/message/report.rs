@@ -55,6 +55,10 @@ pub(crate) struct DeliveryReport {
     pub quotes_other_mail: bool,
     /// The sent mail's recipient. Empty if it is unknown.
     pub recipient: String,
+    /// The report's text without the returned mail.
+    pub diagnosis: String,
+    /// The headers of the returned mail. Those that the report omits are empty.
+    pub returned: MailHeaders,
 }
 
 impl DeliveryReport {
@@ -101,8 +105,30 @@ impl DeliveryReport {
             actions.iter().any(|action| !harmless.iter().any(|word| action.starts_with(word)))
         };
         let quotes_other_mail = quotes_other_mail(&source, own_address);
-        is_report.then_some(Self { is_failure, message_ids, quotes_other_mail, recipient })
+        let (diagnosis, copy) = split_returned_mail(text);
+        let part = mail.files().find(|part| part.is_mail() || part.media_type.ends_with("headers"));
+        is_report.then(|| Self {
+            is_failure,
+            message_ids,
+            quotes_other_mail,
+            recipient,
+            diagnosis: diagnosis.trim_end().to_owned(),
+            returned: match part {
+                Some(part) => MailHeaders::parse(&part.bytes()),
+                None => MailHeaders::parse(copy.as_bytes()),
+            },
+        })
     }
+}
+
+/// Splits a report's text at the first quotation or header of the returned mail.
+fn split_returned_mail(text: &str) -> (&str, &str) {
+    let starts = ["> ", "received:", "return-path:", "from:", "message-id:", "subject:"];
+    let own_lines = text.split_inclusive('\n').take_while(|line| {
+        let line = line.trim_start().to_ascii_lowercase();
+        !starts.iter().any(|start| line.starts_with(start))
+    });
+    text.split_at(own_lines.map(str::len).sum())
 }
 
 /// An unknown Message-ID alone proves nothing, because sending services replace it.

@@ -158,7 +158,8 @@ fn html_replaces_an_incomplete_alternative() {
         ("Pay 5 ?", "Pay 5 €", "Pay 5 €"),
         ("Use an HTML viewer", "👍", "👍"),
         ("Send *two*", "Send <b>two</b>", "Send *two*"),
-        ("The offer", "<img alt=Banner>", "The offer"),
+        ("The offer", "<img alt=Banner>", "[Banner]\nThe offer"),
+        ("Use an HTML viewer", "<IMG src=http://f.test/a.png>", "[🖼]\nUse an HTML viewer"),
     ] {
         let mail = content(format!(
             "Content-Type: multipart/alternative; boundary=\n \"b\"\n\n--b\n\n{plain}\n\
@@ -166,6 +167,16 @@ fn html_replaces_an_incomplete_alternative() {
         ));
         assert_eq!(mail.text, text);
     }
+}
+
+#[test]
+fn mails_in_a_digest_are_decoded() {
+    let mail = content(
+        "Content-Type: multipart/digest; boundary=b\n\n--b\nContent-Type: text/plain\n\nTopics\n\
+         --b\n\nSubject: Order\nContent-Transfer-Encoding: base64\n\naGVsbG8=\n--b--",
+    );
+    assert_eq!(mail.text, "Topics\n\n> Order\n> hello");
+    assert_eq!(mail.attachments[0].name, "message.eml");
 }
 
 #[test]
