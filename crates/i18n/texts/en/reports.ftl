@@ -46,3 +46,5 @@ report-definition-fcr = FCR: first contacts without a repeat in a { $days }-day 
 report-definition-responses = resolved: replied to and handled to the end, with any disposition; times are means since arrival
 report-definition-surveys = CSAT: mean answer, 0–100; NPS: % promoters − % detractors; ±: margin of error at 95 % confidence
 report-definition-containment = containment: sessions completed by self-service / all sessions
+report-open-contacts-note = contacts that are still open are counted once they close
+report-period-today = period of totals: the current reporting day, including contacts that are still open

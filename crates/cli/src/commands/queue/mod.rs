@@ -257,7 +257,12 @@ impl Printable for QueueList {
                 queue.reopens_at().map(time).unwrap_or_default(),
             ]);
         }
-        format!("{}\n{}", table.text("no queues"), self.freshness.footer())
+        let mut text = table.text("no queues") + "\n";
+        if !self.queues.is_empty() {
+            text.extend([tr!("report-definition-service-level"), "\n"]);
+            text.extend([tr!("report-period-today"), "\n"]);
+        }
+        text + &self.freshness.footer()
     }
 }
 

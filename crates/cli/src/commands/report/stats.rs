@@ -469,6 +469,8 @@ impl Printable for StatsReport {
             text += &tr!("report-drill-down-hint", command = self.behind);
             text.push('\n');
         }
+        text += tr!("report-open-contacts-note");
+        text.push('\n');
         text + &period_footer(self.period, &self.clock) + &self.freshness.footer()
     }
 }

@@ -241,6 +241,12 @@ fn alarm_list_shows_owners_notes_and_closed_queues() {
 }
 
 #[test]
+fn queue_list_names_period_and_definition() {
+    let table = node().run(&["queue", "list"]).assert_ok().out;
+    assert!(table.contains("current reporting day") && table.contains("service level:"), "{table}");
+}
+
+#[test]
 fn queue_show_says_when_a_closed_queue_opens() {
     let node = node();
     {

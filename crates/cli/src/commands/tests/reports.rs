@@ -407,6 +407,7 @@ fn every_format_names_period_and_fcr_window() {
     let table = run(&[]).out;
     let period = "from 2026-12-21 00:00 up to, but not including, 2026-12-22 00:00";
     assert!(table.contains(period) && table.contains("7-day window"), "{table}");
+    assert!(table.contains("still open are counted once they close"), "{table}");
     let csv = run(&["--file", "-"]).out;
     assert!(csv.contains(",repeat_days,period_from,period_to,time_zone"), "{csv}");
     assert!(csv.contains(",7,2026-12-21 00:00:00,2026-12-22 00:00:00,Europe/Kyiv"), "{csv}");
