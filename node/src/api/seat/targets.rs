@@ -4,8 +4,9 @@ use std::cmp::Reverse;
 
 use acd::agent::Agent;
 use acd::board::{Board, QueueRow};
-use acd::channel::{Channel, Media};
+use acd::channel::{Channel, Channels, Media, Medium};
 use acd::codec::channel_to_stored;
+use acd::config::Capacity;
 use acd::ids::AgentId;
 use i18n::{CollationKey, fold};
 use openraft_rt::AsyncRuntime;
@@ -88,7 +89,7 @@ fn targets(board: &Board, own: &AgentId, text: &str) -> api::Targets {
     queues.sort_by_cached_key(|row| {
         (CollationKey::new(row.queue.config.name.as_str()), row.queue.id().clone())
     });
-    queues.truncate(ROWS_MAX);
+    let queues = limit_queues(queues, |row| row.queue.config.channels);
     let ids: Vec<_> = queues.iter().map(|row| row.queue.id().to_string()).collect();
     let names = board.names_of_queues(&ids);
     let own_row = board.agents().find(|agent| agent.id() == own);
@@ -102,9 +103,12 @@ fn targets(board: &Board, own: &AgentId, text: &str) -> api::Targets {
         let in_service = session.is_some_and(|at| board.site(at.site).state.takes_offers());
         in_service && agent.open_media() != Media::NONE
     };
+    let load = own_row.map(Agent::load).unwrap_or_default();
     let colleagues = board.agents().filter(|agent| {
         let is_present = agent.live_session().is_some() && agent.id() != own;
-        is_present && has_text(agent.id().as_str(), agent.name().as_str())
+        is_present
+            && can_handle_any(agent.capacity(), load)
+            && has_text(agent.id().as_str(), agent.name().as_str())
     });
     let mut colleagues: Vec<_> = colleagues.map(|agent| (!is_ready(agent), agent)).collect();
     colleagues.sort_by_cached_key(|(is_busy, agent)| {
@@ -122,5 +126,49 @@ fn targets(board: &Board, own: &AgentId, text: &str) -> api::Targets {
     api::Targets {
         queues: queues.into_iter().zip(names).map(queue).collect(),
         colleagues: colleagues.into_iter().zip(names_of_colleagues).map(colleague).collect(),
+    }
+}
+
+/// Keeps [`ROWS_MAX`] queues in their order. The channels share the limit equally, because the
+/// workspace shows only the queues of one channel.
+fn limit_queues<T>(queues: Vec<T>, channels: impl Fn(&T) -> Channels) -> Vec<T> {
+    let mut ranks = vec![usize::MAX; queues.len()];
+    for channel in Channel::ALL {
+        let accepting = queues.iter().zip(&mut ranks).filter(|it| channels(it.0).contains(channel));
+        for (position, (_, rank)) in accepting.enumerate() {
+            *rank = position.min(*rank);
+        }
+    }
+    let mut kept: Vec<_> = queues.into_iter().enumerate().collect();
+    kept.sort_by_key(|(index, _)| ranks[*index]);
+    kept.truncate(ROWS_MAX);
+    kept.sort_by_key(|(index, _)| *index);
+    kept.into_iter().map(|(_, queue)| queue).collect()
+}
+
+/// Returns whether a colleague's `capacity` covers a medium in the transferring agent's `load`, or
+/// the load is empty.
+fn can_handle_any(capacity: &Capacity, load: [u8; Medium::COUNT]) -> bool {
+    let idle = [0; Medium::COUNT];
+    load == idle
+        || Medium::ALL.into_iter().any(|it| load[it.index()] > 0 && capacity.allows(it, &idle))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn voice_queues_do_not_displace_a_chat_queue() {
+        let channel = |queue: usize| if queue == 150 { Channel::Chat } else { Channel::Voice };
+        let kept = limit_queues((0..200).collect(), |it: &usize| Channels::of(&[channel(*it)]));
+        assert_eq!(kept, (0..99).chain([150]).collect::<Vec<usize>>());
+    }
+
+    #[test]
+    fn voice_only_colleague_is_no_target_for_a_chat() {
+        let capacity = Capacity { max: [1, 0, 0, 0], ..Capacity::default() };
+        let loads = [[0, 1, 0, 0], [1, 0, 0, 0], [0; 4]];
+        assert_eq!(loads.map(|load| can_handle_any(&capacity, load)), [false, true, true]);
     }
 }
