@@ -41,7 +41,7 @@ impl Client {
     }
 }
 
-fn service(channel: Channel) -> MessagesClient<Channel> {
+pub(super) fn service(channel: Channel) -> MessagesClient<Channel> {
     MessagesClient::new(channel).max_decoding_message_size(ANSWER_BYTES_MAX)
 }
 
@@ -88,9 +88,6 @@ impl ThreadFeed {
 queries!(MessagesClient, splits_deadline: true;
     list(ListMessagesRequest) -> ListMessagesResponse,
     get_thread(GetThreadRequest) -> GetThreadResponse
-);
-queries!(MessagesClient, splits_deadline: false;
-    search(SearchMessagesRequest) -> SearchMessagesResponse
 );
 unary_calls!(MessagesClient;
     read upload_attachment(api::UploadAttachmentRequest, ATTACHMENT_BYTES_MAX) -> stored::Asset;

@@ -14,6 +14,7 @@ mod inboxes;
 mod incidents;
 mod ivr;
 mod level_5;
+mod message_search;
 pub(crate) mod messages;
 mod prompts;
 mod quality;
