@@ -30,6 +30,7 @@ mod level_5;
 mod normalise;
 mod provider;
 mod recordings;
+mod replies;
 mod rollback;
 
 pub use self::columns::has_columns;

@@ -1,5 +1,5 @@
 //! Replication, search and erasure of messages.
 
 mod erasure;
-mod reads;
+pub(crate) mod reads;
 mod unhandled;

@@ -48,7 +48,7 @@ pub(super) fn client_at(cluster: &LocalCluster, principal: &str, node: u64) -> C
 }
 
 /// Sends `text` from `customer`, whose id is also the thread's key.
-pub(super) async fn receive(
+pub(crate) async fn receive(
     gateway: &Client,
     inbox: &str,
     customer: &str,
@@ -120,7 +120,7 @@ async fn wait_for_position(feed: &mut ThreadFeed, thread: &str, position: u32) {
 }
 
 /// Accepts the next offer, and returns its token.
-async fn accept(desktop: &mut Desktop) -> OfferToken {
+pub(crate) async fn accept(desktop: &mut Desktop) -> OfferToken {
     desktop.ask(Request::Ready(Ready {}));
     let mut accepted = None;
     loop {
