@@ -12,12 +12,14 @@
 //! | `session` | the state machine |
 //! | `progress` | the part of a session that survives a connector's restart, and follows the caller into a queue |
 //! | `secrets` | sensitive input, and its detection in a CRM's response |
+//! | `surplus_keys` | the keys that follow a complete sensitive input |
 //! | `speech` | numbers, amounts and dates as sequences of utterances |
 
 mod progress;
 mod secrets;
 mod session;
 mod speech;
+mod surplus_keys;
 #[cfg(test)]
 mod tests;
 

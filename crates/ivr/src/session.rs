@@ -17,6 +17,7 @@ use acd::time::Millis;
 use crate::progress::Progress;
 use crate::secrets::Secrets;
 use crate::speech::{self, Utterance};
+use crate::surplus_keys::SurplusKeys;
 
 /// Attribute values by name.
 pub type Attributes = BTreeMap<String, String>;
@@ -109,6 +110,7 @@ pub struct Session {
     digits: String,
     /// Whether the last key completed a menu or an input. Callers often add `#` nevertheless.
     ignores_hash: bool,
+    surplus_keys: SurplusKeys,
 }
 
 impl Session {
@@ -133,6 +135,7 @@ impl Session {
             attempt: 1,
             digits: String::new(),
             ignores_hash: false,
+            surplus_keys: SurplusKeys::Absent,
         };
         let instruction = session.run(Continue(position.unwrap_or(0)), is_open);
         (session, instruction)
@@ -142,6 +145,12 @@ impl Session {
     pub fn handle(&mut self, input: Input, is_open: OpeningHours<'_>) -> Option<Instruction> {
         let flow = self.flow.clone();
         let action = &flow.steps[self.position].action;
+        match input {
+            Input::Played => self.surplus_keys.on_speech_ended(),
+            Input::Lookup(_) => self.surplus_keys.on_lookup_ended(),
+            Input::Timeout => self.note_typing_pause(),
+            _ => {}
+        }
         let transition = match (input, self.phase, action) {
             (Input::Played, Phase::Playing, _) => {
                 // A caller who has heard a menu offer `#` means that option.
@@ -150,7 +159,14 @@ impl Session {
                 }
                 self.act(action, is_open)
             }
-            (Input::Key(key), ..) => self.on_key(key, action)?,
+            (Input::Key(key), ..) => {
+                let transition = self.on_key(key, action)?;
+                let is_sensitive = matches!(action, Action::Input { is_sensitive: true, .. });
+                if is_sensitive && key != '#' && transition.is_continue() {
+                    self.surplus_keys = SurplusKeys::Possible;
+                }
+                transition
+            }
             (Input::Timeout, Phase::Waiting, _) => self.end_attempt(action, false)?,
             (
                 Input::Lookup(result),
@@ -192,6 +208,11 @@ impl Session {
             _ => return None,
         };
         Some(self.run(transition, is_open))
+    }
+
+    /// Notes that the caller has paused, so the next key does not continue a sensitive input.
+    pub fn note_typing_pause(&mut self) {
+        self.surplus_keys = SurplusKeys::Absent;
     }
 
     /// Notes that the caller ended a voicemail by hanging up, so the session stays at its step.
@@ -331,10 +352,15 @@ impl Session {
 
     /// Handles a key. Returns `None` if the current step ignores it.
     fn on_key(&mut self, key: char, action: &Action) -> Option<Transition> {
+        let is_surplus = self.surplus_keys.on_key(key, action);
         if std::mem::take(&mut self.ignores_hash) && key == '#' {
             return None;
         }
         match action {
+            // Restart the wait, because a timeout would end the discarding.
+            Action::Menu { retry, .. } | Action::Input { retry, .. } if is_surplus => {
+                (self.phase == Phase::Waiting).then(|| self.wait(retry))
+            }
             Action::Menu { keys, .. } => {
                 self.ignores_hash = key != '#';
                 match keys.iter().find(|case| case.value.as_str().starts_with(key)) {

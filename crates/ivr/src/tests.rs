@@ -218,6 +218,29 @@ fn sensitive_input_reaches_only_the_lookup() {
 }
 
 #[test]
+fn surplus_keys_of_sensitive_input_are_discarded_until_hash_or_a_pause() {
+    let endings: [fn(&mut Caller); 3] = [
+        |caller| _ = caller.press("#"),
+        |caller| _ = caller.send(Input::Timeout),
+        |caller| caller.session.note_typing_pause(),
+    ];
+    for end_typing in endings {
+        let mut caller = Caller::new();
+        caller.press("1432187").send(Input::Lookup(LookupResult::NotFound));
+        caller.press("66").assert_hears(&["account"]).send(Input::Played).press("66");
+        end_typing(&mut caller);
+        assert_eq!(caller.press("5555").attribute("account").unwrap(), "5555");
+    }
+}
+
+#[test]
+fn surplus_keys_of_sensitive_input_select_no_menu_option() {
+    let mut caller = Caller::new();
+    caller.press("14321876").find(&[("balance", "5")]).send(Input::Played);
+    caller.press("2").assert_hears(&["menu"]);
+}
+
+#[test]
 fn next_flow_neither_sends_nor_stores_earlier_sensitive_input() {
     let (mut first, mut next) = (Caller::new(), Caller::new());
     first.press("1432187");

@@ -39,6 +39,8 @@ pub(super) const FLOW_CALLER: &str = "flow";
 const STOP_RETRY_INTERVAL: Duration = Duration::from_millis(100);
 /// The longest wait for a key without RTP. Carriers' media timeouts are longer.
 const WAIT_WITHOUT_RTP_MAX_MS: u64 = 5_000;
+/// The shortest gap between keys that separates two answers.
+const TYPING_PAUSE: Duration = Duration::from_secs(2);
 
 /// The flows, and the callers who are in them.
 #[derive(Default)]
@@ -71,6 +73,7 @@ struct IvrCaller {
     deferred: Option<Instruction>,
     /// How often the caller has waited for the download of a prompt.
     download_checks: u32,
+    last_key_at: Instant,
     voicemail: Option<VoicemailPhase>,
 }
 
@@ -172,6 +175,7 @@ impl Connector {
             hears_emergency_message: false,
             deferred: None,
             download_checks: 0,
+            last_key_at: Instant::now(),
             voicemail: None,
         };
         let channel = &channel.id;
@@ -238,6 +242,11 @@ impl Connector {
         }
         let Some(mut caller) = self.ivr.callers.remove(channel) else { return };
         let catalogue = &self.ivr.catalogue;
+        if matches!(input, Input::Key(_))
+            && std::mem::replace(&mut caller.last_key_at, Instant::now()).elapsed() >= TYPING_PAUSE
+        {
+            caller.session.note_typing_pause();
+        }
         let mut interrupted = None;
         match caller.session.handle(input, &|calendar| catalogue.is_open(calendar)) {
             Some(instruction) if !caller.is_playing => return self.instruct(caller, instruction),
