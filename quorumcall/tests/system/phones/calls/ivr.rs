@@ -176,6 +176,9 @@ fn flow_runs_at_three_sites_across_a_change_a_restart_and_an_island() {
             centre.start_lviv_connector(&sites[1]),
             centre.start_connector("dnipro", &sites[2]),
         ];
+        for connector in &connectors {
+            connector.wait_for_log_count("downloaded prompt audio", 1);
+        }
         let phones = sites.each_ref().map(|site| site.caller("ann"));
         let calls = phones.each_ref().map(|phone| phone.call(FLOW_NUMBER));
         for call in &calls {
