@@ -430,6 +430,10 @@ impl Call {
         match self.recording.current_part.as_ref().map(|part| part.mute) {
             Some(RecorderMute::Muted) => self.report_part_event(PartEvent::Paused),
             Some(RecorderMute::Audible) => self.report_part_event(PartEvent::Resumed),
+            // The previous connector may have exited before it wrote the pause to the journal.
+            Some(RecorderMute::Uncertain) if self.recording.is_paused => {
+                self.report_part_event(PartEvent::Paused)
+            }
             Some(RecorderMute::Uncertain) | None => {}
         }
     }

@@ -243,6 +243,13 @@ pub(super) fn resumed_with(recording: &str) -> Scenario {
 }
 
 #[test]
+fn restored_pause_is_reported_before_reconciliation() {
+    let event = crate::recording_upload::PartEvent::Paused;
+    let paused = CallAction::Recording("a/b-2@support".into(), event);
+    assert!(resumed_with("a/b-2@support,paused").call.take_actions().contains(&paused));
+}
+
+#[test]
 fn recording_can_be_paused_after_restart() {
     let mut scenario = resumed_with("a/b-2@support,");
     assert_eq!(scenario.take_new_part(), None, "the call is already being recorded");
