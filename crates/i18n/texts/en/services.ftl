@@ -18,7 +18,7 @@ advice-inbox-send-failing = Replies wait in the outbox and are retried. Check th
 advice-crm-failing = Contacts are routed without the CRM's data. Check the CRM, the queue's lookup_url and the secret in [lookups]. The alarm clears when lookups succeed.
 advice-webhook-failing = Events are retained for three days, and delivered in order when the receiver recovers. Check that the receiver runs and has the webhook's secret.
 advice-transcription-failing = Recordings are kept, and transcribed when the service recovers. Check the service, its API key and its quota with `quorumcall gateway check`.
-advice-recording-files-failing = Audio from recording pauses cannot be discarded. Make Asterisk's recording directory and its files writable for the gateway's user.
+advice-recording-files-failing = Audio from recording pauses cannot be discarded. Make Asterisk's recording directory and its files writable for the gateway's user. If the log names an unreadable upload journal entry, review its recording on the PBX, then delete the entry.
 
 ## Labels and parts of alarms, which are looked up by their English text.
 

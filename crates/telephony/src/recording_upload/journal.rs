@@ -4,33 +4,45 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use tokio::task::spawn_blocking;
+use upstream::service_health::{FailureKind, ServiceHandle, ServiceKind, ServiceRegistry};
 
 use super::part::PendingPart;
 use crate::durable_file::write_durably;
 
-/// The directory of pending parts. Failures are only logged, because uploads continue from memory.
-pub(super) struct UploadJournal(pub Option<PathBuf>);
+/// The name under which unreadable entries appear in `service list`.
+const SERVICE_NAME: &str = "upload-journal";
+
+/// The directory of pending parts. Failed writes are only logged, because uploads continue from
+/// memory.
+pub(super) struct UploadJournal {
+    dir: Option<PathBuf>,
+    services: ServiceRegistry,
+    /// Registered while entries are unreadable.
+    failure: Option<ServiceHandle>,
+}
 
 impl UploadJournal {
-    /// Returns the parts that an earlier connector left behind.
-    pub async fn load(&self) -> Vec<PendingPart> {
-        self.access("load", |dir| {
-            let mut parts = Vec::new();
-            for file in fs::read_dir(dir)? {
-                let path = file?.path();
-                if path.extension().is_none_or(|extension| extension != "json") {
-                    continue;
-                }
-                match fs::read(&path).and_then(|json| Ok(serde_json::from_slice(&json)?)) {
-                    Ok(part) => parts.push(part),
-                    Err(error) => {
-                        tracing::warn!(path = %path.display(), %error, "skipped an upload journal entry");
-                    }
-                }
-            }
-            Ok(parts)
-        })
-        .await
+    pub fn new(dir: Option<PathBuf>, services: ServiceRegistry) -> Self {
+        Self { dir, services, failure: None }
+    }
+
+    /// Returns the readable parts, and raises or clears the alarm for the unreadable ones.
+    pub async fn load(&mut self) -> Vec<PendingPart> {
+        let (parts, unreadable) = self.access("load", |dir| Ok(read_entries(dir))).await;
+        self.failure = (unreadable > 0).then(|| {
+            let service = self.services.register(ServiceKind::RecordingFiles, SERVICE_NAME);
+            service.set_backlog(unreadable);
+            let why = "unreadable upload journal entries; the connector's log names them";
+            service.report_failure(FailureKind::Rejected, why);
+            service.confirm_failure();
+            service
+        });
+        parts
+    }
+
+    /// Returns whether the last [load](Self::load) skipped entries.
+    pub fn has_unreadable_entries(&self) -> bool {
+        self.failure.is_some()
     }
 
     /// Creates or replaces a part's file durably.
@@ -50,7 +62,7 @@ impl UploadJournal {
         operation: &str,
         job: impl FnOnce(&Path) -> io::Result<T> + Send + 'static,
     ) -> T {
-        let Some(dir) = &self.0 else { return T::default() };
+        let Some(dir) = &self.dir else { return T::default() };
         let owned_dir = dir.clone();
         let result = spawn_blocking(move || job(&owned_dir)).await;
         result.unwrap_or_else(|error| Err(error.into())).unwrap_or_else(|error| {
@@ -63,19 +75,61 @@ impl UploadJournal {
     }
 }
 
+/// Returns the parts in `dir`, and the number of unreadable entries. Blocks.
+fn read_entries(dir: &Path) -> (Vec<PendingPart>, u64) {
+    let paths: io::Result<Vec<_>> =
+        fs::read_dir(dir).and_then(|files| files.map(|file| Ok(file?.path())).collect());
+    let paths = match paths {
+        Ok(paths) => paths,
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Vec::new(),
+        Err(error) => {
+            tracing::error!(dir = %dir.display(), %error, "cannot list the upload journal");
+            return (Vec::new(), 1);
+        }
+    };
+    let (mut parts, mut unreadable) = (Vec::new(), 0);
+    for path in paths.iter().filter(|path| path.extension().is_some_and(|it| it == "json")) {
+        match fs::read(path).and_then(|json| Ok(serde_json::from_slice(&json)?)) {
+            Ok(part) => parts.push(part),
+            Err(error) => {
+                tracing::error!(path = %path.display(), %error, "unreadable upload journal entry; its recording stays on the PBX");
+                unreadable += 1;
+            }
+        }
+    }
+    (parts, unreadable)
+}
+
 fn entry_path(dir: &Path, name: &str) -> PathBuf {
     dir.join(format!("{}.json", name.replace('/', "_")))
 }
 
 #[cfg(test)]
 mod tests {
+    use upstream::service_health::ServiceState;
+
     use super::*;
     use crate::recording_upload::{PartEvent, PartOrigin};
 
     #[tokio::test]
+    async fn damaged_entry_is_reported_until_deleted() {
+        let (dir, services) = (tempfile::tempdir().expect("a directory"), ServiceRegistry::default());
+        let mut journal = UploadJournal::new(Some(dir.path().into()), services.clone());
+        let entry = dir.path().join("damaged.json");
+        fs::write(&entry, "{").expect("writable");
+        journal.load().await;
+        let service = services.snapshot().pop().expect("a service");
+        let expected = (ServiceKind::RecordingFiles, ServiceState::Rejected, Some(1));
+        assert_eq!((service.kind, service.state, service.backlog), expected);
+        fs::remove_file(entry).expect("writable");
+        journal.load().await;
+        assert!(services.snapshot().is_empty());
+    }
+
+    #[tokio::test]
     async fn journal_keeps_latest_state_and_skips_damaged_files() {
         let dir = tempfile::tempdir().expect("a directory");
-        let journal = UploadJournal(Some(dir.path().join("uploads")));
+        let mut journal = UploadJournal::new(Some(dir.path().join("uploads")), Default::default());
         assert_eq!(journal.load().await, []);
         let mut part = PendingPart::new("day/a.1-2@support".into(), PartOrigin::default(), 7);
         journal.save(part.clone()).await;

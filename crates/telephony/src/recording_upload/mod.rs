@@ -38,6 +38,8 @@ const ATTEMPT_DELAY_MIN: Duration = Duration::from_millis(250);
 const ATTEMPT_DELAY_MAX: Duration = Duration::from_secs(30);
 /// The pause of all uploads after a failure, which would probably affect the next part too.
 const FAILURE_PAUSE: Duration = Duration::from_secs(2);
+/// The interval at which a journal with unreadable entries is read again.
+const RELOAD_INTERVAL: Duration = Duration::from_secs(30);
 /// The most parts that await upload. Further parts stay only on the PBX.
 const PENDING_MAX: usize = 100_000;
 
@@ -63,7 +65,7 @@ impl RecordingUploader {
         let queue = UploadQueue {
             login: config.asterisk.clone(),
             client,
-            journal: UploadJournal(config.recordings.upload_journal.clone()),
+            journal: UploadJournal::new(config.recordings.upload_journal.clone(), config.services.clone()),
             redactor: FileRedactor::new(config, archive),
             parts: BTreeMap::new(),
             paused_until: Instant::now(),
@@ -123,9 +125,8 @@ impl UploadQueue {
         mut events: mpsc::UnboundedReceiver<TimedEvent>,
         backlog: watch::Sender<usize>,
     ) {
-        for part in self.journal.load().await {
-            self.parts.insert(part.name.clone(), QueuedPart::new(part, false));
-        }
+        self.load_journal().await;
+        let mut next_reload = Instant::now() + RELOAD_INTERVAL;
         // The attempt is a separate task, so that a slow upload does not delay the journal.
         let (mut running, mut running_name) = (JoinSet::new(), String::new());
         loop {
@@ -147,12 +148,22 @@ impl UploadQueue {
                     let result = result.unwrap_or_else(|error| Err(error.into()));
                     self.on_attempt_ended(&running_name, result).await;
                 }
+                () = sleep_until(next_reload), if self.journal.has_unreadable_entries() => {
+                    self.load_journal().await;
+                    next_reload = Instant::now() + RELOAD_INTERVAL;
+                }
                 Some(part) = when_due => {
                     running_name.clone_from(&part.name);
                     let client = self.client.borrow().clone();
                     running.spawn(attempt(self.login.clone(), client, self.redactor.clone(), part));
                 }
             }
+        }
+    }
+
+    async fn load_journal(&mut self) {
+        for part in self.journal.load().await {
+            self.parts.entry(part.name.clone()).or_insert_with(|| QueuedPart::new(part, false));
         }
     }
 

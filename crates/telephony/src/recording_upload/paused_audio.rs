@@ -114,3 +114,27 @@ impl FileRedactor {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn service_fails_until_every_recording_is_redacted() {
+        let redactor = FileRedactor {
+            folder: PathBuf::new(),
+            archive: Archive::open(Default::default(), drop),
+            services: ServiceRegistry::default(),
+            failures: Arc::default(),
+            dropped_ms: Arc::default(),
+        };
+        let outcome = || redactor.services.last_outcome(ServiceKind::RecordingFiles, SERVICE_NAME);
+        for name in ["first", "second"] {
+            redactor.report_failure(name, &io::ErrorKind::PermissionDenied.into());
+        }
+        redactor.report_success("first");
+        assert_eq!(outcome(), Some(Err(FailureKind::Rejected)));
+        redactor.report_success("second");
+        assert_eq!(outcome(), Some(Ok(())));
+    }
+}
