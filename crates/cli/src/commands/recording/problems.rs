@@ -46,6 +46,9 @@ struct ProblemRow {
     problem: &'static str,
     #[serde(skip)]
     description: &'static str,
+    /// Whether the node knows the name of the original on the PBX.
+    #[serde(skip)]
+    has_reference: bool,
 }
 
 impl From<api::RecordingProblem> for ProblemRow {
@@ -58,8 +61,9 @@ impl From<api::RecordingProblem> for ProblemRow {
             RecordingProblemKind::NoExpiry => ("no-expiry", tr!("recording-problem-no-expiry")),
             RecordingProblemKind::Unspecified => ("unknown", "?"),
         };
+        let has_reference = copy.reference.is_some();
         let api::RecordingProblem { id, node, started_ms, contact, queue, .. } = copy;
-        Self { id, node, started_ms, contact, queue, problem, description }
+        Self { id, node, started_ms, contact, queue, problem, description, has_reference }
     }
 }
 
@@ -126,7 +130,16 @@ impl Plan for ProblemList {
 
     fn text(&self) -> String {
         let (effect, warning) = (tr!("recording-erase-effect"), tr!("plan-irreversible-emphatic"));
-        format!("{}{effect}\n{warning}\n", self.table())
+        let mut text = format!("{}{effect}\n", self.table());
+        for copies in self.problems.chunk_by(|one, other| one.id == other.id) {
+            let id = &copies[0].id;
+            text += &match copies.iter().any(|copy| copy.has_reference) {
+                true => tr!("recording-erase-whole-call", id),
+                false => tr!("recording-erase-original-stays", id),
+            };
+            text.push('\n');
+        }
+        format!("{text}{warning}\n")
     }
 
     fn inspect_command(&self) -> String {
@@ -169,4 +182,21 @@ pub(super) fn erase(
         report.outcome = sent.outcome();
         Ok(sent.failure(&report.plan))
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn plan_names_the_parts_whose_originals_stay() {
+        let copies = [("a", None), ("b", None), ("b", Some("kyiv:call-*".to_owned()))];
+        let problems = copies.map(|(id, reference)| {
+            ProblemRow::from(api::RecordingProblem { id: id.into(), reference, ..Default::default() })
+        });
+        let (next, unreachable_sites, migrating_sites) = Default::default();
+        let plan = ProblemList { problems: problems.into(), next, unreachable_sites, migrating_sites };
+        let text = Plan::text(&plan);
+        assert!(text.contains("a: the original STAYS") && text.contains("b: the whole call"), "{text}");
+    }
 }

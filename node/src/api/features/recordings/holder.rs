@@ -65,6 +65,9 @@ pub(super) struct Holder<RT: AsyncRuntime> {
 pub(super) fn storage_status(error: io::Error) -> Status {
     match error.kind() {
         io::ErrorKind::NotFound if error.raw_os_error().is_none() => part_not_found(),
+        io::ErrorKind::InvalidData => Status::data_loss(format!(
+            "the part is damaged ({error}); run `quorumcall recording check`"
+        )),
         _ => Status::unavailable(format!("cannot access the recordings directory: {error}")),
     }
 }
@@ -338,5 +341,16 @@ impl<RT: AsyncRuntime> Holder<RT> {
             Ok(api::PutTranscriptResponse {})
         })
         .await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn damaged_part_is_reported_with_its_remedy() {
+        let status = storage_status(io::ErrorKind::InvalidData.into());
+        assert!(status.message().contains("recording check"), "{status}");
     }
 }

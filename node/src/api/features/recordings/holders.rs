@@ -142,7 +142,8 @@ fn is_absent(status: &Status) -> bool {
     matches!(status.code(), Code::NotFound | Code::Unimplemented)
 }
 
-/// Calls `links` in turn until one succeeds. Fails with `NotFound` only if all have responded.
+/// Calls `links` in turn until one succeeds. Fails with `NotFound` or `DataLoss` only if all have
+/// responded.
 pub(super) async fn call_first<RT: AsyncRuntime, T, F>(
     links: Vec<Arc<HolderLink<RT>>>,
     call: impl Fn(Arc<HolderLink<RT>>) -> F,
@@ -154,6 +155,12 @@ where
     for link in links {
         match within::<RT, T>(CALL_TIMEOUT, call(link.clone())).await {
             Err(status) if is_absent(&status) => {}
+            Err(status) if status.code() == Code::DataLoss => {
+                // An unavailable holder may have an intact copy.
+                if failure.code() == Code::NotFound {
+                    failure = Status::data_loss("every copy of this recording part is damaged");
+                }
+            }
             Err(status) if status.code() != Code::InvalidArgument => {
                 let (site, why) = (&link.site, status.message());
                 let message = format!("the recordings at site {site} are unavailable: {why}");

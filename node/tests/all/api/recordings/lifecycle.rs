@@ -135,6 +135,7 @@ async fn damaged_parts_raise_an_alarm_until_repaired_erased_or_expired() {
     store.wait_alarm(true).await;
     let listed = store.list("lida", &erased).await;
     assert!(listed.parts[0].sites.is_empty(), "identified by its contact's record");
+    assert_eq!(store.read(1, "lida", &erased).await, Err(Code::DataLoss));
 
     store.erase_customer().await;
     store.wait_deleted(&erased).await;
