@@ -106,9 +106,11 @@ impl Failure {
                     tr!("client-query-slow-remedy"),
                 );
             }
-            ClientError::Failed { code: Code::DataLoss, .. } => {
-                (ErrorCode::NodeFailed, tr!("client-file-damaged"), tr!("client-file-damaged-remedy"))
-            }
+            ClientError::Failed { code: Code::DataLoss, .. } => (
+                ErrorCode::NodeFailed,
+                tr!("client-file-damaged"),
+                tr!("client-file-damaged-remedy"),
+            ),
             ClientError::Failed { .. } => {
                 (ErrorCode::NodeFailed, tr!("client-node-failed"), tr!("client-node-failed-remedy"))
             }

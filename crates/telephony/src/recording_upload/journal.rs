@@ -113,7 +113,8 @@ mod tests {
 
     #[tokio::test]
     async fn damaged_entry_is_reported_until_deleted() {
-        let (dir, services) = (tempfile::tempdir().expect("a directory"), ServiceRegistry::default());
+        let (dir, services) =
+            (tempfile::tempdir().expect("a directory"), ServiceRegistry::default());
         let mut journal = UploadJournal::new(Some(dir.path().into()), services.clone());
         let entry = dir.path().join("damaged.json");
         fs::write(&entry, "{").expect("writable");

@@ -65,7 +65,10 @@ impl RecordingUploader {
         let queue = UploadQueue {
             login: config.asterisk.clone(),
             client,
-            journal: UploadJournal::new(config.recordings.upload_journal.clone(), config.services.clone()),
+            journal: UploadJournal::new(
+                config.recordings.upload_journal.clone(),
+                config.services.clone(),
+            ),
             redactor: FileRedactor::new(config, archive),
             parts: BTreeMap::new(),
             paused_until: Instant::now(),

@@ -209,7 +209,9 @@ pub(super) fn run(
 
 /// Returns whether the recording store has parts that no erasure by customer can find.
 fn has_unattributed_parts(
-    read: impl Fn(api::ListRecordingProblemsRequest) -> Result<api::ListRecordingProblemsResponse, Failure>,
+    read: impl Fn(
+        api::ListRecordingProblemsRequest,
+    ) -> Result<api::ListRecordingProblemsResponse, Failure>,
 ) -> Result<bool, Failure> {
     let is_unattributed = |part: &api::RecordingProblem| {
         part.contact.is_none() || part.kind() == api::RecordingProblemKind::NoCustomer

@@ -192,11 +192,19 @@ mod tests {
     fn plan_names_the_parts_whose_originals_stay() {
         let copies = [("a", None), ("b", None), ("b", Some("kyiv:call-*".to_owned()))];
         let problems = copies.map(|(id, reference)| {
-            ProblemRow::from(api::RecordingProblem { id: id.into(), reference, ..Default::default() })
+            ProblemRow::from(api::RecordingProblem {
+                id: id.into(),
+                reference,
+                ..Default::default()
+            })
         });
         let (next, unreachable_sites, migrating_sites) = Default::default();
-        let plan = ProblemList { problems: problems.into(), next, unreachable_sites, migrating_sites };
+        let plan =
+            ProblemList { problems: problems.into(), next, unreachable_sites, migrating_sites };
         let text = Plan::text(&plan);
-        assert!(text.contains("a: the original STAYS") && text.contains("b: the whole call"), "{text}");
+        assert!(
+            text.contains("a: the original STAYS") && text.contains("b: the whole call"),
+            "{text}"
+        );
     }
 }
