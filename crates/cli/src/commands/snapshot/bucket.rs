@@ -83,11 +83,18 @@ impl Bucket {
                 Certificate::from_der(&authority).map_err(|error| failed(describe(&error)))?;
             options = options.with_root_certificate(root);
         }
-        let builder = builder.with_bucket_name(name).with_client_options(options.clone());
+        builder = builder.with_bucket_name(name).with_client_options(options.clone());
         check_settings(&builder).map_err(failed)?;
         // This fails only if a provider is already installed.
         let _ = rustls::crypto::ring::default_provider().install_default();
-        let store = builder.clone().build().map_err(|error| failed(describe(&error)))?;
+        let mut store = builder.clone().build();
+        // The library fails on a system without CA certificates, which plain HTTP does not need.
+        if store.is_err() && endpoint(&builder).is_some_and(|url| url.starts_with("http://")) {
+            options = options.with_no_system_certificates(true);
+            builder = builder.with_client_options(options.clone());
+            store = builder.clone().build();
+        }
+        let store = store.map_err(|error| failed(describe(&error)))?;
         let runtime = Builder::new_current_thread().enable_all().build();
         let runtime = runtime.map_err(|error| failed(error.to_string()))?;
         Ok(Self { name: name.into(), store, builder, options, runtime })
@@ -220,15 +227,19 @@ fn check_settings(builder: &AmazonS3Builder) -> Result<(), String> {
             return Err(tr!("s3-invalid-setting", name = setting.as_ref().to_uppercase()));
         }
     }
-    let Some(endpoint) = value(Setting::S3Endpoint).or(value(Setting::Endpoint)) else {
-        return Ok(());
-    };
+    let Some(endpoint) = endpoint(builder) else { return Ok(()) };
     let allows_http = value(Setting::Client(ClientConfigKey::AllowHttp));
     match reqwest::Url::parse(&endpoint).as_ref().map(reqwest::Url::scheme) {
         Ok("http") if allows_http.as_deref() == Some("false") => Err(tr!("s3-plain-http").into()),
         Ok("http" | "https") => Ok(()),
         _ => Err(tr!("s3-invalid-setting", name = "AWS_ENDPOINT_URL")),
     }
+}
+
+/// Returns the configured endpoint's URL, or `None` for Amazon's default.
+fn endpoint(builder: &AmazonS3Builder) -> Option<String> {
+    let value = |setting| builder.get_config_value(&setting);
+    value(Setting::S3Endpoint).or(value(Setting::Endpoint))
 }
 
 /// Formats the server's error code and message, or else the error with its root cause, such as a
