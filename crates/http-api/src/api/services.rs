@@ -8,10 +8,11 @@ use serde::Serialize;
 
 use crate::cluster::request_context::RequestContext;
 use crate::protocol::problem::Problem;
+use crate::protocol::query::Query;
 use crate::protocol::responses::{Body, ok};
-use crate::routing::docs::LIVE_STATUSES;
+use crate::routing::docs::{LIVE_STATUSES, OPTIONAL_PAGING};
 use crate::routing::{Access, Route};
-use crate::views::{AsOf, Time, as_of, format_time};
+use crate::views::{Page, Time, format_time, page};
 
 const ROLES: &str =
     "Requires one of these roles without a scope: viewer, supervisor, operator, admin, gateway.";
@@ -19,8 +20,9 @@ const ROLES: &str =
 /// The gateways and their external services.
 #[derive(Debug, Default, Serialize, JsonSchema)]
 struct ExternalServices {
-    /// Failing services come first. A service appears once for each gateway that uses it.
+    /// Failing services come first on each page. A service appears once for each gateway that uses it.
     services: Vec<ExternalService>,
+    /// All gateways, on every page.
     gateways: Vec<MonitoredGateway>,
 }
 
@@ -64,11 +66,12 @@ pub(super) fn routes() -> Vec<Route> {
         Route::get("/v1/services", Access::KeyOrSession, list)
             .calls("Services/List")
             .with_docs("listServices", "List the health of gateways and external services", ROLES)
-            .with_response::<AsOf<ExternalServices>>(LIVE_STATUSES),
+            .with_parameters(OPTIONAL_PAGING)
+            .with_response::<Page<ExternalServices>>(LIVE_STATUSES),
     ]
 }
 
-async fn list(context: RequestContext) -> Result<Response<Body>, Problem> {
+async fn list(context: RequestContext, query: Query) -> Result<Response<Body>, Problem> {
     let response = context.query(api::ListServicesRequest::default()).await?;
     let mut list = ExternalServices::default();
     for gateway in response.gateways {
@@ -92,6 +95,11 @@ async fn list(context: RequestContext) -> Result<Response<Body>, Problem> {
         let silent_since = silent_since_ms.and_then(format_time);
         list.gateways.push(MonitoredGateway { id: principal, site, processes, silent_since });
     }
+    // The cursor omits the state, so that a change of state cannot move a service to another page.
+    let key = |it: &ExternalService| format!("{}/{}/{}/{}", it.site, it.gateway, it.kind, it.name);
+    let keyed: Vec<_> = list.services.into_iter().map(|it| (key(&it), it)).collect();
+    let (keyed, next) = query.paginate(keyed, |it| &it.0)?;
+    list.services = keyed.into_iter().map(|(_, service)| service).collect();
     list.services.sort_by_key(|service| service.cause.is_none());
-    Ok(ok(&as_of(list, response.freshness.as_ref())))
+    Ok(ok(&page(list, next, response.freshness.as_ref())))
 }
