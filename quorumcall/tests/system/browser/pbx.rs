@@ -6,7 +6,7 @@ use acd::text::Attributes;
 use client::{Client, Endpoint, Identity, Ingress, IngressUpdate};
 use proto::stored::v1 as stored;
 use proto::stored::v1::ContactEvent;
-use proto::stored::v1::contact_command::{Bridged, Command};
+use proto::stored::v1::contact_command::{Bridged, Command, ReportControls};
 use proto::stored::v1::contact_event::Event;
 use tokio::runtime::Runtime;
 use tokio::time::timeout;
@@ -18,6 +18,8 @@ pub struct MockPbx {
     runtime: Runtime,
     /// Contact events received while waiting for a reply.
     pending_events: VecDeque<ContactEvent>,
+    /// The call that was connected last.
+    last_call: Option<Bridged>,
 }
 
 impl MockPbx {
@@ -36,7 +38,8 @@ impl MockPbx {
             });
             Ingress::new(name, endpoints.collect(), 1, TEST_TIMEOUT)
         });
-        let mut telephones = Self { ingress, runtime, pending_events: VecDeque::new() };
+        let mut telephones =
+            Self { ingress, runtime, pending_events: VecDeque::new(), last_call: None };
         while !matches!(telephones.receive("is attached"), IngressUpdate::Attached { .. }) {}
         telephones
     }
@@ -64,8 +67,17 @@ impl MockPbx {
                 _ => None,
             }
         });
-        self.send_command(Command::Bridged(Bridged { contact: contact.clone(), token }));
+        let call = Bridged { contact: contact.clone(), token };
+        self.last_call = Some(call.clone());
+        self.send_command(Command::Bridged(call));
         contact
+    }
+
+    /// Reports whether the call that was connected last is on hold.
+    pub fn confirm_hold(&mut self, held: bool) {
+        let Bridged { contact, token } = self.last_call.clone().expect("a connected call");
+        let state = Some(stored::ConfirmedControls { held, ..Default::default() });
+        self.send_command(Command::ReportControls(ReportControls { contact, token, state }));
     }
 
     /// Waits until agents have sent at least `count` DTMF digits, and returns them.

@@ -127,8 +127,12 @@ fn agent_works_a_shift_by_keyboard_through_site_loss() {
     assert_accessible(&page);
     page.press("Escape");
     page.press("Alt+H");
+    reach(&page, "Hold not confirmed");
+    pbx.confirm_hold(true);
     reach(&page, "On hold");
     page.press("Alt+H");
+    centre.wait_for_resource("contacts/call", |it| it["state"] == "connected");
+    pbx.confirm_hold(false);
     page.wait_for_exact_text("state", "On call");
     page.press("Alt+T");
     page.find("button", "Front desk");
