@@ -1663,17 +1663,6 @@ export type ExternalService = {
   state: string
 }
 
-/** The gateways and their external services. */
-export type ExternalServices = {
-  /** The time at which this data was current. */
-  as_of?: string | null
-  gateways: MonitoredGateway[]
-  /** Pass this to `/v1/events` as `since` to receive all later changes. Null if the data comes from a site in island mode. */
-  last_event_id?: string | null
-  /** Failing services come first. A service appears once for each gateway that uses it. */
-  services: ExternalService[]
-}
-
 /** The sessions of one IVR flow. */
 export type FlowReport = {
   /** Share of the sessions that were contained, from 0 to 1; null without sessions. */
