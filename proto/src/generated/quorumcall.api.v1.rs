@@ -13518,6 +13518,10 @@ pub struct RecordingChunk {
     /// The next bytes of the WAV file; at most 64 KiB.
     #[prost(bytes = "bytes", tag = "2")]
     pub data: ::prost::bytes::Bytes,
+    /// The customer's numbers and ids, by which erasure finds the part if a restore has lost its contact. Optional in the first
+    /// chunk, and ignored in the others; at most 8, of 1 to 128 bytes each. Only keyed hashes are stored, from feature level 6.
+    #[prost(string, repeated, tag = "3")]
+    pub customer_ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// The result of an upload.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]

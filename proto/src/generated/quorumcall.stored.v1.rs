@@ -13283,7 +13283,7 @@ pub struct RecordingCustomer {
     /// The cluster epoch to which the hashes' log indexes refer.
     #[prost(uint64, tag = "3")]
     pub epoch: u64,
-    /// Whether the contact was still live, so that its customer ids could change.
+    /// Whether the ids come from a live contact or from the upload, so that a contact record may replace them.
     #[prost(bool, tag = "4")]
     pub is_provisional: bool,
 }

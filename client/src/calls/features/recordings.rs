@@ -87,12 +87,28 @@ impl Client {
         part: &stored::RecordingPart,
         wav: Bytes,
     ) -> Result<api::UploadOutcome, ClientError> {
+        self.upload_customer_recording(part, &[], wav).await
+    }
+
+    /// Like [`Self::upload_recording`], with up to 8 of the customer's numbers and ids. Erasure
+    /// then finds the part even if a restore has lost its contact.
+    pub async fn upload_customer_recording(
+        &self,
+        part: &stored::RecordingPart,
+        customer_ids: &[String],
+        wav: Bytes,
+    ) -> Result<api::UploadOutcome, ClientError> {
         let bytes = wav.len() as u64;
         let upload = |channel| {
             let mut part = Some(stored::RecordingPart { bytes, ..part.clone() });
+            let mut customer_ids = customer_ids.to_vec();
             let chunks: Vec<_> = wav
                 .chunks(CHUNK_BYTES)
-                .map(|chunk| api::RecordingChunk { part: part.take(), data: wav.slice_ref(chunk) })
+                .map(|chunk| api::RecordingChunk {
+                    part: part.take(),
+                    data: wav.slice_ref(chunk),
+                    customer_ids: std::mem::take(&mut customer_ids),
+                })
                 .collect();
             async move { RecordingsClient::new(channel).upload(stream::iter(chunks)).await }
         };

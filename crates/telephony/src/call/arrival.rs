@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use acd::customer_id::is_withheld;
 use acd::reply::Reply;
+use acd::text::Attributes;
 use client::{ClientError, Committed};
 use prost::Message;
 use proto::stored::v1 as stored;
@@ -176,6 +177,22 @@ impl Arrival {
     /// Returns the attributes that the contact would have, by name.
     pub fn all_attributes(&self) -> BTreeMap<String, String> {
         decode_attributes(&self.to_enqueue("", "").attributes)
+    }
+
+    /// Returns the customer's canonical numbers and ids: at most three, and no withheld number.
+    pub fn customer_ids(&self) -> Vec<String> {
+        let customer = self.attributes.iter().find(|(name, _)| name == "customer");
+        let customer = customer.map_or("", |(_, id)| id);
+        let ids = [
+            ("from", &*self.number),
+            (CALLBACK_ATTRIBUTE, self.callback_number()),
+            ("customer", customer),
+        ];
+        // An id that is too long for an attribute identifies no customer in the cluster either.
+        let attributes = ids.into_iter().fold(Attributes::default(), |all, (name, id)| {
+            all.with_prepended(name, id).unwrap_or(all)
+        });
+        acd::record::customers(acd::channel::Channel::Voice, &attributes)
     }
 
     /// Returns the request that enqueues the call as `contact`, with its media at `site`.

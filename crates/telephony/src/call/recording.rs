@@ -427,6 +427,7 @@ impl Call {
             queue: self.arrival.queue.clone(),
             agent: leg.agent.clone(),
             reference,
+            customer_ids: self.arrival.customer_ids(),
             has_sides: self.stereo.is_some(),
         }));
         self.report_pause_state();

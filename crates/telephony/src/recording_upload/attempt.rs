@@ -132,7 +132,8 @@ async fn upload(
     let wav = spawn_blocking(move || g711::interleave(&audio)).await?;
     let duration_ms = (wav.len() - g711::HEADER_BYTES) / (channels * g711::BYTES_PER_MS);
     let metadata = part.metadata(duration_ms as u64, channels as u32);
-    let outcome = client.upload_recording(&metadata, wav.into()).await?;
+    let outcome =
+        client.upload_customer_recording(&metadata, &part.origin.customer_ids, wav.into()).await?;
     match outcome {
         UploadOutcome::Stored => tracing::info!(name, channels, "uploaded a recording part"),
         outcome => tracing::info!(name, ?outcome, "the store declined a recording part"),

@@ -1,4 +1,6 @@
-//! Keeps pending parts across restarts, as one small JSON file each. The files hold no customer data.
+//! Keeps pending parts across restarts, as one small JSON file each.
+//!
+//! A file names its customer. It is deleted once the part is uploaded, or erased on the PBX.
 
 use std::path::{Path, PathBuf};
 use std::time::{SystemTime, UNIX_EPOCH};

@@ -41,6 +41,9 @@ pub struct PartOrigin {
     pub agent: String,
     /// The contact's recording reference, by which erasure finds the part.
     pub reference: String,
+    /// The customer's numbers and ids, by which erasure finds the part if its contact is lost.
+    #[serde(default)]
+    pub customer_ids: Vec<String>,
     /// Whether the two sides are also recorded separately.
     pub has_sides: bool,
 }

@@ -123,8 +123,11 @@ impl StoreFixture {
         part: &RecordingPart,
         wav: Bytes,
     ) -> Result<UploadOutcome, Code> {
-        let chunk =
-            |data| api::RecordingChunk { part: Some(part.clone()), data: wav.slice_ref(data) };
+        let chunk = |data| api::RecordingChunk {
+            part: Some(part.clone()),
+            data: wav.slice_ref(data),
+            ..Default::default()
+        };
         let chunks: Vec<_> = wav.chunks(64 << 10).map(chunk).collect();
         let upload = async || self.client(node, "edge").upload(stream::iter(chunks.clone())).await;
         settled(upload).await.map(|response| response.outcome())

@@ -104,3 +104,21 @@ fn beeps_wait_for_last_dtmf_tone_to_end() {
         assert_eq!(scenario.take_actions(), wanted, "after key {count}");
     }
 }
+
+#[test]
+fn part_names_the_customer_but_not_the_dialled_number() {
+    let mut scenario = Scenario::talking();
+    scenario.call.arrival.dialled = "+380800500500".into();
+    scenario.call.arrival.attributes.push(("customer".into(), "c7".into()));
+    scenario.press("*2");
+    let part = scenario.take_new_part().unwrap();
+    scenario.call.on_recording_decision(part, Some("2026-12-21/pbx1-1.0".into()));
+    scenario.call.on_response(RequestPurpose::Recording, 201);
+    let origin = scenario.call.take_actions().into_iter().find_map(|action| match action {
+        CallAction::Recording(_, crate::recording_upload::PartEvent::Started(origin)) => {
+            Some(origin)
+        }
+        _ => None,
+    });
+    assert_eq!(origin.unwrap().customer_ids, ["c7", "+380441234567"]);
+}

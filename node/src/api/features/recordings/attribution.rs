@@ -1,9 +1,11 @@
-//! Derives a part's customer and expiry from the state and the contact records.
+//! Derives a part's customer and expiry from the state, the contact records and the upload.
 
 use std::collections::BTreeMap;
 
+use acd::customer_id::canonical;
 use acd::record::{ContactRecord, Record};
 use acd::time::{LogTime, Millis};
+use acd::{Centre, level};
 use openraft_rt::AsyncRuntime;
 use proto::stored::v1::{RecordingAttribution, RecordingCustomer, RecordingPart};
 use storage::StorageError;
@@ -38,6 +40,24 @@ pub(super) fn resolve<RT: AsyncRuntime>(
         expires_ms: rules.expiry(view.centre(), part).map(|at| at.0),
         customer,
     })
+}
+
+/// Attributes a part to the customer that its upload names, until a contact record is found.
+/// Returns `None` if there are no `ids`, or the cluster cannot store attributions yet.
+pub(super) fn from_upload(
+    centre: &Centre,
+    ids: &[String],
+    started: LogTime,
+) -> Option<RecordingAttribution> {
+    if ids.is_empty() || centre.version() < level::RECORDING_ATTRIBUTION {
+        return None;
+    }
+    let ids: Vec<_> = ids.iter().map(|id| canonical(id).into_owned()).collect();
+    // The call has no log index, so only its time shows whether an erasure covers it.
+    let index = if centre.erasure_time(&ids) >= Some(started) { 0 } else { u64::MAX };
+    let customer = erasures_of(centre).customer(&ids, index)?;
+    let customer = Some(RecordingCustomer { is_provisional: true, ..customer });
+    Some(RecordingAttribution { expires_ms: None, customer })
 }
 
 /// Returns how far `started_ms` lies outside a contact's lifetime.

@@ -155,8 +155,8 @@ impl<RT: AsyncRuntime> Holder<RT> {
         Ok(api::UploadRecordingResponse { outcome: outcome.await?.into() })
     }
 
-    /// Stores a part whose [offer](Self::offer) was accepted. A copy brings its `attribution`,
-    /// since the contact's record may be gone.
+    /// Stores a part whose [offer](Self::offer) was accepted. The sender's `attribution` applies
+    /// if the contact's record is gone.
     pub async fn receive(
         self: &Arc<Self>,
         part: RecordingPart,

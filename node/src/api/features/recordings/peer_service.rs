@@ -60,7 +60,7 @@ impl<RT: AsyncRuntime> RecordingHolder for HolderService<RT> {
     ) -> Reply<api::UploadRecordingResponse> {
         let holder = self.holder_for(&request)?;
         let incoming = IncomingPart::start::<RT>(request.into_inner(), self.node.now()).await?;
-        holder.receive(incoming.part, incoming.audio, None, None).await.map(Response::new)
+        incoming.store_locally(holder).await.map(Response::new)
     }
 
     async fn list(

@@ -1,6 +1,7 @@
 //! Limits on parts and transcripts.
 
 use acd::ids::ContactId;
+use acd::limits::CUSTOMER_BYTES_MAX;
 use acd::time::{LogTime, Millis};
 use prost::Message;
 use proto::stored::v1::{RecordingPart, RecordingTranscript};
@@ -15,6 +16,7 @@ pub(super) const RANGE_BYTES_MAX: u64 = 1 << 20;
 const PART_BYTES_MAX: u64 = 256 << 20;
 const WAV_HEADER_BYTES: u64 = 44;
 const PAUSES_MAX: usize = 256;
+const CUSTOMER_IDS_MAX: usize = 8;
 /// How far ahead a connector's clock may be. A later start would defeat retention.
 const CLOCK_LEAD_MAX: Millis = Millis::days(1);
 const TRANSCRIPT_BYTES_MAX: usize = 1 << 20;
@@ -52,6 +54,14 @@ pub(super) fn check_upload(part: &RecordingPart, head: &[u8], now: LogTime) -> R
     require(
         part.started_ms <= now.plus(CLOCK_LEAD_MAX).0,
         "the recording part starts in the future; check the connector's clock",
+    )
+}
+
+pub(super) fn check_customer_ids(ids: &[String]) -> Result<(), Status> {
+    let is_valid = |id: &String| (1..=CUSTOMER_BYTES_MAX).contains(&id.len()) && !id.contains('\0');
+    require(
+        ids.len() <= CUSTOMER_IDS_MAX && ids.iter().all(is_valid),
+        "a recording part may have at most 8 customer ids, of 1 to 128 bytes each",
     )
 }
 

@@ -27,6 +27,15 @@ impl StoreFixture {
         part
     }
 
+    /// Uploads `part` with `ids` through node 1, which forwards it to a holder.
+    async fn upload_for(&self, part: &RecordingPart, ids: &[&str]) -> Result<UploadOutcome, Code> {
+        let customer_ids = ids.iter().map(|id| id.to_string()).collect();
+        let chunk =
+            api::RecordingChunk { part: Some(part.clone()), data: wav(part.bytes), customer_ids };
+        let upload = async || self.client(1, "edge").upload(stream::iter([chunk.clone()])).await;
+        settled(upload).await.map(|response| response.outcome())
+    }
+
     async fn erase_customer(&self) {
         let (request, customer) = (Some(request()), CUSTOMER.to_owned());
         let erase = api::EraseCustomerRequest { request, reason: None, customer };
@@ -104,6 +113,28 @@ async fn erasure_and_retention_need_neither_record_nor_queue() {
     let find = api::FindRecordingsRequest { customer: CUSTOMER.into() };
     let found = with_retry(async || store.client(1, ADMIN).find_by_customer(find.clone()).await);
     assert!(found.await.parts.iter().map(|part| &part.contact).eq(["again"]));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn erasure_finds_a_call_that_the_cluster_does_not_know() {
+    let store = StoreFixture::open().await;
+    store.keep_billing_for(30).await;
+    store.wait_problems(&[]).await;
+    let [lost, other, late] = ["lost", "other", "late"].map(|id| part(id, "billing", 1));
+    assert_eq!(store.upload_for(&lost, &[CUSTOMER; 9]).await, Err(Code::InvalidArgument));
+    for (part, customer) in [(&lost, CUSTOMER), (&other, "+380447654321")] {
+        assert_eq!(store.upload_for(part, &[customer]).await, Ok(UploadOutcome::Stored));
+        store.wait_mirrored(part).await;
+    }
+    store.wait_problems(&[]).await;
+
+    store.erase_customer().await;
+    store.wait_deleted(&lost).await;
+    assert_eq!(store.upload_for(&late, &[CUSTOMER]).await, Ok(UploadOutcome::Discarded));
+    let mut again = part("again", "billing", 0);
+    again.started_ms += Millis::minutes(1).0;
+    assert_eq!(store.upload_for(&again, &[CUSTOMER]).await, Ok(UploadOutcome::Stored));
+    assert_eq!(store.read(1, "lida", &other).await, Ok(wav(100)));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
