@@ -90,6 +90,7 @@ const ALARM_EXPLANATIONS: &[(&[&str], AlarmExplanation)] = &[
     (&["campaign-suspended"], || tr!("advice-campaign-suspended")),
     (&["old-nodes"], || tr!("advice-old-nodes")),
     (&["restore-held"], || tr!("advice-restore-held")),
+    (&["retention-resumes"], || tr!("advice-retention-resumes")),
     (&["drill-failed"], || tr!("advice-drill-failed")),
     (&["drain-expired"], || tr!("advice-drain-expired")),
     (&["node-silent"], || tr!("advice-node-unreachable")),

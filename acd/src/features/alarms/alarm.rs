@@ -121,6 +121,8 @@ texts! {
     campaign_suspended(campaign, site) = "campaign {campaign} is suspended at {site}: the carrier rejects its calls";
     /// Alarm text for outbound work that a restore holds back.
     restore_held() = "callbacks or replies from the restored backup are waiting for an operator";
+    /// Alarm text for the last days in which a restore suspends the retention of recordings.
+    retention_resumes(date) = "the restored retention periods will delete recordings from {date}";
     /// Alarm text for a running node that a recovery or restore left behind.
     old_node(node, at) = "node {node} of the old cluster is running at {at}: stop it to prevent split brain";
     /// Alarm text for a scheduled drill that failed.

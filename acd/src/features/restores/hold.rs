@@ -29,8 +29,12 @@ impl Centre {
     /// Returns whether no recording may expire at `now`. A restore can revert a retention period,
     /// and no backup has the recordings.
     pub fn is_recording_retention_suspended(&self, now: LogTime) -> bool {
-        self.last_restore()
-            .is_some_and(|restore| now < LogTime(restore.restored_ms).plus(RETENTION_SUSPENSION))
+        self.recording_retention_resumes().is_some_and(|end| now < end)
+    }
+
+    /// Returns when the latest restore's suspension of recording retention ends, or ended.
+    pub fn recording_retention_resumes(&self) -> Option<LogTime> {
+        self.last_restore().map(|restore| LogTime(restore.restored_ms).plus(RETENTION_SUSPENSION))
     }
 
     /// Returns whether a contact was restored from a backup, so that it may have been served since.

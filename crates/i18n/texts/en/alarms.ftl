@@ -27,6 +27,7 @@ alarm-drill-failed = scheduled drill { $drill } at site { $site } failed
 alarm-drill-overdue = site { $site } is overdue for a failover drill
 alarm-old-node = node { $node } of the old cluster is running at { $at }: stop it to prevent split brain
 alarm-restore-held = callbacks or replies from the restored backup are waiting for an operator
+alarm-retention-resumes = the restored retention periods will delete recordings from { $date }
 alarm-campaign-suspended = campaign { $campaign } is suspended at { $site }: the carrier rejects its calls
 alarm-https-certificate-expired = the HTTPS certificate of { $principal } expired on { $date }
 alarm-https-certificate-expiring = the HTTPS certificate of { $principal } expires on { $date }

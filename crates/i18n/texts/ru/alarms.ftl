@@ -19,6 +19,7 @@ alarm-drill-failed = плановые учения { $drill } на площад�
 alarm-drill-overdue = для площадки { $site } просрочены учения по аварийному переключению
 alarm-old-node = узел { $node } старого кластера работает по адресу { $at }: остановите его, чтобы избежать расщепления кластера
 alarm-restore-held = обратные звонки или ответы из восстановленной копии ждут решения администратора
+alarm-retention-resumes = с { $date } записи разговоров будут удаляться по восстановленным срокам хранения
 alarm-campaign-suspended = кампания { $campaign } остановлена на площадке { $site }: провайдер отклоняет её звонки
 alarm-https-certificate-expired = срок действия HTTPS-сертификата { $principal } истёк { $date }
 alarm-https-certificate-expiring = срок действия HTTPS-сертификата { $principal } истекает { $date }

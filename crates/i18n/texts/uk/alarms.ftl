@@ -19,6 +19,7 @@ alarm-drill-failed = планові навчання { $drill } на майда�
 alarm-drill-overdue = для майданчика { $site } прострочено навчання з аварійного перемикання
 alarm-old-node = вузол { $node } старого кластера працює за адресою { $at }: зупиніть його, щоб уникнути розщеплення кластера
 alarm-restore-held = зворотні дзвінки або відповіді з відновленої копії чекають на рішення адміністратора
+alarm-retention-resumes = з { $date } записи розмов видалятимуться за відновленими строками зберігання
 alarm-campaign-suspended = кампанію { $campaign } зупинено на майданчику { $site }: провайдер відхиляє її дзвінки
 alarm-https-certificate-expired = строк дії HTTPS-сертифіката { $principal } минув { $date }
 alarm-https-certificate-expiring = строк дії HTTPS-сертифіката { $principal } спливає { $date }

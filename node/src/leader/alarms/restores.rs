@@ -1,4 +1,4 @@
-//! Alarms for work that a restore holds, and for running nodes of the cluster's previous epoch.
+//! Alarms for the work and retention that a restore holds, and for nodes of the previous epoch.
 //!
 //! Old nodes may not know the address of any current node, so the current nodes probe for them.
 
@@ -6,16 +6,16 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use acd::alarm;
 use acd::ids::AlarmId;
 use acd::time::{LogTime, Millis};
+use acd::{Centre, alarm};
 use futures::future::join_all;
 use openraft_rt::AsyncRuntime;
 use proto::peer::v1::MembersRequest;
 use tonic::{Code, Status};
 
 use super::rules::WantedAlarm;
-use crate::identity::HandshakeError;
+use crate::identity::{HandshakeError, utc_date};
 use crate::leader::tasks::LeaderTasks;
 use crate::raft::stored::member_from_stored;
 use crate::raft::{Member, NodeId};
@@ -25,6 +25,8 @@ use crate::rpc::RpcError;
 const PROBE_INTERVAL: Duration = Duration::from_secs(5);
 /// For how long after a recovery old nodes are probed. Their certificates then have expired.
 const PROBE_PERIOD: Millis = Millis::days(90);
+/// The notice before recordings expire again after a restore. It outlasts a long weekend.
+const RETENTION_NOTICE: Millis = Millis::days(4);
 
 /// The first old node that responded to the latest probes.
 type RunningOldNode = Arc<Mutex<Option<(NodeId, Member)>>>;
@@ -42,9 +44,11 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         let old = old_node.lock().unwrap_or_else(PoisonError::into_inner).clone();
         let old =
             old.map(|(node, member)| ("old-nodes", alarm::old_node(node, member.address), true));
-        let alarms = held.into_iter().chain(old).filter_map(|(id, text, is_critical)| {
-            Some((AlarmId::new(id).ok()?, WantedAlarm::new(text, is_critical)?))
-        });
+        let retention = retention_notice(centre).map(|text| ("retention-resumes", text, false));
+        let alarms =
+            held.into_iter().chain(old).chain(retention).filter_map(|(id, text, is_critical)| {
+                Some((AlarmId::new(id).ok()?, WantedAlarm::new(text, is_critical)?))
+            });
         alarms.collect()
     }
 
@@ -86,6 +90,15 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         let is_ca_replaced = self.state.view().centre().is_ca_replaced();
         is_from_old_node(&response.err()?, is_ca_replaced).then_some((node, member))
     }
+}
+
+/// Returns the alarm text while a centre that records calls nears the end of suspended retention.
+fn retention_notice(centre: &Centre) -> Option<String> {
+    let (now, end) = (centre.now(), centre.recording_retention_resumes()?);
+    let is_due = now < end
+        && end <= now.plus(RETENTION_NOTICE)
+        && centre.tables().queues().any(|queue| queue.recording.is_some());
+    is_due.then(|| alarm::retention_resumes(utc_date(end)))
 }
 
 /// Returns whether a probe's error shows that an old node is running.

@@ -58,11 +58,11 @@ impl StoreFixture {
         .await;
     }
 
-    async fn wait_alarm(&self, is_raised: bool) {
+    async fn wait_alarm(&self, id: &str, is_raised: bool) {
         wait_until("the alarm changes", || {
             let view = self.0.cluster.node(1).state().view();
             let alarms = view.centre().alarms();
-            alarms.iter().any(|alarm| alarm.id.as_str() == "recordings-damaged:3") == is_raised
+            alarms.iter().any(|alarm| alarm.id.as_str() == id) == is_raised
         })
         .await;
     }
@@ -158,8 +158,10 @@ async fn retention_resumes_a_week_after_a_restore() {
     assert_eq!(store.read(1, "lida", &old).await, Ok(wav(100)));
     let rules = node::api::rules_to_wire(store.0.cluster.node(1).state().view().centre());
     assert!(rules.is_recording_retention_suspended, "for the connectors");
+    store.wait_alarm("retention-resumes", true).await;
     restore(8).await;
     store.wait_deleted(&old).await;
+    store.wait_alarm("retention-resumes", false).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -188,7 +190,7 @@ async fn damaged_parts_raise_an_alarm_until_repaired_erased_or_expired() {
     let problems =
         [(&erased, Damaged), (&unknown, NoCustomer), (&orphan, Damaged), (&old, Damaged)];
     store.wait_problems(&problems).await;
-    store.wait_alarm(true).await;
+    store.wait_alarm("recordings-damaged:3", true).await;
     let listed = store.list("lida", &erased).await;
     assert!(listed.parts[0].sites.is_empty(), "identified by its contact's record");
     assert_eq!(store.read(1, "lida", &erased).await, Err(Code::DataLoss));
@@ -211,7 +213,7 @@ async fn damaged_parts_raise_an_alarm_until_repaired_erased_or_expired() {
     store.wait_deleted(&unknown).await;
     let retry = with_retry(erase).await;
     assert!(matches!(retry.answer, Some(api::answer::Answer::Committed(_))), "{retry:?}");
-    store.wait_alarm(false).await;
+    store.wait_alarm("recordings-damaged:3", false).await;
     store.wait_mirrored(&repaired).await;
 }
 
