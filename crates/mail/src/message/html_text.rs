@@ -91,6 +91,8 @@ struct TextRenderer {
     elements: Vec<OpenElement>,
     /// A list item's bullet or number, until the item's first character.
     marker: String,
+    /// The number of cells of a borderless table that have begun since the last character.
+    new_cells: usize,
 }
 
 impl TextRenderer {
@@ -110,6 +112,11 @@ impl TextRenderer {
                     self.output.push(' ');
                 }
                 continue;
+            }
+            // An empty cell between two values must not move the second value to another column.
+            let new_cells = std::mem::take(&mut self.new_cells);
+            if new_cells > 1 && !self.is_at_line_start() {
+                self.output += &"| ".repeat(new_cells);
             }
             if self.is_at_line_start() && c != '\n' {
                 self.output += &"> ".repeat(style.quote_depth);
@@ -221,7 +228,9 @@ impl TextRenderer {
         table.is_data_table |= is_header;
         row.next_item = row.next_item.saturating_add(1);
         let follows_block = self.output.len() > row.start && self.output.ends_with('\n');
-        if table.is_data_table && row.next_item > 2 && !follows_block {
+        if !table.is_data_table {
+            self.new_cells += 1;
+        } else if row.next_item > 2 && !follows_block {
             self.write("| ");
         }
     }

@@ -133,6 +133,7 @@ fn html_keeps_its_meaning() {
         ("<blockquote style='border: none'>Indented</blockquote>", "Indented"),
         ("<div>a<br></div><div>b</div><div><br></div>c<br><br><br>d", "a\nb\n\nc\n\nd"),
         ("<table><tr><th>a<th>b<th>c<tr><td>1<td><td>200</table>", "a | b | c\n1 | | 200"),
+        ("<table><tr><td>a<td>b<td><tr><td>1<td>&nbsp;<td>200</table>", "a b\n1 | | 200"),
         ("<ol start=3><li><p>a</p><ul><li>b</ul><li>c<li></ol>d", "3. a\n- b\n4. c\nd"),
         ("<pre>a\n  b</pre><div style='white-space: pre-wrap'>c\nd</div>e\nf", "a\n  b\nc\nd\ne f"),
         ("<s>3</s> 10<sup>2</sup>&nbsp&#128; <input type=checkbox checked>", "~~3~~ 10^2 € [x]"),
