@@ -79,8 +79,12 @@ impl<'a, S: InboxSource> Outbox<'a, S> {
     /// Waits for the lease, and long-polls the outbox. Also returns the term of the request.
     async fn poll(&self, skip_threads: Vec<String>) -> (LeaseTerm, Vec<api::RecordedMessage>) {
         let inbox = self.source.name().as_str();
-        let request =
-            api::GetOutboxRequest { inbox: inbox.into(), wait_ms: POLL_WAIT_MS, skip_threads };
+        let request = api::GetOutboxRequest {
+            inbox: inbox.into(),
+            wait_ms: POLL_WAIT_MS,
+            skip_threads,
+            holder: Some(self.sink.holder.as_str().to_owned()),
+        };
         let mut terms = self.terms.clone();
         loop {
             let term = terms.wait_for(Option::is_some).await.ok().and_then(|term| *term);

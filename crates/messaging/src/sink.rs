@@ -26,7 +26,7 @@ pub struct InboxSink {
     inbox: InboxId,
     queue: QueueId,
     pub(crate) channel: Channel,
-    holder: Label,
+    pub(crate) holder: Label,
     /// The last committed cursor. Locked during each command that reads or changes it.
     cursor: Mutex<Option<String>>,
     /// Signals that the cluster has rejected a command because this gateway lacks the lease.

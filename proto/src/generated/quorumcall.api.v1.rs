@@ -11815,6 +11815,10 @@ pub struct GetOutboxRequest {
     /// Threads whose replies are omitted, for example while their delivery is being retried: at most 1,000.
     #[prost(string, repeated, tag = "3")]
     pub skip_threads: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Fences the poll: if set, replies are returned only while this is the last holder of the inbox's lease. A restore can
+    /// end a lease before its holder's own deadline.
+    #[prost(string, optional, tag = "4")]
+    pub holder: ::core::option::Option<::prost::alloc::string::String>,
 }
 /// An inbox's undelivered replies. Reflects everything committed before the call.
 #[derive(Clone, PartialEq, ::prost::Message)]

@@ -214,11 +214,19 @@ async fn check_reads(cluster: &LocalCluster, operator: &Operator) {
     let (id, content) = (Label::new("1").unwrap(), MessageContent::new(content).unwrap());
     let send = ConversationCommand::Send { contact: mail.clone(), token, id, content, read: None };
     let poll =
-        api::GetOutboxRequest { inbox: "mail".into(), wait_ms: 30_000, skip_threads: vec![] };
+        api::GetOutboxRequest { inbox: "mail".into(), wait_ms: 30_000, ..Default::default() };
     let (outbox, sent) =
         tokio::join!(gateway.ask(poll.clone()), anna.submit_conversation(None, &send));
     sent.expect("the reply is accepted");
     assert_eq!(texts(&outbox.unwrap().replies), ["Corrected"]);
+    let (inbox, holder) = (InboxId::new("mail").unwrap(), Label::new("lviv").unwrap());
+    let lease = ConversationCommand::Lease { inbox, holder, cursor: None };
+    gateway.submit_conversation(None, &lease).await.unwrap();
+    for (holder, replies) in [("lviv", 1), ("kyiv", 0)] {
+        let poll =
+            api::GetOutboxRequest { wait_ms: 0, holder: Some(holder.into()), ..poll.clone() };
+        assert_eq!(gateway.ask(poll).await.unwrap().replies.len(), replies, "{holder}");
+    }
     let download = api::GetAttachmentRequest { inbox: "mail".into(), asset };
     assert_eq!(gateway.ask(download.clone()).await.unwrap().content, "%PDF");
     assert!(matches!(adapter.ask(download).await, Err(ClientError::NotPermitted { .. })));

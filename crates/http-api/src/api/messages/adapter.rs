@@ -218,7 +218,8 @@ async fn poll_outbox(
     })?;
     let skipped = query.text(SKIP_THREADS.name).unwrap_or_default().split_whitespace();
     let skip_threads = skipped.map(str::to_owned).collect();
-    let outbox = context.query(api::GetOutboxRequest { inbox, wait_ms, skip_threads }).await?;
+    let request = api::GetOutboxRequest { inbox, wait_ms, skip_threads, holder: None };
+    let outbox = context.query(request).await?;
     let replies = outbox.replies.into_iter().map(OutboxReply::from).collect();
     Ok(ok(&Outbox { replies, total: outbox.total }))
 }

@@ -71,7 +71,7 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
         caller: &Caller,
         request: api::GetOutboxRequest,
     ) -> Result<(Vec<OutboxEntry>, u32), Status> {
-        let api::GetOutboxRequest { inbox, wait_ms, skip_threads } = request;
+        let api::GetOutboxRequest { inbox, wait_ms, skip_threads, holder } = request;
         let inbox = InboxId::new(&inbox).map_err(malformed)?;
         if wait_ms > WAIT_MS_MAX || skip_threads.len() > SKIPPED_THREADS_MAX {
             return Err(Status::invalid_argument(format!(
@@ -94,7 +94,9 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
                 check_inbox_access(centre, &caller.principal, &inbox)?;
                 let wanted =
                     centre.outbox(&inbox).filter(|it| !skipped.contains(it.thread.as_str()));
-                let wanted = wanted.filter(|reply| !centre.is_held_reply(reply));
+                let current = centre.inbox(&inbox).and_then(|inbox| inbox.holder.as_ref());
+                let is_fenced = holder.is_some() && holder.as_deref() != current.map(Label::as_str);
+                let wanted = wanted.filter(|reply| !is_fenced && !centre.is_held_reply(reply));
                 let entries: Vec<_> = wanted.take(REPLIES_MAX).cloned().collect();
                 if !entries.is_empty() || RT::Instant::now() >= deadline {
                     return Ok((entries, centre.outbox(&inbox).len() as u32));
