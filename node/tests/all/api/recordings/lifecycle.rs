@@ -120,7 +120,8 @@ async fn erasure_finds_a_call_that_the_cluster_does_not_know() {
     let store = StoreFixture::open().await;
     store.keep_billing_for(30).await;
     store.wait_problems(&[]).await;
-    let [lost, other, late] = ["lost", "other", "late"].map(|id| part(id, "billing", 1));
+    let [lost, other, late] =
+        [("lost", 1), ("other", 2), ("late", 3)].map(|(id, days)| part(id, "billing", days));
     assert_eq!(store.upload_for(&lost, &[CUSTOMER; 9]).await, Err(Code::InvalidArgument));
     for (part, customer) in [(&lost, CUSTOMER), (&other, "+380447654321")] {
         assert_eq!(store.upload_for(part, &[customer]).await, Ok(UploadOutcome::Stored));
