@@ -55,6 +55,8 @@ pub(super) struct Holder<RT: AsyncRuntime> {
     pub store: OnceLock<RecordingStore>,
     /// Whether every part that can be attributed has been.
     pub is_migrated: AtomicBool,
+    /// Whether an erased customer's part has arrived since the last sweep.
+    pub is_sweep_due: AtomicBool,
     /// Distinguishes this run's sequence numbers from those of earlier runs.
     feed: u64,
     backlog: Mutex<TranscriptionBacklog>,
@@ -88,6 +90,7 @@ impl<RT: AsyncRuntime> Holder<RT> {
             status,
             store: OnceLock::new(),
             is_migrated: AtomicBool::new(false),
+            is_sweep_due: AtomicBool::new(false),
             feed: RT::thread_rng().random(),
             backlog: Mutex::default(),
             disk_permits: Arc::new(Semaphore::new(DISK_OPERATIONS_MAX)),
@@ -194,7 +197,10 @@ impl<RT: AsyncRuntime> Holder<RT> {
             match store.get(&key).map(|entry| rules.verdict(&entry)) {
                 Some(PartVerdict::Keep { .. }) => holder.update_backlog(store, rules, &key),
                 // The part is withheld until the next sweep has reported it.
-                Some(PartVerdict::ReportAndDelete) => return Ok(UploadOutcome::Discarded),
+                Some(PartVerdict::ReportAndDelete) => {
+                    holder.is_sweep_due.store(true, Ordering::Relaxed);
+                    return Ok(UploadOutcome::Discarded);
+                }
                 Some(PartVerdict::Delete) | None => {
                     store.remove(&key).map_err(storage_status)?;
                     return Ok(UploadOutcome::Discarded);

@@ -31,6 +31,9 @@ pub(super) async fn run<RT: AsyncRuntime>(holder: Arc<Holder<RT>>) {
         // Without current rules, the holder serves nothing either.
         let version = holder.rules.current().await.ok().map(|rules| rules.version());
         let version = version.map(|it| (it, holder.is_migrated.load(Ordering::Relaxed)));
+        if holder.is_sweep_due.swap(false, Ordering::Relaxed) {
+            next_sweep = RT::Instant::now();
+        }
         if version.is_some() && (version != swept_version || RT::Instant::now() >= next_sweep) {
             holder.rules.remember_periods();
             if let Err(status) = sweep_and_report(&holder).await {

@@ -132,6 +132,7 @@ async fn erasure_finds_a_call_that_the_cluster_does_not_know() {
     store.erase_customer().await;
     store.wait_deleted(&lost).await;
     assert_eq!(store.upload_for(&late, &[CUSTOMER]).await, Ok(UploadOutcome::Discarded));
+    store.wait_deleted(&late).await;
     let mut again = part("again", "billing", 0);
     again.started_ms += Millis::minutes(1).0;
     assert_eq!(store.upload_for(&again, &[CUSTOMER]).await, Ok(UploadOutcome::Stored));
