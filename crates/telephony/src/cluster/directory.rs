@@ -1,7 +1,7 @@
 //! Cluster lookups for the connector, such as mapping phones to agents by roster and session.
 //! Results are cached briefly, since all agents log in at once at the start of a shift.
 
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
@@ -27,6 +27,14 @@ const LOGGED_IN_TTL: Duration = Duration::from_secs(1);
 /// Timeout for fetching a queue's recording settings from the cluster. Recording cannot start until
 /// the settings are known. After a timeout, the cached settings are used.
 const RECORDING_RULES_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// A site's recordings of erased customers.
+#[derive(Default)]
+pub struct ErasedRecordings {
+    pub names: BTreeSet<String>,
+    /// The number of requests that reading all erasures took.
+    pub pages: u32,
+}
 
 /// A list of agent ids, each with the agent's current phone.
 pub type AgentPhones = Vec<(String, stored::Phone)>;
@@ -116,24 +124,25 @@ impl Directory {
         Ok(RetentionRules { periods: keep.collect(), is_suspended })
     }
 
-    /// Returns the names of the call recordings at `site` whose customers' data has been erased.
+    /// Returns the call recordings at `site` whose customers' data has been erased.
     /// The names have no site prefix.
     pub async fn erased_recordings(
         &self,
         site: &str,
         linearizable: bool,
-    ) -> Result<Vec<String>, ClientError> {
-        let (mut places, mut after) = (Vec::new(), None);
+    ) -> Result<ErasedRecordings, ClientError> {
+        let (mut erased, mut after) = (ErasedRecordings::default(), None);
         loop {
             let request = api::ListErasuresRequest { linearizable, after };
             let page = self.client.ask(request).await?;
             let references = page.customers.into_iter().flat_map(|erasure| erasure.recordings);
-            places.extend(references.filter_map(|reference| {
+            erased.pages += 1;
+            erased.names.extend(references.filter_map(|reference| {
                 Some(reference.strip_prefix(site)?.strip_prefix(':')?.to_owned())
             }));
             match page.next {
                 Some(next) => after = Some(next),
-                None => return Ok(places),
+                None => return Ok(erased),
             }
         }
     }

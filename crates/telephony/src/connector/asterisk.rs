@@ -110,6 +110,7 @@ impl Connector {
                     std::mem::replace(&mut self.asterisk.state, AsteriskState::Connected)
                 {
                     self.timeline.schedule(Instant::now(), Scheduled::ReviewRecordings);
+                    self.poll_erasures();
                 }
                 self.request_version();
                 let application = self.context.config.asterisk.application.clone();

@@ -20,7 +20,7 @@ use super::lost_calls::InterruptionReport;
 use super::orphaned_customers::OrphanAction;
 use crate::ari::{Channel, Request};
 use crate::call::{Call, CampaignDialling, NewPart, QueueEstimate};
-use crate::cluster::directory::{DialDecision, Directory};
+use crate::cluster::directory::{DialDecision, Directory, ErasedRecordings};
 use crate::cluster::retry::Retry;
 use crate::phone_agents::KeypadRequest;
 use crate::recordings::RetentionRules;
@@ -92,6 +92,8 @@ pub(super) enum BackgroundResult {
     Nodes(Vec<NodeAddress>),
     /// The names of recordings to delete because their customers' data has been erased.
     ErasedRecordings(Vec<String>),
+    /// The result of a poll for erased recordings, unless it failed.
+    ErasurePoll(Option<ErasedRecordings>),
     /// How long call recordings are kept, as configured in the cluster.
     Retention(RetentionRules),
     /// The names of the call recordings that are past their retention period and are to be deleted.
@@ -241,6 +243,7 @@ impl Connector {
             BackgroundResult::Nodes(nodes) => self.update_nodes(nodes),
             BackgroundResult::Retention(keep) => self.archive.sweep(keep),
             BackgroundResult::ErasedRecordings(places) => self.archive.delete(places),
+            BackgroundResult::ErasurePoll(erased) => self.on_erasure_poll(erased),
             BackgroundResult::ExpiredRecordings(names) => {
                 for name in names {
                     self.request(Request::delete_recording(&name));

@@ -12,6 +12,7 @@ mod crm_lookup;
 mod dials;
 mod drills;
 mod early_hang_ups;
+mod erasures;
 mod external_pairs;
 mod inbound;
 mod ivr;
@@ -32,7 +33,7 @@ mod remote;
 mod transfer_fault;
 mod transfers;
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
@@ -121,6 +122,8 @@ enum Scheduled {
     ReleaseAgents,
     /// Scan the call recordings for files to copy, and for files past their retention period.
     ReviewRecordings,
+    /// Read the erased recordings from the cluster.
+    PollErasures,
     /// Refresh the CRM lookup settings of all queues from the cluster.
     ReadLookupRules,
     /// Read the site's state and the running drill from the cluster.
@@ -161,6 +164,8 @@ pub struct Connector {
     queue_lamps: queue_closures::QueueLamps,
     queue_log: Option<QueueLog>,
     archive: Archive,
+    /// The names of the erased recordings, as of the latest poll.
+    erased_recordings: BTreeSet<String>,
     uploader: RecordingUploader,
     prompt_service: PromptService,
     voicemail_spool: VoicemailSpool,
@@ -213,6 +218,7 @@ impl Connector {
             queue_log: QueueLog::open(&config, &cluster.client),
             uploader: RecordingUploader::start(&config, prompt_service.client(), archive.clone()),
             archive,
+            erased_recordings: BTreeSet::new(),
             voicemail_spool: VoicemailSpool::start(&config, prompt_service.client()),
             prompt_service,
             background,
@@ -428,6 +434,7 @@ impl Connector {
             }
             Scheduled::Ivr(event) => self.on_ivr_event(event),
             Scheduled::ReviewRecordings => self.review_recordings(),
+            Scheduled::PollErasures => self.poll_erasures(),
             Scheduled::ReadLookupRules => self.refresh_crm_rules(),
             Scheduled::PollClusterStatus => self.poll_cluster_status(),
             Scheduled::PollQueueClosures => self.poll_queue_closures(),

@@ -3,22 +3,18 @@
 use std::time::Duration;
 
 use tokio::sync::mpsc::UnboundedSender;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 use super::background_requests::BackgroundResult;
 use super::{Connector, Scheduled};
 use crate::ari::{Request, key_log};
 use crate::call::NewPart;
-use crate::cluster::directory::Directory;
 use crate::config::ConnectorConfig;
 use crate::recordings::{Archive, is_sampled, name_prefix};
 
 /// Interval between scans of all recording files for copying and retention. A network share may
 /// hold 100,000 such files.
 const REVIEW_INTERVAL: Duration = Duration::from_secs(600);
-/// How often, and at what interval, a scan tries to read the erasures with a quorum.
-const ERASURE_READ_ATTEMPTS: usize = 12;
-const ERASURE_RETRY_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Opens the recording archive, which copies call recordings. The archive sends the names of
 /// expired recordings to `sender` for deletion.
@@ -30,20 +26,6 @@ pub(super) fn open_archive(
         // The connector may have exited.
         let _ = sender.send(BackgroundResult::ExpiredRecordings(names));
     })
-}
-
-/// Returns the erased recordings of `site`. When a site returns, its node may be unavailable or
-/// behind, so a stale read is only the last resort.
-async fn read_erased_recordings(directory: &Directory, site: &str) -> Vec<String> {
-    for _ in 0..ERASURE_READ_ATTEMPTS {
-        match directory.erased_recordings(site, true).await {
-            Ok(names) => return names,
-            Err(error) => tracing::debug!(%error, "failed to read erasures; will retry"),
-        }
-        sleep(ERASURE_RETRY_INTERVAL).await;
-    }
-    // A cluster that has not been upgraded has no erasures. Otherwise, the next scan retries.
-    directory.erased_recordings(site, false).await.unwrap_or_default()
 }
 
 impl Connector {
@@ -90,10 +72,6 @@ impl Connector {
             // Without the rules nothing is deleted until the next review.
             directory.retention().await.ok().map(BackgroundResult::Retention)
         });
-        let site = self.context.config.site.to_string();
-        self.spawn_lookup(|directory| async move {
-            let places = read_erased_recordings(&directory, &site).await;
-            (!places.is_empty()).then_some(BackgroundResult::ErasedRecordings(places))
-        });
+        self.review_erasures();
     }
 }

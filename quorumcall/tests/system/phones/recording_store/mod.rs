@@ -274,5 +274,9 @@ fn conference_parts_are_uploaded_after_an_outage() {
         poll_until("the journal is empty", || {
             journal.is_dir() && files_below(&journal, "json").is_empty()
         });
+
+        // The running connector does not wait for its next review of the recordings.
+        centre.must_succeed(&["customer", "erase", CUSTOMER, "--yes", "--reason", "test"]);
+        poll_until("the PBX has no audio", || files_below(&on_pbx, "wav").is_empty());
     });
 }
