@@ -115,9 +115,9 @@ customer-erase-list-written = the erasure list is in { $file }; it is required t
 customer-erase-number-remedy = enter the number with + and the country code
 customer-erase-plan-name = erase { $customer }
 customer-erase-reports-kept = report totals are unchanged, but the underlying contact records are deleted
-customer-erase-title = { $customer ->
-    [one] Erase { $customer }: { $contacts } contact, { $recordings } with a recording
-   *[other] Erase { $customer }: { $contacts } contacts, { $recordings } with recordings
+customer-erase-title = { $contacts ->
+    [one] Erase { $customer }: { $contacts } contact record; recorded calls: { $recordings }
+   *[other] Erase { $customer }: { $contacts } contact records; recorded calls: { $recordings }
 }
 customer-erased-audit-expired = yes; the audit entry has expired
 customer-no-records = NO RECORDS found for this customer; enter a number with + and the country code, or an id exactly as the ingress sends it
