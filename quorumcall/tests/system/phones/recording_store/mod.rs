@@ -232,7 +232,7 @@ fn conference_parts_are_uploaded_after_an_outage() {
         let (anna, borys, ann) = (kyiv.phone("anna"), kyiv.phone("borys"), kyiv.caller("ann"));
         let mut at_anna = TestDesktop::log_in(&centre, "anna").await;
         let mut at_borys = TestDesktop::log_in(&centre, "borys").await;
-        let (call, on_pbx) = (ann.call("600"), kyiv.recordings_dir());
+        let (call, on_pbx) = (ann.dial(Dial::to("600").from(CUSTOMER)), kyiv.recordings_dir());
         let (contact, token) = at_anna.accept().await;
         anna.next_incoming_call().await.answer();
         at_anna.wait_until_connected(&contact).await;
