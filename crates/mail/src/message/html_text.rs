@@ -91,7 +91,7 @@ struct TextRenderer {
     elements: Vec<OpenElement>,
     /// A list item's bullet or number, until the item's first character.
     marker: String,
-    /// The number of cells of a borderless table that have begun since the last character.
+    /// The number of cell boundaries in borderless tables since the last character.
     new_cells: usize,
 }
 
