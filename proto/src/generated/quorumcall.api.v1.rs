@@ -14437,6 +14437,9 @@ pub struct ListHeldResponse {
     /// The number of all held replies.
     #[prost(uint64, tag = "4")]
     pub replies: u64,
+    /// The time of the latest restore. Absent if the cluster was never restored.
+    #[prost(uint64, optional, tag = "5")]
+    pub restored_ms: ::core::option::Option<u64>,
 }
 /// A held callback or reply.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

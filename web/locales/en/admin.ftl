@@ -312,6 +312,7 @@ admin-last-contact = Last contact
 admin-erasure-no-records = No records were found. Check the spelling. An erasure still removes this customer when a backup is restored.
 admin-erasure-similar = No records have exactly this number. Choose the customer’s full number.
 admin-erasure-incomplete = There may be more records than are counted here. They are erased too.
+admin-erasure-recordings-may-remain = Recordings that have lost their link to the customer, for example in a restore, are not erased. For details, run: quorumcall customer erase --dry-run
 admin-erasure-live = Pending callbacks are cancelled. Contacts in progress are stored without customer data.
 admin-erasure-effect = This cannot be undone. Numbers, attributes, notes, script answers, recordings, transcripts and review comments are erased at all sites. Reports keep their totals.
 admin-erase = Erase customer

@@ -104,6 +104,7 @@ contact-survey-score = { $score } out of 100
 contact-unknown-agent = an unknown agent
 contact-wrap-up-continues = { $agent } is still in wrap-up; reports include the full wrap-up time
 customer-erase-active-contacts = active contacts (conversations from an inbox end, the others continue) that will be stored without customer data: { $contacts }
+customer-erase-after-restore = the cluster was restored at { $time }: if the backup lacked a call and the recording store lacks it too, its recording on the PBX is NOT ERASED; find such calls in the PBX's call log, and delete their files
 customer-erase-backups-remain = existing backups still contain the records: `quorumcall customer erased` lists the customers to exclude from a restore
 customer-erase-callbacks-cancelled = callbacks to be cancelled: { $contacts }
 customer-erase-confirm-action = erase this customer's records

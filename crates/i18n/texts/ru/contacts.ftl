@@ -106,6 +106,7 @@ contact-survey-score = { $score } из 100
 contact-unknown-agent = неизвестный оператор
 contact-wrap-up-continues = { $agent } ещё выполняет постобработку; в отчётах учтено всё её время
 customer-erase-active-contacts = обращения (переписки завершатся, остальные продолжатся), которые попадут в записи без данных клиента: { $contacts }
+customer-erase-after-restore = кластер восстановлен { $time }: если звонка нет ни в резервной копии, ни в хранилище записей, его запись на АТС НЕ БУДЕТ СТЁРТА; найдите такие звонки в журнале АТС и удалите их файлы
 customer-erase-backups-remain = в резервных копиях записи останутся: `quorumcall customer erased` показывает, кого не восстанавливать
 customer-erase-callbacks-cancelled = обратные звонки, которые будут отменены: { $contacts }
 customer-erase-confirm-action = стереть эти записи

@@ -106,6 +106,7 @@ contact-survey-score = { $score } зі 100
 contact-unknown-agent = невідомий оператор
 contact-wrap-up-continues = { $agent } ще виконує післяобробку; у звітах враховано весь її час
 customer-erase-active-contacts = звернення (листування завершаться, решта триватимуть), що потраплять у записи без даних клієнта: { $contacts }
+customer-erase-after-restore = кластер відновлено { $time }: якщо дзвінка немає ні в резервній копії, ні у сховищі записів, його запис на АТС НЕ БУДЕ СТЕРТО; знайдіть такі дзвінки в журналі АТС і видаліть їхні файли
 customer-erase-backups-remain = у резервних копіях записи залишаться: `quorumcall customer erased` показує, кого не відновлювати
 customer-erase-callbacks-cancelled = зворотні дзвінки, які буде скасовано: { $contacts }
 customer-erase-confirm-action = стерти ці записи

@@ -46,6 +46,7 @@ impl Connector {
         let site = self.context.config.site.to_string();
         self.spawn_lookup(|directory| async move {
             let erased = directory.erased_recordings(&site, false).await;
+            let erased = erased.inspect_err(|error| tracing::debug!(%error, "erasure poll failed"));
             Some(BackgroundResult::ErasurePoll(erased.ok()))
         });
     }

@@ -92,9 +92,10 @@ impl<RT: AsyncRuntime> Restores for RestoresService<RT> {
         message: Request<api::ListHeldRequest>,
     ) -> Result<Response<api::ListHeldResponse>, Status> {
         let linearizable = message.get_ref().linearizable;
-        let read =
-            self.0.reads.read_state(Viewer::Unscoped, linearizable, |it, _| Ok(held_items(it)));
-        let (freshness, mut items) = read.await?;
+        let read = self.0.reads.read_state(Viewer::Unscoped, linearizable, |centre, _| {
+            Ok((held_items(centre), centre.last_restore().map(|it| it.restored_ms)))
+        });
+        let (freshness, (mut items, restored_ms)) = read.await?;
         let replies = items.iter().filter(|item| item.is_reply).count() as u64;
         let callbacks = items.len() as u64 - replies;
         items.sort_by(|one, other| {
@@ -106,6 +107,7 @@ impl<RT: AsyncRuntime> Restores for RestoresService<RT> {
             items,
             callbacks,
             replies,
+            restored_ms,
         }))
     }
 

@@ -124,6 +124,9 @@ async fn erased_messages_leave_every_site_and_others_survive_a_restore() {
     cluster.start_all().expect("the nodes start");
     check_reads(client_at(&cluster, "gateway", 2), &[]).await;
 
+    let plan = || operator.run_ok(&["customer", "erase", "+380441234567", "--dry-run"]);
+    assert!(!plan().contains("on the PBX is NOT ERASED"));
+
     // All disks are lost, and the backup predates the erasure.
     cluster.nodes().for_each(|node| cluster.kill(node));
     let data = cluster.data_dir(1);
@@ -137,6 +140,7 @@ async fn erased_messages_leave_every_site_and_others_survive_a_restore() {
     cluster.start(1).expect("the node starts");
     let notice = "Restored from a backup: this conversation may already have been answered.";
     check_reads(client_at(&cluster, "gateway", 1), &[notice]).await;
+    assert!(plan().contains("on the PBX is NOT ERASED"));
     operator.run_ok(&["message", "release", aside.as_str(), "--yes"]);
     assert!(transcript(&client_at(&cluster, "gateway", 1), &aside).await[0].released);
 }

@@ -294,6 +294,7 @@ fn erasure_removes_records_and_is_audited_without_the_number() {
         admin.post(200, "/v1/admin/erasures/preview", &json!({ "customer": customer }))
     };
     let plan = preview(NUMBER);
+    assert_eq!(plan["recordings_may_remain"], false, "{plan}");
     assert_eq!((&plan["contacts"], &plan["live"]), (&json!(1), &json!(1)), "{plan}");
     assert_eq!(preview("(044) 123-45-67")["similar"], json!([NUMBER]));
     admin.post(400, "/v1/admin/erasures/preview", &json!({ "customer": "9".repeat(129) }));

@@ -21,8 +21,8 @@ use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::values::parse_customer;
 use crate::options::{Options, ReadArgs};
-use crate::output::Freshness;
 use crate::output::file::{OutputFile, keep_stdout_for_data};
+use crate::output::{Freshness, time};
 use crate::terminal::Terminal;
 use crate::text::sanitise;
 
@@ -152,6 +152,7 @@ pub(super) fn run(
         Err(_) => Some(tr!("customer-erase-store-unchecked")),
     };
     consequences.extend(store_warning.map(str::to_owned));
+    consequences.extend(restore_warning(&conversation)?);
     let (callbacks, others): (Vec<_>, Vec<_>) =
         records.live.iter().partition(|it| is_pending_callback(it));
     consequences.extend(
@@ -205,6 +206,17 @@ pub(super) fn run(
         Some(path) => keep_stdout_for_data(path, answer, terminal),
         None => answer,
     })
+}
+
+/// Warns about the calls whose records a restore has lost. Only the recording store links their PBX
+/// files to the customer, and an erasure that the restore also lost may have deleted that link.
+fn restore_warning(connection: &ClusterConnection) -> Result<Option<String>, Failure> {
+    let restored_ms = match connection.read(api::ListHeldRequest { linearizable: true }) {
+        // The only rejection is `needs-upgrade`, from a node that records no restores.
+        Err(Failure { code: ErrorCode::Refused, .. }) => None,
+        held => held?.restored_ms,
+    };
+    Ok(restored_ms.map(|ms| tr!("customer-erase-after-restore", time = time(ms))))
 }
 
 /// Returns whether the recording store has parts that no erasure by customer can find.

@@ -65,7 +65,7 @@ impl Printable for HeldList {
 
 pub(super) fn list(options: &Options, read: ReadArgs) -> Result<String, Failure> {
     let request = api::ListHeldRequest { linearizable: read.linearizable };
-    let api::ListHeldResponse { freshness, items, callbacks, replies } =
+    let api::ListHeldResponse { freshness, items, callbacks, replies, .. } =
         ClusterConnection::open(options)?.read(request)?;
     let items = items.into_iter().map(|api::HeldItem { contact, is_reply, source, since_ms }| {
         HeldRow { contact, kind: if is_reply { "reply" } else { "callback" }, source, since_ms }

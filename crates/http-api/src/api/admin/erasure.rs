@@ -65,6 +65,9 @@ struct ErasurePlan {
     last_contact_at: Option<Time>,
     /// Whether there may be further records. The erasure removes those too.
     incomplete: bool,
+    /// Whether a restore or a damaged file may hide recordings from the erasure. `null` if unknown,
+    /// for example because the caller is not an admin.
+    recordings_may_remain: Option<bool>,
     /// If the customer has no contacts: recent numbers that end with the same digits.
     similar: BTreeSet<String>,
 }
@@ -167,8 +170,16 @@ async fn preview(
         live,
         last_contact_at: times.max().and_then(format_time),
         incomplete,
+        recordings_may_remain: may_hide_recordings(&context).await,
         similar,
     }))
+}
+
+/// Returns whether some recordings may have no link to their customer, or `None` if a query fails.
+async fn may_hide_recordings(context: &RequestContext) -> Option<bool> {
+    let held = context.query(api::ListHeldRequest { linearizable: false }).await.ok()?;
+    let store = context.query(api::ListRecordingProblemsRequest::default()).await.ok()?;
+    Some(held.restored_ms.is_some() || !store.problems.is_empty())
 }
 
 async fn erase(

@@ -23,7 +23,10 @@ const readPlan = customer => post('/v1/admin/erasures/preview', {customer})
  * @param {string} customer
  * @param {ErasurePlan} plan
  */
-function planView(customer, {contacts, recordings, live, last_contact_at: last, incomplete}) {
+function planView(
+  customer,
+  {contacts, recordings, live, last_contact_at: last, incomplete, recordings_may_remain: mayRemain},
+) {
   return h(
     'div',
     {class: 'stack'},
@@ -36,6 +39,7 @@ function planView(customer, {contacts, recordings, live, last_contact_at: last, 
     ]),
     contacts + live === 0 && callout(t('admin-erasure-no-records'), 'warn'),
     incomplete && callout(t('admin-erasure-incomplete'), 'warn'),
+    mayRemain !== false && callout(t('admin-erasure-recordings-may-remain'), 'warn'),
     live > 0 && callout(t('admin-erasure-live')),
   )
 }
