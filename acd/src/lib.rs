@@ -217,9 +217,10 @@ pub mod limits {
 /// Records that outlive the state: closed contacts, agent states, audit entries, amendments to
 /// contact records, messages and interval statistics.
 pub mod record {
+    pub use crate::features::quality::records::*;
+    pub use crate::features::record_kind::*;
     pub use crate::output::message_record::*;
     pub use crate::output::record::*;
-    pub use crate::output::review_record::*;
     pub use crate::state::records::of_entry;
     pub use crate::values::message_content::MessageContent;
 }

@@ -53,17 +53,7 @@ pub fn append_record(record: &Record, field: u8, bytes: &mut Vec<u8>) {
 /// Encodes a record of any kind through the generated protobuf types, bypassing the fast path for
 /// contact records.
 pub(super) fn encode_record_general(record: &Record) -> Vec<u8> {
-    use v1::record as wire;
-    let record = match record {
-        Record::Contact(contact) => wire::Record::Contact(contact.to_stored()),
-        Record::Audit(audit) => wire::Record::Audit(audit.to_stored()),
-        Record::Amendment(amendment) => wire::Record::Amendment(amendment.to_stored()),
-        Record::Agent(agent) => wire::Record::Agent(agent.to_stored()),
-        Record::Tally(stats) => wire::Record::Tally(stats.to_stored()),
-        Record::Message(message) => wire::Record::Message(message.to_stored()),
-        Record::Review(review) => wire::Record::Review(review.to_stored()),
-        Record::ReviewComments(comments) => wire::Record::ReviewComments(comments.to_stored()),
-    };
+    let record = to_oneof(record);
     v1::Record { format_version: FORMAT_VERSION, record: Some(record) }.encode_to_vec()
 }
 
@@ -104,29 +94,35 @@ fn invalid_record() -> Rejection {
 }
 
 fn decode_record_1(bytes: Bytes) -> Result<Record, Rejection> {
-    use v1::record as wire;
     let stored = v1::Record::decode(bytes).map_err(|_| invalid_record())?;
-    Ok(match stored.record.ok_or_else(|| missing_oneof("Record.record"))? {
-        wire::Record::Contact(contact) => {
-            Record::Contact(Stored::from_stored(contact, "Record.contact")?)
-        }
-        wire::Record::Audit(audit) => Record::Audit(Stored::from_stored(audit, "Record.audit")?),
-        wire::Record::Amendment(amendment) => {
-            Record::Amendment(Stored::from_stored(amendment, "Record.amendment")?)
-        }
-        wire::Record::Agent(agent) => Record::Agent(Stored::from_stored(agent, "Record.agent")?),
-        wire::Record::Tally(stats) => Record::Tally(Stored::from_stored(stats, "Record.tally")?),
-        wire::Record::Message(message) => {
-            Record::Message(Stored::from_stored(message, "Record.message")?)
-        }
-        wire::Record::Review(review) => {
-            Record::Review(Stored::from_stored(review, "Record.review")?)
-        }
-        wire::Record::ReviewComments(comments) => {
-            Record::ReviewComments(Stored::from_stored(comments, "Record.review_comments")?)
-        }
-    })
+    from_oneof(stored.record.ok_or_else(|| missing_oneof("Record.record"))?)
 }
+
+/// Implements the conversions between [`Record`] and its `oneof`, given the features' kinds.
+macro_rules! stored_records {
+    ($($(#[$doc:meta])+ $variant:ident($type:ty) = $at:literal,)+) => {
+        stored_records! {
+            Contact "Record.contact" Audit "Record.audit" Amendment "Record.amendment"
+            Agent "Record.agent" Tally "Record.tally" $($variant $at)+
+        }
+    };
+    ($($variant:ident $at:literal)+) => {
+        fn to_oneof(record: &Record) -> v1::record::Record {
+            match record {
+                $(Record::$variant(it) => v1::record::Record::$variant(it.to_stored()),)+
+            }
+        }
+
+        fn from_oneof(stored: v1::record::Record) -> Result<Record, Rejection> {
+            match stored {
+                $(v1::record::Record::$variant(it) => {
+                    Stored::from_stored(it, $at).map(Record::$variant)
+                })+
+            }
+        }
+    };
+}
+crate::features::with_record_kinds!(stored_records);
 
 stored_messages! {
     ContactRecord {

@@ -58,6 +58,7 @@ pub mod webhooks;
 pub mod workforce;
 
 pub(crate) mod dispatch;
+pub(crate) mod record_kind;
 pub(crate) mod registry;
 
 use alloc::collections::BTreeSet;
@@ -89,6 +90,7 @@ use crate::time::{AttendedTime, LogTime};
 // `commands`    The feature's variant of `Command`, and its command enum.
 // `shares`      Instead of `commands`: the variants that the feature handles in a released enum.
 // `items`       The feature's arms of `SnapshotItem`. Snapshots are ordered by these field numbers.
+// `records`     The feature's variants of `Record`. Each type implements `FeatureRecord`.
 // `rejections`  The macro in the feature's `rejections.rs`, if it has one.
 registry::features! {
     drills::Drills {
@@ -178,6 +180,10 @@ registry::features! {
             /// agents.
             Conversation(ConversationCommand),
         items: [Inbox = 59, Conversation = 60, OutboxEntry = 61, MessageReceipt = 62],
+        records: [
+            /// A message of a written conversation, or its delivery result.
+            Message(MessageRecord) = "Record.message",
+        ],
         rejections: conversation_rejections,
     }
     quality::Quality {
@@ -188,6 +194,12 @@ registry::features! {
         items: [
             ReviewCounters = 63, ScoreCardRevision = 64, QualityPolicy = 65, SamplingCursor = 66,
             Review = 67
+        ],
+        records: [
+            /// A closed quality review.
+            Review(ReviewRecord) = "Record.review",
+            /// Comments on a quality review.
+            ReviewComments(ReviewComments) = "Record.review_comments",
         ],
         rejections: quality_rejections,
     }

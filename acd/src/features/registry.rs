@@ -1,6 +1,6 @@
 //! The macro that expands the list of features.
 //!
-//! It generates only data types and four small macros. The logic that uses them is ordinary code in
+//! It generates only data types and small macros. The logic that uses them is ordinary code in
 //! [`dispatch`](super::dispatch).
 
 /// Expands the list of features, whose syntax is described beside the list.
@@ -9,6 +9,7 @@ macro_rules! features {
         $(commands: $(#[$doc:meta])+ $group:ident($command:ident),)?
         $(shares: $shared:ident($shared_command:ident::{$($variant:ident),+}),)*
         items: [$($item:ident = $field:literal),+],
+        $(records: [$($(#[$record_doc:meta])+ $record:ident($record_type:ident) = $at:literal,)+],)?
         $(rejections: $rejections:ident,)?
     })+) => {
         /// The state of all features.
@@ -121,6 +122,15 @@ macro_rules! features {
             };
         }
         pub(crate) use with_command_groups;
+
+        /// Invokes the macro `then` with `Variant(Type) = "protobuf field",` for each variant that a
+        /// feature adds to `Record`.
+        macro_rules! with_record_kinds {
+            ($then:ident) => {
+                $then! { $($($($(#[$record_doc])+ $record($crate::record::$record_type) = $at,)+)?)+ }
+            };
+        }
+        pub(crate) use with_record_kinds;
 
         /// Declares the `Rejection` enum from the core's variants in `input` and the features'.
         macro_rules! with_feature_rejections {

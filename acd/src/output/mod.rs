@@ -9,4 +9,3 @@ pub mod metrics;
 pub(crate) mod record;
 pub mod reply;
 pub mod report;
-pub(crate) mod review_record;

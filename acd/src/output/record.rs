@@ -6,8 +6,7 @@ use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::message_record::{ConversationSummary, MessageRecord};
-use super::review_record::{ReviewComments, ReviewRecord};
+use super::message_record::ConversationSummary;
 use crate::audit_log::AuditLink;
 use crate::channel::Channel;
 use crate::collections::digest::Digest;
@@ -530,38 +529,40 @@ pub struct AgentRecord {
     pub set_by: Option<PrincipalId>,
 }
 
-/// A stored record of any kind.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Record {
-    /// A closed contact.
-    Contact(Box<ContactRecord>),
-    /// An audit entry.
-    Audit(Box<AuditRecord>),
-    /// An amendment to a contact's record.
-    Amendment(Box<Amendment>),
-    /// A completed period that an agent spent in one state, such as ready or not ready.
-    Agent(Box<AgentRecord>),
-    /// Interval statistics.
-    Tally(Box<IntervalStats>),
-    /// A message of a written conversation, or its delivery result.
-    Message(Box<MessageRecord>),
-    /// A closed quality review.
-    Review(Box<ReviewRecord>),
-    /// Comments on a quality review.
-    ReviewComments(Box<ReviewComments>),
+macro_rules! record {
+    ($($(#[$doc:meta])+ $variant:ident($type:ty) = $at:literal,)+) => {
+        /// A stored record of any kind.
+        #[derive(Clone, Debug, PartialEq)]
+        pub enum Record {
+            /// A closed contact.
+            Contact(Box<ContactRecord>),
+            /// An audit entry.
+            Audit(Box<AuditRecord>),
+            /// An amendment to a contact's record.
+            Amendment(Box<Amendment>),
+            /// A completed period that an agent spent in one state, such as ready or not ready.
+            Agent(Box<AgentRecord>),
+            /// Interval statistics.
+            Tally(Box<IntervalStats>),
+            $($(#[$doc])+ $variant(Box<$type>),)+
+        }
+    };
 }
+crate::features::with_record_kinds!(record);
 
 impl Record {
-    /// Returns the contact's id if this is a contact record, an amendment, a message or review
-    /// comments.
+    /// Returns the contact's id if this is a contact record, or is erased with one.
     pub fn contact(&self) -> Option<&ContactId> {
         match self {
             Self::Contact(record) => Some(&record.contact),
             Self::Amendment(amendment) => Some(&amendment.contact),
-            Self::Message(message) => Some(&message.contact),
-            Self::ReviewComments(comments) => Some(&comments.contact),
-            Self::Audit(_) | Self::Agent(_) | Self::Tally(_) | Self::Review(_) => None,
+            _ => self.as_feature()?.1.contact(),
         }
+    }
+
+    /// Returns the contact with whose record this one is erased. `None` for the contact's own record.
+    pub fn parent_contact(&self) -> Option<&ContactId> {
+        self.contact().filter(|_| !matches!(self, Self::Contact(_)))
     }
 
     /// Returns the contact's id and the chunk if this is a history chunk.

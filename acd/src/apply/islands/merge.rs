@@ -112,9 +112,9 @@ impl Centre {
                 Record::Agent(state) => self.merge_agent_record(*state),
                 Record::Audit(entry) => self.merge_audit_entry(&progress.island, entry),
                 Record::Tally(stats) => Arc::make_mut(&mut self.stats).add_from_island(&stats),
-                Record::Message(_) => return Err(malformed("an island has no messages".into())),
-                Record::Review(_) | Record::ReviewComments(_) => {
-                    return Err(malformed("an island has no reviews".into()));
+                record => {
+                    let name = record.as_feature().map_or("such records", |(kind, _)| kind.name);
+                    return Err(malformed(alloc::format!("an island has no {name}")));
                 }
             },
             Item::ClosedContact(closed) => {

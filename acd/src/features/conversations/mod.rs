@@ -30,6 +30,7 @@ mod partitions;
 mod presence;
 mod receipts;
 mod receive;
+mod record_kind;
 pub(crate) mod rejections;
 mod reopening;
 mod restored;

@@ -20,6 +20,7 @@ mod configuration;
 pub mod limits;
 mod open_reviews;
 mod opening;
+pub(crate) mod records;
 pub(crate) mod rejections;
 #[cfg(test)]
 mod samples;

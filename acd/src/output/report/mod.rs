@@ -318,11 +318,7 @@ impl Report {
             }
             Record::Agent(state) => self.add_state(state),
             Record::Tally(stats) => self.add_tally(stats),
-            Record::Contact(_)
-            | Record::Audit(_)
-            | Record::Message(_)
-            | Record::Review(_)
-            | Record::ReviewComments(_) => {}
+            _ => {}
         }
     }
 

@@ -9,7 +9,7 @@ use std::sync::{Arc, MutexGuard, PoisonError};
 use acd::Centre;
 use acd::erasure::Erasures;
 use acd::ids::ContactId;
-use acd::record::{ContactRecord, MessageRecord, Record};
+use acd::record::{ContactRecord, Record};
 use acd::time::LogTime;
 use proto::erased::hashed;
 
@@ -56,10 +56,14 @@ impl ErasedCustomers {
         self.customer_cutoff(|| contact.customers_as_written()).is_some_and(|up_to| index < up_to)
     }
 
-    /// Returns whether a message or delivery result written at `index` must be erased.
-    pub fn must_erase_message(&self, index: u64, message: &MessageRecord) -> bool {
-        let by_customer = self.customer_cutoff(|| message.customers_as_written());
-        by_customer.max(self.contact_cutoff(&message.contact)).is_some_and(|up_to| index < up_to)
+    /// Returns whether a record that a feature wrote for a live contact, such as a message, must be
+    /// erased.
+    pub fn must_erase_live(&self, logged: &LoggedRecord) -> bool {
+        let live = logged.record.as_feature().filter(|(kind, _)| kind.is_written_live);
+        let Some((_, record)) = live else { return false };
+        let by_contact = record.contact().and_then(|contact| self.contact_cutoff(contact));
+        let cutoff = self.customer_cutoff(|| record.erasure_ids()).max(by_contact);
+        cutoff.is_some_and(|up_to| logged.index < up_to)
     }
 }
 
@@ -73,7 +77,7 @@ pub(super) type RecordErasure = ErasureProgress<RecordErasureScan>;
 /// scan finds the contacts again. [`OrphanScan`] finds amendments whose contact record a peer had
 /// deleted before sending its records.
 ///
-/// Messages and review comments are deleted like amendments. Messages also name their customer,
+/// Features' records are deleted like amendments. Those of live contacts also name their customer,
 /// because the record of a contact that was live during the erasure is anonymous.
 pub(super) struct RecordErasureScan {
     erased: ErasedCustomers,
@@ -113,9 +117,7 @@ impl RecordErasureScan {
                 let period = Period { from: contact.arrived, to: LogTime(u64::MAX) };
                 self.add(contact.contact.clone(), period);
             }
-            if let Record::Message(message) = &logged.record {
-                is_named = is_named || self.erased.must_erase_message(logged.index, message);
-            }
+            is_named = is_named || self.erased.must_erase_live(logged);
         }
         if is_named {
             self.contact_segments.push(segment);
@@ -129,18 +131,15 @@ impl RecordErasureScan {
 
     /// Returns whether the erasure scan's current phase deletes this record.
     fn is_erased(&self, logged: &LoggedRecord) -> bool {
-        match &logged.record {
-            Record::Amendment(_) | Record::Message(_) | Record::ReviewComments(_)
-                if self.phase == RecordErasurePhase::Amendments =>
-            {
-                let period = logged.record.contact().and_then(|contact| self.contacts.get(contact));
+        match (&logged.record, logged.record.parent_contact()) {
+            (_, Some(contact)) if self.phase == RecordErasurePhase::Amendments => {
+                let period = self.contacts.get(contact);
                 period.is_some_and(|Period { from, to }| (*from..=*to).contains(&logged.timestamp))
             }
-            Record::Contact(contact) if self.phase == RecordErasurePhase::Records => {
+            (Record::Contact(contact), _) if self.phase == RecordErasurePhase::Records => {
                 self.erased.must_erase(logged.index, contact)
             }
-            Record::Message(message) => self.erased.must_erase_message(logged.index, message),
-            _ => false,
+            _ => self.erased.must_erase_live(logged),
         }
     }
 }

@@ -10,7 +10,7 @@ use std::sync::{MutexGuard, PoisonError};
 
 use acd::config::Retention;
 use acd::ids::ContactId;
-use acd::record::Record;
+use acd::record::{Record, RetentionClass};
 use acd::time::{LogTime, Millis};
 use xxhash_rust::xxh3::xxh3_128;
 
@@ -47,15 +47,17 @@ impl Expiry {
 
     /// Returns whether a record predates the cutoff for its kind.
     fn is_before_cutoff(&self, logged: &LoggedRecord) -> bool {
-        let before = match &logged.record {
-            Record::Contact(_)
-            | Record::Amendment(_)
-            | Record::Message(_)
-            | Record::ReviewComments(_) => self.contacts,
-            Record::Audit(_) => self.audit,
-            Record::Agent(_) | Record::Tally(_) | Record::Review(_) => self.counters,
+        let before = match (&logged.record, logged.record.as_feature()) {
+            (_, Some((kind, _))) => self.cutoff_of(kind.retention),
+            (Record::Audit(_), _) => self.audit,
+            (Record::Agent(_) | Record::Tally(_), _) => self.counters,
+            _ => self.contacts,
         };
         logged.timestamp < before
+    }
+
+    fn cutoff_of(&self, class: RetentionClass) -> LogTime {
+        if class == RetentionClass::Counters { self.counters } else { self.contacts }
     }
 
     /// Returns the time before which all records matching `by` have been deleted.
@@ -70,16 +72,12 @@ impl Expiry {
             | SearchKey::Incidents
             | SearchKey::Incident(_)
             | SearchKey::IncidentNotes(_) => audit,
-            SearchKey::States(_)
-            | SearchKey::Stats { .. }
-            | SearchKey::LateStats { .. }
-            | SearchKey::Reviews(_) => counters,
+            SearchKey::States(_) | SearchKey::Stats { .. } | SearchKey::LateStats { .. } => {
+                counters
+            }
+            SearchKey::Feature(key) => self.cutoff_of(key.retention),
             SearchKey::Contact(_)
             | SearchKey::HistoryChunks(_)
-            | SearchKey::Messages
-            | SearchKey::Transcript(_)
-            | SearchKey::Thread(..)
-            | SearchKey::ReviewComments(_)
             | SearchKey::Queue(_)
             | SearchKey::Agent(_)
             | SearchKey::Customer(_)
@@ -132,8 +130,8 @@ impl Expiry {
 /// Returns the contact with which a history chunk or message expires. Ingresses reuse contact ids,
 /// so a chunk also gives the contact's arrival time. Conversations have unique ids.
 fn retaining_contact(record: &Record) -> Option<(&ContactId, Option<LogTime>)> {
-    match record {
-        Record::Message(message) => Some((&message.contact, None)),
+    match record.as_feature() {
+        Some((kind, record)) if kind.is_written_live => Some((record.contact()?, None)),
         _ => record.history_chunk().map(|(contact, chunk)| (contact, Some(chunk.arrived))),
     }
 }

@@ -19,8 +19,8 @@ use acd::config::Object;
 use acd::event_history::HistoryChunk;
 use acd::features::incidents::IncidentCommand;
 use acd::features::restores::RestoreCommand;
-use acd::ids::{AgentId, ContactId, InboxId, PrincipalId, QueueId, SiteId, ThreadKey};
-use acd::record::{Amended, AuditRecord, ContactRecord, Outcome, Record};
+use acd::ids::{AgentId, ContactId, PrincipalId, QueueId, SiteId};
+use acd::record::{Amended, AuditRecord, ContactRecord, KeyAccess, Outcome, Record, RecordKey};
 use acd::report::QueueVisit;
 use acd::time::LogTime;
 use data_encoding::HEXLOWER;
@@ -34,18 +34,10 @@ use crate::error::StorageError;
 /// The key by which to search for records.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SearchKey {
-    /// All records except messages and reviews, which would crowd out contacts in a bounded scan.
+    /// All records except the features', which would crowd out contacts in a bounded scan.
     Time,
-    /// All messages.
-    Messages,
-    /// A contact's messages and their delivery results.
-    Transcript(ContactId),
-    /// A thread's messages. The key is hashed, so readers must verify the thread in the record.
-    Thread(InboxId, ThreadKey),
-    /// Closed quality reviews.
-    Reviews(ReviewKey),
-    /// The comments on the review with this id.
-    ReviewComments(u64),
+    /// The records that a feature indexes under this key.
+    Feature(RecordKey),
     /// A contact's record and its associated records, except history chunks and messages.
     Contact(ContactId),
     /// A contact's history chunks. Searches by time, queue, agent, site and contact flag also find
@@ -94,32 +86,6 @@ pub enum SearchKey {
     LateStats {
         agents: bool,
     },
-}
-
-/// Selects closed quality reviews.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ReviewKey {
-    All,
-    Id(u64),
-    Agent(String),
-    Contact(String),
-}
-
-impl ReviewKey {
-    /// Returns the search term. Like messages, reviews share the key kind of contacts, whose ids
-    /// contain no spaces. The leading space keeps these terms apart from those that start with an id.
-    fn name(&self) -> String {
-        match self {
-            Self::All => " reviews".to_owned(),
-            Self::Id(id) => format!(" review {id}"),
-            Self::Agent(agent) => format!(" reviewed agent {agent}"),
-            Self::Contact(contact) => format!(" reviewed contact {contact}"),
-        }
-    }
-}
-
-fn review_comments_key_name(review: u64) -> String {
-    format!(" review {review} comments")
 }
 
 /// The first byte of each kind of record index key. A new kind takes the next number and must be
@@ -248,23 +214,7 @@ impl SearchKey {
         let mut text = String::new();
         let (kind, name) = match self {
             Self::Time => (kind::TIME, ""),
-            Self::Messages => (kind::TIME, MESSAGES),
-            Self::Transcript(id) => {
-                text = transcript_key_name(id);
-                (kind::CONTACT, text.as_str())
-            }
-            Self::Thread(inbox, thread) => {
-                text = thread_key_name(inbox, thread);
-                (kind::CONTACT, text.as_str())
-            }
-            Self::Reviews(key) => {
-                text = key.name();
-                (kind::CONTACT, text.as_str())
-            }
-            Self::ReviewComments(review) => {
-                text = review_comments_key_name(*review);
-                (kind::CONTACT, text.as_str())
-            }
+            Self::Feature(key) => (feature_key_kind(key), key.term.as_str()),
             Self::Contact(id) => (kind::CONTACT, id.as_str()),
             Self::HistoryChunks(id) => {
                 text = history_key_name(id);
@@ -396,16 +346,10 @@ fn history_key_name(contact: &ContactId) -> String {
     format!("{contact} passages")
 }
 
-/// The search term of [`SearchKey::Messages`]. Messages use existing kinds of key, since no segment
-/// that was indexed without their terms has any.
-const MESSAGES: &str = "messages";
-
-fn transcript_key_name(contact: &ContactId) -> String {
-    format!("{contact} {MESSAGES}")
-}
-
-fn thread_key_name(inbox: &InboxId, thread: &ThreadKey) -> String {
-    format!("{inbox} thread {}", hash_customer(thread.as_str()))
+/// Returns the first byte of a feature's key. Features use existing kinds of key, since no segment
+/// that was indexed without their terms has their records.
+fn feature_key_kind(key: &RecordKey) -> u8 {
+    if key.access == KeyAccess::Timeline { kind::TIME } else { kind::CONTACT }
 }
 
 /// The search term under which contact records that were written late are indexed. They share a key
@@ -457,18 +401,14 @@ impl SegmentKeys {
             [timestamp.0, *index, (*ordinal).into(), offset],
             visit.map_or(0, QueueVisit::bits),
         );
-        if !matches!(record, Record::Message(_) | Record::Review(_) | Record::ReviewComments(_)) {
-            self.push(kind::TIME, "");
+        match record.as_feature() {
+            Some((_, record)) => record.keys().iter().for_each(|key| match feature_key_kind(key) {
+                kind::TIME => self.push(kind::TIME, &key.term),
+                kind => self.push_uninterned(kind, &key.term),
+            }),
+            None => self.push(kind::TIME, ""),
         }
         match record {
-            Record::Message(message) => {
-                self.push_uninterned(kind::CONTACT, &transcript_key_name(&message.contact));
-                if message.posted().is_some() {
-                    self.push(kind::TIME, MESSAGES);
-                    let thread = thread_key_name(&message.inbox, &message.thread);
-                    self.push_uninterned(kind::CONTACT, &thread);
-                }
-            }
             Record::Contact(contact) => {
                 self.add_contact(contact, visit.is_some(), contact.is_late(*timestamp));
             }
@@ -492,20 +432,6 @@ impl SegmentKeys {
                 }
                 _ => self.push_uninterned(kind::CONTACT, amendment.contact.as_str()),
             },
-            Record::Review(closed) => {
-                let target = closed.review.target();
-                for key in [
-                    ReviewKey::All,
-                    ReviewKey::Id(closed.review.id),
-                    ReviewKey::Agent(target.agent.clone()),
-                    ReviewKey::Contact(target.contact.clone()),
-                ] {
-                    self.push_uninterned(kind::CONTACT, &key.name());
-                }
-            }
-            Record::ReviewComments(comments) => {
-                self.push_uninterned(kind::CONTACT, &review_comments_key_name(comments.review));
-            }
             Record::Agent(state) => self.push(kind::STATES, state.agent.as_str()),
             Record::Tally(written) => {
                 let name = stats_key_name(written.is_of_agents());
@@ -514,6 +440,7 @@ impl SegmentKeys {
                     self.push(kind::LATE, name);
                 }
             }
+            _ => {}
         }
     }
 

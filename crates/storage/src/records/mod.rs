@@ -47,8 +47,7 @@ pub use self::customer_erasure::ErasedCustomers;
 use self::customer_erasure::RecordErasure;
 pub use self::expiry::Expiry;
 pub use self::index::{
-    IndexPair, MemoryIndex, RecordIndex, RecordPosition, ReviewKey, SearchKey,
-    is_continuity_evidence,
+    IndexPair, MemoryIndex, RecordIndex, RecordPosition, SearchKey, is_continuity_evidence,
 };
 pub use self::keys::SegmentKeys;
 pub use self::marks::{ContactFlag, FlagScope};

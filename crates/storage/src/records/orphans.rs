@@ -45,10 +45,7 @@ impl OrphanScan {
             }
         }
         for LoggedRecord { index, timestamp, record, .. } in records.iter().rev() {
-            if let (
-                Record::Amendment(_) | Record::Message(_) | Record::ReviewComments(_),
-                Some(contact),
-            ) = (record, record.contact())
+            if let Some(contact) = record.parent_contact()
                 && *index <= self.unrecorded.index
                 && !self.unrecorded.contacts.contains(contact)
                 && !self.recorded.contains_key(contact)

@@ -4,6 +4,7 @@ use std::fmt::Write;
 use std::sync::PoisonError;
 
 use acd::ids::ContactId;
+use acd::record::{KeyAccess, RecordKey};
 use acd::time::LogTime;
 
 use super::index::{LOG_POSITION_BYTES, SearchKey, encode_log_position, first_position_at};
@@ -145,8 +146,7 @@ impl RecordStore {
             SearchKey::Contact(_)
             | SearchKey::HistoryChunks(_)
             | SearchKey::Customer(_)
-            | SearchKey::Transcript(_)
-            | SearchKey::Thread(..) => query.from,
+            | SearchKey::Feature(RecordKey { access: KeyAccess::Lookup, .. }) => query.from,
             // The cursor is already past the expired keys.
             _ if query.after.is_some() && order == SearchOrder::OldestFirst => query.from,
             // These never match history chunks, which can outlive the cutoff, so expired records

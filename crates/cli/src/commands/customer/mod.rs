@@ -253,6 +253,15 @@ mod tests {
     }
 
     #[test]
+    fn export_has_every_kind_of_record_with_customer_data() {
+        let export =
+            TestNode::start().run(&["customer", "export", "+380441234567"]).assert_ok().json();
+        for field in acd::record::RecordKind::ALL.iter().filter_map(|kind| kind.export_field) {
+            assert!(export[field].is_array(), "the export lacks `{field}`");
+        }
+    }
+
+    #[test]
     fn customer_show_has_notes_and_export_has_live_contacts() {
         use stored::amendment::What;
         let node = TestNode::start();

@@ -268,11 +268,7 @@ impl Simulation {
             // sample's statistics are replaced by modelled ones.
             Record::Audit(_) | Record::Tally(_) => false,
             Record::Agent(state) => state.began < state.ended,
-            Record::Contact(_)
-            | Record::Amendment(_)
-            | Record::Message(_)
-            | Record::Review(_)
-            | Record::ReviewComments(_) => true,
+            _ => true,
         });
         let now = self.now;
         self.records.extend(records.map(|record| (now, record)));

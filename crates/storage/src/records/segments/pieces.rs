@@ -98,12 +98,7 @@ pub(super) fn requires_level_3(record: &Record) -> bool {
     match record {
         Record::Contact(contact) => !contact.way.is_empty(),
         Record::Audit(_) => false,
-        Record::Amendment(_)
-        | Record::Agent(_)
-        | Record::Tally(_)
-        | Record::Message(_)
-        | Record::Review(_)
-        | Record::ReviewComments(_) => true,
+        _ => true,
     }
 }
 

@@ -84,9 +84,15 @@ fn messages_are_indexed_apart_from_contacts() {
     let [first, other, second] = [1, 2, 3].map(|n| message(n, OLENA));
     write_each(&store, [first, other, closed(1, named(OLENA)), delivery(1), second]);
     let (inbox, thread) = thread_of(1);
-    assert_eq!(indexes(&store, SearchKey::Thread(inbox, thread)), [1, 5]);
-    assert_eq!(indexes(&store, SearchKey::Transcript(contact(1).contact)), [1, 4]);
-    assert_eq!(indexes(&store, SearchKey::Messages), [1, 2, 5]);
+    assert_eq!(
+        indexes(&store, SearchKey::Feature(MessageRecord::thread_key(&inbox, &thread))),
+        [1, 5]
+    );
+    assert_eq!(
+        indexes(&store, SearchKey::Feature(MessageRecord::transcript_key(&contact(1).contact))),
+        [1, 4]
+    );
+    assert_eq!(indexes(&store, SearchKey::Feature(MessageRecord::timeline_key())), [1, 2, 5]);
     assert_eq!(indexes(&store, SearchKey::Contact(contact(1).contact)), [3]);
     assert_eq!(indexes(&store, SearchKey::Time), [3]);
 }
@@ -102,7 +108,7 @@ fn messages_expire_with_their_contact() {
         while store.expire(expiry, || live(3)).unwrap() {}
         assert_eq!(on_disk(&store), retained);
     }
-    assert_eq!(indexes(&store, SearchKey::Messages), [3]);
+    assert_eq!(indexes(&store, SearchKey::Feature(MessageRecord::timeline_key())), [3]);
 }
 
 #[test]

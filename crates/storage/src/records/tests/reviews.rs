@@ -1,7 +1,7 @@
 //! The indexing, retention and erasure of quality reviews.
 
 use acd::features::quality::{Review, ReviewComment, ReviewTarget, ScoreCard, ScoreItem};
-use acd::record::{ReviewComments, ReviewRecord};
+use acd::record::{ReviewComments, ReviewKey, ReviewRecord};
 
 use super::messages::{closed, indexes, named, on_disk, write_each};
 use super::*;
@@ -36,9 +36,9 @@ fn points_outlive_the_comments_of_erased_and_expired_contacts() {
     write_each(&store, reviewed(1, "olena").into_iter().chain(reviewed(2, "petro")));
     let by_contact = ReviewKey::Contact(contact(2).contact.to_string());
     for key in [ReviewKey::Id(2), ReviewKey::Agent("agent-2".into()), by_contact] {
-        assert_eq!(indexes(&store, SearchKey::Reviews(key)), [6]);
+        assert_eq!(indexes(&store, SearchKey::Feature(key.into())), [6]);
     }
-    assert_eq!(indexes(&store, SearchKey::ReviewComments(2)), [5]);
+    assert_eq!(indexes(&store, SearchKey::Feature(ReviewComments::key(2))), [5]);
     assert_eq!(indexes(&store, SearchKey::Time), [1, 4]);
 
     let erased = ErasedCustomers::with_erasures(Erasures::of_all(5, [hashed(5, "olena")], 7));
@@ -47,5 +47,5 @@ fn points_outlive_the_comments_of_erased_and_expired_contacts() {
     let expiry = Expiry { contacts: LogTime(9_000), ..Expiry::default() };
     while store.expire(expiry, UnrecordedContacts::default).unwrap() {}
     assert_eq!(on_disk(&store), [3, 6]);
-    assert_eq!(indexes(&store, SearchKey::Reviews(ReviewKey::All)), [3, 6]);
+    assert_eq!(indexes(&store, SearchKey::Feature(ReviewKey::All.into())), [3, 6]);
 }

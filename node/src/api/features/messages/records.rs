@@ -39,7 +39,7 @@ impl MessageReader {
     /// Returns the message or delivery result in `logged`, unless its customer was erased.
     pub fn message<'a>(&self, logged: &'a LoggedRecord) -> Option<&'a MessageRecord> {
         let Record::Message(message) = &logged.record else { return None };
-        (!self.erased.must_erase_message(logged.index, message)).then_some(message)
+        (!self.erased.must_erase_live(logged)).then_some(message)
     }
 
     /// Returns a closed contact's record, unless it has expired or its customer was erased.
@@ -65,7 +65,8 @@ impl MessageReader {
                 visitor(&logged, message);
             }
         };
-        self.store.find_each(SearchKey::Transcript(contact.clone()), &mut visit)?;
+        self.store
+            .find_each(SearchKey::Feature(MessageRecord::transcript_key(contact)), &mut visit)?;
         recent.into_iter().for_each(visit);
         Ok(())
     }

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use acd::channel::Channel;
 use acd::features::conversations::{MessageAuthor, PostedMessage};
 use acd::ids::{AgentId, ContactId, QueueId};
-use acd::record::Outcome;
+use acd::record::{MessageRecord, Outcome};
 use acd::time::LogTime;
 use i18n::{SearchTerm, fold};
 use openraft_rt::AsyncRuntime;
@@ -116,7 +116,8 @@ impl MessageQuery {
         let (mut matches, mut after, mut bytes) = (Vec::new(), self.after.clone(), 0);
         let mut visibility = BTreeMap::new();
         for _ in 0..BATCHES_MAX {
-            let (by, from, to, limit) = (SearchKey::Messages, self.from, self.to, BATCH_MESSAGES);
+            let by = SearchKey::Feature(MessageRecord::timeline_key());
+            let (from, to, limit) = (self.from, self.to, BATCH_MESSAGES);
             let page = PageRequest { by, from, to, limit, after, newest_first: true };
             let (batch, next) = read_page(&reader.store, &recent, page, |logged| {
                 let message = reader.message(logged)?;

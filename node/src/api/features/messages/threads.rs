@@ -7,6 +7,7 @@ use acd::Centre;
 use acd::board::Board;
 use acd::contact::{QueuePosition, Stage};
 use acd::ids::{InboxId, PrincipalId, QueueId, ThreadKey};
+use acd::record::MessageRecord;
 use acd::time::{LogTime, Millis};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
@@ -52,7 +53,7 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
             let since = since.max(after.as_deref().map(cursor_time).transpose()?.unwrap_or(since));
             let recent = reader.state.recent_of_thread(&thread);
             let (by, newest_first) =
-                (SearchKey::Thread(inbox.clone(), thread.clone()), after.is_none());
+                (SearchKey::Feature(MessageRecord::thread_key(&inbox, &thread)), after.is_none());
             let page = PageRequest { by, from, to: LogTime(u64::MAX), limit, after, newest_first };
             let (mut messages, next) = read_page(&reader.store, &recent, page, |logged| {
                 reader.message(logged).filter(|it| it.inbox == inbox && it.thread == thread)?;

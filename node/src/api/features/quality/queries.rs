@@ -5,9 +5,9 @@ use std::ops::ControlFlow;
 
 use acd::features::quality::{Review, ReviewAction, ReviewKind, ScoreCard, ScoreCardId};
 use acd::ids::{AgentId, ContactId, QueueId, TeamId};
+use acd::record::ReviewKey;
 use proto::api::v1::{self as api, ReviewFilter};
 use storage::StorageError;
-use storage::records::ReviewKey;
 use tonic::Status;
 
 use super::access::ReviewAccess;

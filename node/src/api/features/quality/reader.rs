@@ -6,12 +6,12 @@ use std::sync::Arc;
 
 use acd::features::quality::{QualityFork, Review, ReviewComment, ScoreCard};
 use acd::ids::{ContactId, QueueId};
-use acd::record::{ContactRecord, Record};
+use acd::record::{ContactRecord, Record, ReviewComments, ReviewKey};
 use acd::time::LogTime;
 use openraft_rt::AsyncRuntime;
 use storage::StorageError;
 use storage::records::{
-    ErasedCustomers, LoggedRecord, PAGE_MAX, RecordQuery, RecordStore, ReviewKey, SearchKey,
+    ErasedCustomers, LoggedRecord, PAGE_MAX, RecordQuery, RecordStore, SearchKey,
 };
 use tonic::Status;
 
@@ -84,7 +84,7 @@ impl ReviewReader {
                 let _ = visitor(review, card);
             }
         }
-        let (by, from, to) = (SearchKey::Reviews(key), LogTime(since_ms), LogTime(u64::MAX));
+        let (by, from, to) = (SearchKey::Feature(key.into()), LogTime(since_ms), LogTime(u64::MAX));
         let mut query = RecordQuery { by, from, to, limit: BATCH_REVIEWS, after: None };
         while seen.len() < SEARCHED_REVIEWS_MAX {
             let page = self.store.find_newest_first(&query)?;
@@ -140,7 +140,8 @@ impl ReviewReader {
                 steps.insert((logged.index, logged.ordinal), step.comments.clone());
             }
         };
-        self.store.find_each(SearchKey::ReviewComments(review), |logged| add(&logged))?;
+        self.store
+            .find_each(SearchKey::Feature(ReviewComments::key(review)), |logged| add(&logged))?;
         self.recent.iter().for_each(|logged| add(logged));
         Ok(steps.into_values().flatten().collect())
     }
