@@ -2,9 +2,10 @@
 
 use super::redact_for_audit;
 use crate::agent::Presence;
+use crate::command::feature_config_command;
 use crate::command::{AgentCommand, Command, ConfigCommand, ContactCommand, Put, SiteCommand};
 use crate::config::Object;
-use crate::features::dispatch;
+use crate::features::{dispatch, object_kind};
 use crate::ids::AgentId;
 use crate::level;
 use crate::state::centre::Centre;
@@ -92,15 +93,10 @@ impl Centre {
             Command::Config(C::DeleteChoice { list, choice, .. }) => {
                 self.codes.get(&(*list, choice.clone()))?.whole().into()
             }
-            Command::Config(C::DeleteScript { script, .. }) => {
-                (*self.script(script)?.script).clone().into()
-            }
-            Command::Quality(command) => self.quality_object_deleted_by(command)?,
-            Command::Config(C::DeleteFlow { flow, .. }) => (*self.flow(flow)?.flow).clone().into(),
             Command::Config(C::DeletePrincipal { principal, .. }) => {
                 self.principals.by_key(principal.as_str())?.whole().into()
             }
-            _ => return None,
+            _ => return object_kind::deleted_by(self, command),
         })
     }
 
@@ -277,11 +273,7 @@ impl Centre {
                 let teams = self.agents.by_key(agent.as_str())?.teams.clone();
                 C::PutTeams { agent: agent.clone(), teams, expected }
             }
-            C::PutWebhook { .. }
-            | C::DeleteWebhook { .. }
-            | C::ReportWebhook { .. }
-            | C::DeleteScript { .. }
-            | C::DeleteFlow { .. } => dispatch::misrouted(),
+            feature_config_command!() => dispatch::misrouted(),
         };
         Some(inverse.into())
     }

@@ -21,6 +21,7 @@ use crate::config::{
     PrincipalOptions, QueueOptions, Requirement, Requirements, SettingsOptions, SiteOptions,
     SkillOptions, in_range, limit, normalise_requirements,
 };
+use crate::event::ObjectKind;
 use crate::features::scripts;
 use crate::features::with_command_groups;
 use crate::ids::{AgentId, ContactId, NodeId, QueueId, SiteId};
@@ -357,17 +358,17 @@ stored_commands! {
 }
 
 /// Implements the conversion between a configuration [`Object`] and the protobuf `oneof` of a
-/// [`Put`] command. Each kind of object is listed with its options type; flows have none.
+/// [`Put`] command. The core's kinds are listed with their options types; features' have none.
 macro_rules! stored_objects {
-    ($($object:ident with $options:ident),+ $(,)?) => {
+    (
+        core { $($object:ident with $options:ident,)+ }
+        $($(#[$doc:meta])+ $feature:ident($type:ty),)+
+    ) => {
         impl Stored<put::Object> for Object {
             fn to_stored(&self) -> put::Object {
                 match self {
                     $(Self::$object(object) => put::Object::$object(object.to_stored()),)+
-                    Self::Script(script) => put::Object::Script(script.to_stored()),
-                    Self::Flow(flow) => put::Object::Flow(flow.to_stored()),
-                    Self::ScoreCard(card) => put::Object::ScoreCard(card.to_stored()),
-                    Self::QualityPolicy(policy) => put::Object::QualityPolicy(policy.to_stored()),
+                    $(Self::$feature(object) => put::Object::$feature(object.to_stored()),)+
                 }
             }
 
@@ -376,12 +377,9 @@ macro_rules! stored_objects {
                     $(put::Object::$object(object) => {
                         Self::$object(Stored::from_stored(object, at)?)
                     })+
-                    put::Object::Script(script) => Self::Script(Stored::from_stored(script, at)?),
-                    put::Object::Flow(flow) => Self::Flow(Stored::from_stored(flow, at)?),
-                    put::Object::ScoreCard(card) => Self::ScoreCard(Stored::from_stored(card, at)?),
-                    put::Object::QualityPolicy(policy) => {
-                        Self::QualityPolicy(Stored::from_stored(policy, at)?)
-                    }
+                    $(put::Object::$feature(object) => {
+                        Self::$feature(Stored::from_stored(object, at)?)
+                    })+
                 })
             }
         }
@@ -394,8 +392,7 @@ macro_rules! stored_objects {
                     let options = object.options.iter_mut();
                     options.for_each(|options| $options::skip_later(options, rules));
                 })+
-                put::Object::ScoreCard(_) | put::Object::QualityPolicy(_) => {}
-                put::Object::Flow(_) | put::Object::Script(_) => {}
+                $(put::Object::$feature(_) => {})+
             }
             if let put::Object::Queue(v1::WholeQueue { treatment: Some(treatment), .. }) = stored {
                 crate::config::CallTreatment::skip_later(treatment, rules);
@@ -403,11 +400,11 @@ macro_rules! stored_objects {
         }
     };
 }
-stored_objects! {
+crate::features::with_object_kinds!(stored_objects! { core {
     Site with SiteOptions, Skill with SkillOptions, Calendar with CalendarOptions,
     Queue with QueueOptions, Agent with AgentOptions, Choice with ChoiceOptions,
     Principal with PrincipalOptions, Settings with SettingsOptions,
-}
+}});
 
 impl Stored<v1::config_command::Put> for Put {
     fn to_stored(&self) -> v1::config_command::Put {
@@ -502,6 +499,10 @@ stored_commands! {
 
 stored_words! {
     AccessKind { Record, Customer, Search, Export, Recording, Transcript }
+    ObjectKind {
+        Queue, Agent, Site, Skill, Calendar, Principal, Settings, Break, Disposition, Webhook,
+        Flow, Script
+    }
     EditableKind { Skill, Calendar, Queue, Agent, Break, Disposition, Principal, Flow, Script }
 }
 

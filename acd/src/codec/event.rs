@@ -14,8 +14,7 @@ use super::record::{any_duration, any_time, any_time_or_none};
 use super::stored::{Stored, malformed, missing_oneof, stored_words};
 use crate::config::in_range;
 use crate::event::{AgentEvent, Alarm, ContactEvent, Event, ObjectKind, OverflowCause};
-use crate::features::ivr::FlowId;
-use crate::features::scripts::ScriptId;
+use crate::features::object_kind;
 use crate::ids::{
     AgentId, AlarmId, CalendarId, ChoiceId, ContactId, DrillId, NodeId, PrincipalId, QueueId,
     Revision, Seq, SiteId, SkillId, WebhookId,
@@ -255,10 +254,9 @@ fn object_id(kind: ObjectKind, id: String) -> Result<String, Rejection> {
         ObjectKind::Principal => PrincipalId::new(&id).map(drop),
         ObjectKind::Break | ObjectKind::Disposition => ChoiceId::new(&id).map(drop),
         ObjectKind::Webhook => WebhookId::new(&id).map(drop),
-        ObjectKind::Flow => FlowId::new(&id).map(drop),
-        ObjectKind::Script => ScriptId::new(&id).map(drop),
         ObjectKind::Settings if id == "settings" => Ok(()),
         ObjectKind::Settings => Err(malformed("ConfigChanged.id is not that of settings".into())),
+        _ => object_kind::check_event_id(kind, &id),
     }?;
     Ok(id)
 }
@@ -425,9 +423,5 @@ stored_events! {
 }
 
 stored_words! {
-    ObjectKind {
-        Queue, Agent, Site, Skill, Calendar, Principal, Settings, Break, Disposition, Webhook,
-        Flow, Script
-    }
     OverflowCause { Closed, Full, WaitedTooLong, Moved, Deleted, Drained, SiteLost }
 }

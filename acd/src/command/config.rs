@@ -306,3 +306,15 @@ pub enum ConfigCommand {
         expected: Option<Revision>,
     },
 }
+
+/// A pattern that matches the variants of [`ConfigCommand`] that features handle.
+macro_rules! feature_config_command {
+    () => {
+        ConfigCommand::PutWebhook { .. }
+            | ConfigCommand::DeleteWebhook { .. }
+            | ConfigCommand::ReportWebhook { .. }
+            | ConfigCommand::DeleteScript { .. }
+            | ConfigCommand::DeleteFlow { .. }
+    };
+}
+pub(crate) use feature_config_command;

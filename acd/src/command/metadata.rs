@@ -8,8 +8,10 @@ use super::{
     AccessKind, AgentCommand, ClusterCommand, Command, ConfigCommand, ContactCommand,
     IdentityCommand, OperationsCommand, Put, SiteCommand, Subject, TransferTarget, WorkCommand,
 };
+use crate::command::feature_config_command;
 use crate::config::{CodeList, Object, Phone, ScreenPopRules};
 use crate::features::dispatch;
+use crate::features::object_kind::{self, feature_object};
 use crate::level;
 use crate::roles::Role::{
     Admin, Agent, Gateway, Ingress, Listener, Node, Operator, Supervisor, Viewer, Wallboard,
@@ -518,21 +520,15 @@ fn config_metadata(command: &ConfigCommand) -> CommandMetadata<'_> {
                     (&choice.config.id).into(),
                 ),
                 Object::Principal(principal) => ("principal put", &[Admin], (&principal.id).into()),
-                Object::Script(it) => ("script put", &[Supervisor], Subject::Other(it.id.as_str())),
-                Object::Flow(flow) => ("flow put", &[Supervisor], Subject::Other(flow.id.as_str())),
-                Object::ScoreCard(card) => {
-                    ("score-card put", &[Supervisor, Admin], Subject::Other(&card.id))
-                }
-                Object::QualityPolicy(policy) => {
-                    ("quality-policy put", &[Supervisor, Admin], Subject::Other(&policy.queue))
+                feature_object!() => {
+                    let (kind, id) = object_kind::describe(&put.object);
+                    (kind.put_name, kind.roles, Subject::Other(id))
                 }
                 Object::Settings(_) => ("settings put", &[Admin], Subject::Centre),
             };
             // Older binaries cannot decode these objects, whatever level the command states.
             let since = put.rules.max(match &put.object {
-                Object::Script(_) => level::SCRIPTS,
-                Object::Flow(_) => level::IVR,
-                Object::ScoreCard(_) | Object::QualityPolicy(_) => level::QUALITY,
+                feature_object!() => put.object.since(),
                 Object::Agent(agent) if agent.has_softphone() => level::SOFTPHONE,
                 _ => Put::SINCE,
             });
@@ -583,11 +579,7 @@ fn config_metadata(command: &ConfigCommand) -> CommandMetadata<'_> {
             };
             added(name, level::CODE_LISTS, Supervisor).with_subject(choice)
         }
-        C::PutWebhook { .. }
-        | C::DeleteWebhook { .. }
-        | C::ReportWebhook { .. }
-        | C::DeleteScript { .. }
-        | C::DeleteFlow { .. } => dispatch::misrouted(),
+        feature_config_command!() => dispatch::misrouted(),
     }
 }
 

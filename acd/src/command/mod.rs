@@ -20,6 +20,7 @@ pub use agent::AgentCommand;
 pub use cluster::{CheckpointVote, ClusterCommand, LeaderChoice};
 pub use completion::CompletedNumber;
 pub use config::ConfigCommand;
+pub(crate) use config::feature_config_command;
 pub use contact::{
     BridgeFailure, ContactCommand, Enqueue, HeldContact, ListenerPhone, MonitorMode,
 };

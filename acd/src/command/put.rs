@@ -2,8 +2,8 @@
 
 use super::{Command, ConfigCommand, SiteCommand};
 use crate::config::{CodeConfig, Object};
-use crate::features::quality::{QualityCommand, ScoreCardId};
-use crate::ids::{QueueId, Revision};
+use crate::features::object_kind::{self, feature_object};
+use crate::ids::Revision;
 use crate::level;
 
 /// A command that creates or updates a configuration object, setting all its fields.
@@ -82,16 +82,7 @@ impl Object {
             Self::Principal(principal) => {
                 C::DeletePrincipal { principal: principal.id.clone(), expected }
             }
-            Self::Script(script) => C::DeleteScript { script: script.id.clone(), expected },
-            Self::Flow(flow) => C::DeleteFlow { flow: flow.id.clone(), expected },
-            Self::ScoreCard(card) => {
-                let id = ScoreCardId::new(&card.id).ok()?;
-                return Some(QualityCommand::DeleteCard { id }.into());
-            }
-            Self::QualityPolicy(policy) => {
-                let queue = QueueId::new(&policy.queue).ok()?;
-                return Some(QualityCommand::DeletePolicy { queue }.into());
-            }
+            feature_object!() => return object_kind::deletion(self, expected),
             Self::Settings(_) => return None,
         };
         Some(command.into())

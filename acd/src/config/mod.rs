@@ -33,6 +33,7 @@ pub use screen_pop::{CardPage, CardUrl, LookUp, PastFor, ScreenPopRules, WebUrl}
 
 pub use code_lists::{ChoiceKey, CodeConfig, CodeEntry, CodeList, Language, Translation};
 
+pub use crate::features::object_kind::ObjectRef;
 pub use drill_schedule::{DrillSchedule, DrillSettings};
 pub(crate) use numbers::recorded_ids;
 pub use numbers::{NumberPlan, NumberSource};

@@ -9,9 +9,7 @@ use super::{
     RecordingRules, Retention, ScreenPopRules, Settings, SettingsOptions, SiteConfig, SiteOptions,
     SkillOptions,
 };
-use crate::features::ivr::Flow;
-use crate::features::quality::{QualityPolicy, ScoreCard};
-use crate::features::scripts::Script;
+use crate::features::object_kind::FeatureObject;
 use crate::ids::{PrincipalId, SiteId, SkillId, TeamId};
 use crate::level;
 use crate::roles::Roles;
@@ -20,22 +18,16 @@ use crate::text::Label;
 use crate::timetable::Rules;
 
 macro_rules! objects {
-    ($($(#[$about:meta])* $name:ident($type:ty),)+) => {
+    (
+        core { $($(#[$about:meta])* $name:ident($type:ty),)+ }
+        $($(#[$feature_about:meta])* $feature:ident($feature_type:ty),)+
+    ) => {
         /// An object in the contact centre's configuration, such as a site, queue or agent, with
         /// all its fields.
         #[derive(Clone, Debug, PartialEq, Eq)]
-        pub enum Object {$(
-            $(#[$about])*
-            $name(Box<$type>),
-        )+
-            /// An IVR flow.
-            Flow(Box<Flow>),
-            /// A score card. Its `revision` field is ignored.
-            ScoreCard(Box<ScoreCard>),
-            /// A queue's quality policy. Its `revision` field is ignored.
-            QualityPolicy(Box<QualityPolicy>),
-            /// An agent script.
-            Script(Box<Script>),
+        pub enum Object {
+            $($(#[$about])* $name(Box<$type>),)+
+            $($(#[$feature_about])* $feature(Box<$feature_type>),)+
         }
 
         impl Object {
@@ -44,9 +36,7 @@ macro_rules! objects {
             pub fn since(&self) -> u32 {
                 let options = match self {
                     $(Self::$name(object) => object.options.since(),)+
-                    Self::Script(_) => level::SCRIPTS,
-                    Self::Flow(_) => level::IVR,
-                    Self::ScoreCard(_) | Self::QualityPolicy(_) => level::QUALITY,
+                    $(Self::$feature(_) => <$feature_type>::KIND.since,)+
                 };
                 match self {
                     Self::Queue(queue) => options.max(queue.treatment.since()),
@@ -64,7 +54,7 @@ macro_rules! objects {
     };
 }
 
-objects! {
+crate::features::with_object_kinds!(objects! { core {
     /// The complete configuration of a site.
     Site(WholeSite),
     /// The complete configuration of a skill.
@@ -81,7 +71,7 @@ objects! {
     Principal(WholePrincipal),
     /// The complete centre-wide settings.
     Settings(WholeSettings),
-}
+}});
 
 /// The complete configuration of a site, as set by a `Put` command.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -207,18 +197,6 @@ pub struct WholeSettings {
     pub customer_attributes: Vec<Label>,
     /// Optional centre-wide settings, added in feature level 4 or later.
     pub options: SettingsOptions,
-}
-
-impl From<Script> for Object {
-    fn from(script: Script) -> Self {
-        Self::Script(Box::new(script))
-    }
-}
-
-impl From<Flow> for Object {
-    fn from(flow: Flow) -> Self {
-        Self::Flow(Box::new(flow))
-    }
 }
 
 impl From<SiteConfig> for WholeSite {

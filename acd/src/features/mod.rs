@@ -58,6 +58,7 @@ pub mod webhooks;
 pub mod workforce;
 
 pub(crate) mod dispatch;
+pub(crate) mod object_kind;
 pub(crate) mod record_kind;
 pub(crate) mod registry;
 
@@ -90,6 +91,7 @@ use crate::time::{AttendedTime, LogTime};
 // `commands`    The feature's variant of `Command`, and its command enum.
 // `shares`      Instead of `commands`: the variants that the feature handles in a released enum.
 // `items`       The feature's arms of `SnapshotItem`. Snapshots are ordered by these field numbers.
+// `objects`     The feature's variants of `Object`. Each type implements `FeatureObject`.
 // `records`     The feature's variants of `Record`. Each type implements `FeatureRecord`.
 // `rejections`  The macro in the feature's `rejections.rs`, if it has one.
 registry::features! {
@@ -152,6 +154,10 @@ registry::features! {
     ivr::Ivr {
         shares: Config(ConfigCommand::{DeleteFlow}),
         items: [Flow = 49, RecentIvrSessions = 50],
+        objects: [
+            /// An IVR flow.
+            Flow,
+        ],
     }
     voicemail::Voicemails {
         commands:
@@ -195,6 +201,12 @@ registry::features! {
             ReviewCounters = 63, ScoreCardRevision = 64, QualityPolicy = 65, SamplingCursor = 66,
             Review = 67
         ],
+        objects: [
+            /// A score card. Its `revision` field is ignored.
+            ScoreCard,
+            /// A queue's quality policy. Its `revision` field is ignored.
+            QualityPolicy,
+        ],
         records: [
             /// A closed quality review.
             Review(ReviewRecord) = "Record.review",
@@ -206,6 +218,10 @@ registry::features! {
     scripts::Scripts {
         shares: Config(ConfigCommand::{DeleteScript}),
         items: [ScriptRevision = 70],
+        objects: [
+            /// An agent script.
+            Script,
+        ],
     }
     service_health::MonitoredGateways {
         commands:

@@ -9,6 +9,7 @@ macro_rules! features {
         $(commands: $(#[$doc:meta])+ $group:ident($command:ident),)?
         $(shares: $shared:ident($shared_command:ident::{$($variant:ident),+}),)*
         items: [$($item:ident = $field:literal),+],
+        $(objects: [$($(#[$object_doc:meta])+ $object:ident,)+],)?
         $(records: [$($(#[$record_doc:meta])+ $record:ident($record_type:ident) = $at:literal,)+],)?
         $(rejections: $rejections:ident,)?
     })+) => {
@@ -122,6 +123,18 @@ macro_rules! features {
             };
         }
         pub(crate) use with_command_groups;
+
+        /// Invokes the macro `then` with `input`, followed by `Variant(Type),` for each variant that
+        /// a feature adds to `Object`.
+        macro_rules! with_object_kinds {
+            ($then:ident! $input:tt) => {
+                $crate::features::registry::concatenate! {
+                    $then $input
+                    { $($($($(#[$object_doc])+ $object($crate::features::$module::$object),)+)?)+ }
+                }
+            };
+        }
+        pub(crate) use with_object_kinds;
 
         /// Invokes the macro `then` with `Variant(Type) = "protobuf field",` for each variant that a
         /// feature adds to `Record`.

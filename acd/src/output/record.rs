@@ -434,23 +434,24 @@ impl AuditRecord {
         /// How [`Self::way`] begins for other credentials than a password or single sign-on.
         const OTHER_CREDENTIALS: [&str; 4] = ["certificate ", "key ", "SSH ", "ssh "];
 
-        let is_lasting = matches!(
-            self.command,
-            Command::Config(
-                C::Put(_)
-                    | C::PutPrincipal { .. }
-                    | C::PutQueue { .. }
-                    | C::MoveAgent { duration: None, .. }
-                    | C::DeleteSkill { .. }
-                    | C::DeleteCalendar { .. }
-                    | C::DeleteQueue { .. }
-                    | C::DeleteAgent { .. }
-                    | C::DeleteChoice { .. }
-                    | C::DeleteScript { .. }
-                    | C::DeleteFlow { .. }
-                    | C::DeletePrincipal { .. }
-            )
-        );
+        let is_of_feature =
+            matches!(self.command, Command::Config(_)) && self.command.feature_object().is_some();
+        let is_lasting = is_of_feature
+            || matches!(
+                self.command,
+                Command::Config(
+                    C::Put(_)
+                        | C::PutPrincipal { .. }
+                        | C::PutQueue { .. }
+                        | C::MoveAgent { duration: None, .. }
+                        | C::DeleteSkill { .. }
+                        | C::DeleteCalendar { .. }
+                        | C::DeleteQueue { .. }
+                        | C::DeleteAgent { .. }
+                        | C::DeleteChoice { .. }
+                        | C::DeletePrincipal { .. }
+                )
+            );
         let is_web_session =
             |way: &Label| !OTHER_CREDENTIALS.iter().any(|start| way.as_str().starts_with(start));
         is_lasting && self.refused.is_none() && self.way.as_ref().is_some_and(is_web_session)

@@ -17,6 +17,7 @@ use crate::command::{
     SiteCommand,
 };
 use crate::features::dispatch;
+use crate::features::object_kind;
 use crate::ids::{PrincipalId, RequestId};
 use crate::limits;
 use crate::time::LogTime;
@@ -101,11 +102,9 @@ pub(crate) fn is_fenced(command: &Command) -> bool {
             | C::PutPrincipal { expected, .. }
             | C::DeletePrincipal { expected, .. }
             | C::PutChoice { expected, .. }
-            | C::DeleteScript { expected, .. }
-            | C::DeleteFlow { expected, .. }
             | C::DeleteChoice { expected, .. },
         ) => expected.is_some(),
-        _ => false,
+        _ => object_kind::is_fenced_deletion(command),
     }
 }
 

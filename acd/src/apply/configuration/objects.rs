@@ -8,12 +8,14 @@ use core::mem::take;
 use crate::apply::{Outcome, unknown_object};
 use crate::catalogue::{CalendarEntry, Skill};
 use crate::command::ConfigCommand;
+use crate::command::feature_config_command;
 use crate::config::{
     Calendar, CalendarOptions, PrincipalOptions, Provider, RecordingRules, Requirement, SitePolicy,
     SkillOptions, WholeSite, WholeSkill, normalise_customer_attributes,
 };
 use crate::event::{Event, ObjectKind};
 use crate::features::dispatch;
+use crate::features::object_kind;
 use crate::ids::{CalendarId, PrincipalId, Revision, SiteId, SkillId};
 use crate::limits;
 use crate::rejection::Rejection;
@@ -151,11 +153,7 @@ impl Centre {
                 let rules = rules.normalise()?;
                 self.amend_queue(&queue, expected, |queue| queue.card = rules)
             }
-            ConfigCommand::PutWebhook { .. }
-            | ConfigCommand::DeleteWebhook { .. }
-            | ConfigCommand::ReportWebhook { .. }
-            | ConfigCommand::DeleteScript { .. }
-            | ConfigCommand::DeleteFlow { .. } => dispatch::misrouted(),
+            feature_config_command!() => dispatch::misrouted(),
         }
     }
 
@@ -371,8 +369,8 @@ impl Centre {
         check_revision(id.as_str(), expected, Some(self.calendars.get(slot).revision))?;
         let queues = self.queues.iter().filter(|q| q.config.calendar.as_ref() == Some(id));
         let queues = queues.map(|q| alloc::format!("queue {}", q.id()));
-        let flows = self.describe_flows(|flow| flow.calendars().any(|used| used == id));
-        check_unused(id.as_str(), queues.chain(flows))?;
+        let others = object_kind::describe_users(self, "calendar", id.as_str());
+        check_unused(id.as_str(), queues.chain(others))?;
         self.calendars.remove(slot);
         self.timetables.remove(&Some(id.clone()));
         self.emit_deleted(ObjectKind::Calendar, id.as_str())

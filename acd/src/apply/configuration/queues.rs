@@ -10,6 +10,7 @@ use crate::apply::{Outcome, unknown_object};
 use crate::config::{Assignment, Overflow, QueueConfig, SitePolicy};
 use crate::contact::{Contact, Stage};
 use crate::event::{Event, ObjectKind, OverflowCause};
+use crate::features::object_kind;
 use crate::ids::{QueueId, Revision};
 use crate::queue::{Closure, Queue};
 use crate::record::Outcome as Ending;
@@ -170,10 +171,11 @@ impl Centre {
     ) -> Outcome {
         let slot = self.find_queue(id)?;
         check_revision(id.as_str(), expected, Some(self.queues.get(slot).revision))?;
+        // The rejection is replicated, and released nodes name a script before any other user.
         let script = self.queue_script(id).map(|it| alloc::format!("script {}", it.script.id));
         check_unused(id.as_str(), script.into_iter())?;
-        let flows = self.describe_flows(|flow| flow.queues().any(|used| used == id));
-        check_unused(id.as_str(), self.describe_island_calls().chain(flows))?;
+        let others = object_kind::describe_users(self, "queue", id.as_str());
+        check_unused(id.as_str(), self.describe_island_calls().chain(others))?;
         match successor {
             None => self.check_queue_unused(slot, id)?,
             Some(successor) => self.redirect_to_successor(slot, id, successor)?,

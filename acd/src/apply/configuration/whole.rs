@@ -10,6 +10,7 @@ use crate::config::{
     WholeSettings, in_range, normalise_customer_attributes, normalise_teams,
 };
 use crate::event::ObjectKind;
+use crate::features::object_kind::{self, feature_object};
 use crate::ids::{PrincipalId, Revision};
 use crate::limits;
 use crate::rejection::Rejection;
@@ -27,10 +28,7 @@ impl Centre {
             Object::Agent(agent) => self.put_whole_agent(level, *agent, expected),
             Object::Choice(choice) => self.put_code(level, *choice, expected),
             Object::Principal(principal) => self.put_whole_principal(level, *principal, expected),
-            Object::Script(script) => self.put_script(*script, expected),
-            Object::Flow(flow) => self.put_flow(*flow, expected),
-            Object::ScoreCard(card) => self.put_score_card(*card, expected),
-            Object::QualityPolicy(policy) => self.put_quality_policy(*policy, expected),
+            feature_object!() => object_kind::put(self, object, expected),
             Object::Settings(settings) => self.put_whole_settings(level, *settings, expected),
         }
     }

@@ -19,7 +19,7 @@ use crate::reply::Reply;
 use crate::state::centre::Centre;
 
 impl Centre {
-    pub(crate) fn put_flow(&mut self, flow: Flow, expected: Option<Revision>) -> Outcome {
+    pub(super) fn put_flow(&mut self, flow: Flow, expected: Option<Revision>) -> Outcome {
         flow.validate().map_err(FlowError::into_rejection)?;
         let id = flow.id.clone();
         let current = self.flow(&id).map(|entry| entry.revision);

@@ -9,6 +9,7 @@ mod apply;
 mod codec;
 mod flow;
 pub mod limits;
+mod object_kind;
 #[cfg(test)]
 mod samples;
 mod session;
@@ -31,12 +32,11 @@ use crate::command::{Command, CommandMetadata, ConfigCommand, Subject};
 use crate::config::limit;
 use crate::event::ObjectKind;
 use crate::features::dispatch::misrouted;
+use crate::features::object_kind::FeatureObject;
 use crate::features::{Feature, ItemKey, ItemKind, Merged, Sender};
 use crate::ids::{ContactId, NodeId, PrincipalId, Revision};
 use crate::island::Island;
-use crate::level;
 use crate::rejection::Rejection;
-use crate::roles::Role;
 use crate::state::centre::Centre;
 use crate::table::HashMode;
 
@@ -92,15 +92,6 @@ impl Centre {
     pub fn flow(&self, id: &FlowId) -> Option<&FlowEntry> {
         self.features.ivr.flows.get(id)
     }
-
-    /// Describes the flows that satisfy `uses_object`, for the rejection of that object's deletion.
-    pub(crate) fn describe_flows(
-        &self,
-        uses_object: impl Fn(&Flow) -> bool,
-    ) -> impl Iterator<Item = String> {
-        let flows = self.flows().filter(move |entry| uses_object(&entry.flow));
-        flows.map(|entry| format!("flow {}", entry.flow.id))
-    }
 }
 
 impl Feature for Ivr {
@@ -108,7 +99,7 @@ impl Feature for Ivr {
 
     fn metadata(command: &Command) -> CommandMetadata<'_> {
         let Command::Config(ConfigCommand::DeleteFlow { flow, .. }) = command else { misrouted() };
-        centre_wide_metadata("flow delete", level::IVR, &[Role::Supervisor])
+        centre_wide_metadata("flow delete", Flow::KIND.since, Flow::KIND.roles)
             .with_subject(Subject::Other(flow.as_str()))
     }
 

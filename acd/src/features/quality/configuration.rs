@@ -9,7 +9,8 @@ use super::{
 };
 use crate::apply::configuration::objects::{check_revision, check_unused};
 use crate::apply::{Outcome, unknown_object};
-use crate::config::{Object, limit};
+use crate::config::limit;
+use crate::features::object_kind::FeatureObject;
 use crate::ids::{QueueId, Revision};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
@@ -33,20 +34,9 @@ impl Quality {
         self.counters.last_revision
     }
 
-    /// Returns a card as a command states it: without its revision.
-    fn card_config(&self, id: &str) -> Option<Box<ScoreCard>> {
-        Some(Box::new(ScoreCard { revision: 0, ..ScoreCard::clone(self.find_card(id).ok()?) }))
-    }
-
-    /// Returns a policy as a command states it: without its revision.
-    fn policy_config(&self, queue: &str) -> Option<Box<QualityPolicy>> {
-        let policy = QualityPolicy::clone(self.policies.get(queue)?);
-        Some(Box::new(QualityPolicy { revision: 0, ..policy }))
-    }
-
     /// Returns the command that restores card `id` to its current state.
     pub(super) fn card_undo(&self, id: &str) -> Option<QualityCommand> {
-        Some(match self.card_config(id) {
+        Some(match self.find_card(id).ok().map(|it| Box::new(it.to_configuration())) {
             Some(card) => QualityCommand::PutCard { card, if_revision: None },
             None => QualityCommand::DeleteCard { id: ScoreCardId::new(id).ok()? },
         })
@@ -54,7 +44,7 @@ impl Quality {
 
     /// Returns the command that restores a queue's policy to its current state.
     pub(super) fn policy_undo(&self, queue: &str) -> Option<QualityCommand> {
-        Some(match self.policy_config(queue) {
+        Some(match self.policies.get(queue).map(|it| Box::new(it.to_configuration())) {
             Some(policy) => QualityCommand::PutPolicy { policy, if_revision: None },
             None => QualityCommand::DeletePolicy { queue: QueueId::new(queue).ok()? },
         })
@@ -76,7 +66,7 @@ impl Quality {
 }
 
 impl Centre {
-    pub(crate) fn put_score_card(
+    pub(super) fn put_score_card(
         &mut self,
         mut card: ScoreCard,
         expected: Option<Revision>,
@@ -99,7 +89,7 @@ impl Centre {
         Ok(Reply::Revised { revision: Revision(card.revision) })
     }
 
-    pub(crate) fn put_quality_policy(
+    pub(super) fn put_quality_policy(
         &mut self,
         mut policy: QualityPolicy,
         expected: Option<Revision>,
@@ -119,31 +109,5 @@ impl Centre {
             state.policies.insert(policy.queue.clone(), Arc::new(policy.clone()));
         }
         Ok(Reply::Revised { revision: Revision(policy.revision) })
-    }
-
-    /// Returns the card or policy that `command` would delete, if any.
-    pub(crate) fn quality_object_deleted_by(&self, command: &QualityCommand) -> Option<Object> {
-        let state = &self.features.quality;
-        match command {
-            QualityCommand::DeleteCard { id } => {
-                state.card_config(id.as_str()).map(Object::ScoreCard)
-            }
-            QualityCommand::DeletePolicy { queue } => {
-                state.policy_config(queue.as_str()).map(Object::QualityPolicy)
-            }
-            _ => None,
-        }
-    }
-}
-
-impl From<ScoreCard> for Object {
-    fn from(card: ScoreCard) -> Self {
-        Self::ScoreCard(Box::new(card))
-    }
-}
-
-impl From<QualityPolicy> for Object {
-    fn from(policy: QualityPolicy) -> Self {
-        Self::QualityPolicy(Box::new(policy))
     }
 }

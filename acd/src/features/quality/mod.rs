@@ -18,6 +18,7 @@ mod codec;
 mod command;
 mod configuration;
 pub mod limits;
+mod object_kind;
 mod open_reviews;
 mod opening;
 pub(crate) mod records;

@@ -18,7 +18,7 @@ use crate::state::centre::Centre;
 use crate::table::Slot;
 
 impl Centre {
-    pub(crate) fn put_script(&mut self, script: Script, expected: Option<Revision>) -> Outcome {
+    pub(super) fn put_script(&mut self, script: Script, expected: Option<Revision>) -> Outcome {
         script.validate().map_err(|error| error.why)?;
         let id = script.id.clone();
         let current = self.script(&id).map(|entry| entry.revision);

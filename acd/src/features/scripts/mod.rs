@@ -11,6 +11,7 @@ mod answers;
 mod apply;
 mod codec;
 pub mod limits;
+mod object_kind;
 #[cfg(test)]
 mod samples;
 mod script;
@@ -33,12 +34,11 @@ use crate::config::limit;
 use crate::contact::Contact;
 use crate::event::ObjectKind;
 use crate::features::dispatch::misrouted;
+use crate::features::object_kind::FeatureObject;
 use crate::features::{Feature, ItemKey, ItemKind, Merged, Sender};
 use crate::ids::{ContactId, NodeId, PrincipalId, QueueId, Revision};
 use crate::island::Island;
-use crate::level;
 use crate::rejection::Rejection;
-use crate::roles::Role;
 use crate::state::centre::Centre;
 use crate::table::HashMode;
 
@@ -137,7 +137,7 @@ impl Feature for Scripts {
         let Command::Config(ConfigCommand::DeleteScript { script, .. }) = command else {
             misrouted()
         };
-        centre_wide_metadata("script delete", level::SCRIPTS, &[Role::Supervisor])
+        centre_wide_metadata("script delete", Script::KIND.since, Script::KIND.roles)
             .with_subject(Subject::Other(script.as_str()))
     }
 

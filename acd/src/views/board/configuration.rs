@@ -11,6 +11,7 @@ use crate::config::{
     AgentConfig, Calendar, CodeEntry, CodeList, Object, QueueConfig, Settings, SiteConfig,
     WholeAgent, WholePrincipal, WholeSettings, WholeSkill,
 };
+use crate::features::object_kind::feature_object;
 use crate::ids::{CalendarId, ChoiceId, Revision};
 use crate::queue::Queue;
 use crate::roles::Principal;
@@ -134,11 +135,7 @@ impl Configuration {
                     Configured::Principal(Principal { id, roles, site, revision, scope, options })
                 }
                 Object::Settings(settings) => Configured::Settings(settings.config),
-                Object::Choice(_)
-                | Object::Flow(_)
-                | Object::ScoreCard(_)
-                | Object::QualityPolicy(_)
-                | Object::Script(_) => return None,
+                Object::Choice(_) | feature_object!() => return None,
             };
             Some((object, revision))
         })
