@@ -5,8 +5,9 @@
 
 use std::collections::BTreeMap;
 use std::mem::take;
+use std::sync::Arc;
 
-use acd::config::{Language, Priority};
+use acd::config::{Language, Object, Priority};
 use acd::features::ivr::{
     Action, AttributeName, Extension, Flow, FlowCase, FlowError, FlowId, FlowStep, InputRetry,
     SoundName, Speech, StepId,
@@ -15,11 +16,39 @@ use acd::ids::{CalendarId, PromptId, QueueId};
 use acd::rejection::Rejection;
 use acd::text::Label;
 use i18n::{format_rejection, tr};
+use proto::api::v1 as api;
 use serde::{Deserialize, Serialize};
 
+use crate::kinds::{FeatureKind, ObjectsFuture};
+use crate::reconcile::{Cluster, ReadError, VersionedObject};
 use crate::{CentreFileError, Duration, Text};
 
 type Cases = BTreeMap<Text<Label>, Text<StepId>>;
+
+pub(crate) const KIND: FeatureKind = FeatureKind {
+    since: acd::level::IVR,
+    to_objects: |file| file.flows.iter().map(|entry| entry.to_object().map(Object::from)).collect(),
+    to_entry: |object| {
+        let Object::Flow(flow) = object else { return None };
+        toml::Table::try_from(FlowEntry::from_object(flow)).ok()
+    },
+    conflict: |_, _| None,
+    read,
+};
+
+fn read(cluster: &Cluster, linearizable: bool) -> ObjectsFuture<'_> {
+    Box::pin(async move {
+        let listed =
+            cluster.query(api::ListFlowsRequest { linearizable, known_version: None }).await?;
+        let objects = listed.flows.into_iter().map(|stored| {
+            let entry = acd::features::ivr::FlowEntry::try_from(stored)
+                .map_err(|_| ReadError::unknown_object())?;
+            let whole = Arc::unwrap_or_clone(entry.flow).into();
+            Ok(VersionedObject { revision: entry.revision, whole })
+        });
+        objects.collect()
+    })
+}
 
 /// An IVR flow.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

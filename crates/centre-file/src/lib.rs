@@ -25,6 +25,7 @@ mod duration;
 mod error;
 mod export;
 mod flow;
+mod kinds;
 mod object_entry;
 mod parts;
 pub mod people;
@@ -48,7 +49,6 @@ use acd::rejection::Rejection;
 use acd::time::LogTime;
 use i18n::numbers::is_country_code;
 use i18n::tr;
-use serde::{Deserialize, Serialize};
 
 pub use self::calendar::{CalendarEntry, InstantHours, OpenEntry, OpeningHours};
 pub use self::codes::{BreakEntry, DispositionEntry};
@@ -61,17 +61,16 @@ pub use self::duration::{Duration, InvalidDuration};
 pub use self::error::CentreFileError;
 pub use self::export::export;
 pub use self::flow::FlowEntry;
+pub use self::kinds::CentreFile;
 pub use self::object_entry::{ObjectEntry, agent_file_form, queue_file_form};
 pub(crate) use self::parts::{limit_to_level, next_command};
 pub(crate) use self::plan::{referenced_queues, without_queue_references};
 pub use self::prompts::PeriodicAnnouncementEntry;
-pub use self::quality::{QualityPolicyEntry, ScoreCardEntry};
 pub use self::queue::{
     CallbacksEntry, HeadStartEntry, OverflowEntry, PriorityKey, QueueEntry, RecordingEntry,
     ScreenPopEntry, SitePolicyEntry, StepEntry, TargetEntry,
 };
 pub use self::roster::{AgentEntry, PhoneEntry, PrincipalEntry, ScopeEntry};
-pub use self::script::ScriptEntry;
 pub use self::sign_in::SignInEntry;
 pub use self::site_entries::{
     IslandAfter, NumbersEntry, RetentionEntry, ReturnAfter, SettingsEntry, SiteEntry, SkillEntry,
@@ -82,45 +81,6 @@ pub use hours::{
     COMPILED_DAYS, Day, DayHours, InvalidDay, InvalidHours, InvalidZone, LocalHours, Opening,
     WeeklyHours, Zone, day_starts,
 };
-
-/// The declarative configuration of a contact centre, as written in `centre.toml`.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct CentreFile {
-    /// Centre-wide settings.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub settings: Option<SettingsEntry>,
-    #[serde(default, rename = "site", skip_serializing_if = "Vec::is_empty")]
-    pub sites: Vec<SiteEntry>,
-    #[serde(default, rename = "skill", skip_serializing_if = "Vec::is_empty")]
-    pub skills: Vec<SkillEntry>,
-    /// Opening hours.
-    #[serde(default, rename = "calendar", skip_serializing_if = "Vec::is_empty")]
-    pub calendars: Vec<CalendarEntry>,
-    #[serde(default, rename = "queue", skip_serializing_if = "Vec::is_empty")]
-    pub queues: Vec<QueueEntry>,
-    /// IVR flows.
-    #[serde(default, rename = "flow", skip_serializing_if = "Vec::is_empty")]
-    pub flows: Vec<FlowEntry>,
-    /// Agent scripts.
-    #[serde(default, rename = "script", skip_serializing_if = "Vec::is_empty")]
-    pub scripts: Vec<ScriptEntry>,
-    #[serde(default, rename = "agent", skip_serializing_if = "Vec::is_empty")]
-    pub agents: Vec<AgentEntry>,
-    /// Not-ready reason codes.
-    #[serde(default, rename = "break", skip_serializing_if = "Vec::is_empty")]
-    pub breaks: Vec<BreakEntry>,
-    /// Disposition codes.
-    #[serde(default, rename = "disposition", skip_serializing_if = "Vec::is_empty")]
-    pub dispositions: Vec<DispositionEntry>,
-    #[serde(default, rename = "score_card", skip_serializing_if = "Vec::is_empty")]
-    pub score_cards: Vec<ScoreCardEntry>,
-    #[serde(default, rename = "quality_policy", skip_serializing_if = "Vec::is_empty")]
-    pub quality_policies: Vec<QualityPolicyEntry>,
-    /// Users and services, with their roles.
-    #[serde(default, rename = "principal", skip_serializing_if = "Vec::is_empty")]
-    pub principals: Vec<PrincipalEntry>,
-}
 
 impl CentreFile {
     /// Parses a file and validates its syntax, limits and references.
@@ -159,37 +119,6 @@ impl CentreFile {
             return Err(CentreFileError::Invalid { entry: "[[agent]]".to_owned(), why });
         }
         Ok(file)
-    }
-
-    /// Returns whether the file defines no objects other than settings.
-    pub fn has_no_objects(&self) -> bool {
-        let Self {
-            settings: _,
-            sites,
-            skills,
-            calendars,
-            queues,
-            flows,
-            scripts,
-            agents,
-            breaks,
-            dispositions,
-            score_cards,
-            quality_policies,
-            principals,
-        } = self;
-        sites.is_empty()
-            && skills.is_empty()
-            && calendars.is_empty()
-            && queues.is_empty()
-            && scripts.is_empty()
-            && flows.is_empty()
-            && agents.is_empty()
-            && breaks.is_empty()
-            && dispositions.is_empty()
-            && score_cards.is_empty()
-            && quality_policies.is_empty()
-            && principals.is_empty()
     }
 
     /// Returns a warning for each setting that is valid but probably a mistake.

@@ -16,9 +16,8 @@ use stored::config_command::put;
 use toml::{Table, Value};
 
 use crate::{
-    AgentEntry, BreakEntry, CalendarEntry, DispositionEntry, Duration, FlowEntry, LocalHours,
-    OpeningHours, PrincipalEntry, QualityPolicyEntry, QueueEntry, ScoreCardEntry, ScriptEntry,
-    SettingsEntry, SiteEntry, SkillEntry,
+    AgentEntry, BreakEntry, CalendarEntry, DispositionEntry, Duration, LocalHours, OpeningHours,
+    PrincipalEntry, QueueEntry, SettingsEntry, SiteEntry, SkillEntry, reconcile,
 };
 
 /// The TOML tables whose entries are independent, and so are compared and displayed as separate
@@ -173,16 +172,7 @@ pub(crate) fn with_defaults(object: &Object) -> Option<Object> {
                 CodeConfig { names, key: None, is_work: false, queues, ..choice.config.clone() };
             WholeChoice::from(config).into()
         }
-        Object::Skill(_)
-        | Object::Calendar(_)
-        | Object::Script(_)
-        | Object::Flow(_)
-        | Object::ScoreCard(_)
-        | Object::QualityPolicy(_)
-        | Object::Principal(_)
-        | Object::Settings(_) => {
-            return None;
-        }
+        _ => return None,
     })
 }
 
@@ -213,13 +203,10 @@ enum Entry {
     Skill(SkillEntry),
     Calendar(CalendarEntry),
     Queue(Box<QueueEntry>),
-    Script(ScriptEntry),
-    Flow(FlowEntry),
     Agent(AgentEntry),
     Break(BreakEntry),
     Disposition(DispositionEntry),
-    ScoreCard(Option<ScoreCardEntry>),
-    QualityPolicy(Option<QualityPolicyEntry>),
+    Feature(Option<Table>),
     Principal(PrincipalEntry),
     Settings(Box<SettingsEntry>),
 }
@@ -231,20 +218,18 @@ impl Entry {
             Object::Skill(skill) => Self::Skill(SkillEntry::from_object(skill)),
             Object::Calendar(calendar) => Self::Calendar(CalendarEntry::from_object(calendar)),
             Object::Queue(queue) => Self::Queue(Box::new(QueueEntry::from_object(queue))),
-            Object::Script(script) => Self::Script(ScriptEntry::from_object(script)),
-            Object::Flow(flow) => Self::Flow(FlowEntry::from_object(flow)),
             Object::Agent(agent) => Self::Agent(AgentEntry::from_object(agent)),
             Object::Choice(choice) => match choice.config.list {
                 CodeList::Breaks => Self::Break(BreakEntry::from_object(choice)),
                 CodeList::Dispositions => Self::Disposition(DispositionEntry::from_object(choice)),
             },
-            Object::ScoreCard(card) => Self::ScoreCard(ScoreCardEntry::from_object(card)),
-            Object::QualityPolicy(policy) => {
-                Self::QualityPolicy(QualityPolicyEntry::from_object(policy))
-            }
             Object::Principal(who) => Self::Principal(PrincipalEntry::from_object(who)),
             Object::Settings(settings) => {
                 Self::Settings(Box::new(SettingsEntry::from_object(settings)))
+            }
+            _ => {
+                let kind = reconcile::Object::of(object).kind.feature();
+                Self::Feature(kind.and_then(|kind| (kind.to_entry)(object)))
             }
         }
     }
@@ -363,8 +348,6 @@ mod tests {
             let again: Object = match Entry::of(&object) {
                 Entry::Site(entry) => entry.to_whole().expect("checked").into(),
                 Entry::Skill(entry) => entry.to_whole().into(),
-                Entry::Script(entry) => entry.to_object().expect("checked").into(),
-                Entry::Flow(entry) => entry.to_object().expect("checked").into(),
                 Entry::Calendar(entry) => {
                     // The rules that extend the hours are reported separately.
                     let Object::Calendar(calendar) = &object else { panic!("{object:?}") };
@@ -375,8 +358,12 @@ mod tests {
                 Entry::Agent(entry) => entry.to_object().expect("checked").into(),
                 Entry::Break(entry) => entry.to_whole().expect("checked").into(),
                 Entry::Disposition(entry) => entry.to_whole().expect("checked").into(),
-                Entry::ScoreCard(entry) => entry.unwrap().to_object().expect("checked").into(),
-                Entry::QualityPolicy(entry) => entry.unwrap().to_object().expect("checked").into(),
+                Entry::Feature(entry) => {
+                    let kind = reconcile::Object::of(&object).kind;
+                    let file = serde_json::json!({ kind.keyword(): [entry] });
+                    let file = serde_json::from_value(file).expect("well-formed");
+                    (kind.feature().unwrap().to_objects)(&file).expect("checked").remove(0)
+                }
                 Entry::Principal(entry) => entry.to_object().expect("checked").into(),
                 Entry::Settings(entry) => {
                     let Object::Settings(settings) = &object else { panic!("{object:?}") };

@@ -85,9 +85,7 @@ fn next_partial_update(
         Object::Settings(wanted) => {
             next_settings_step(there!(there as Settings), wanted, expected_revision)
         }
-        Object::Flow(_) | Object::Script(_) | Object::ScoreCard(_) | Object::QualityPolicy(_) => {
-            unreachable!("an object that needs feature level 5 is sent whole")
-        }
+        _ => unreachable!("a feature's object needs feature level 5, and is sent whole"),
     };
     (command.into(), left)
 }

@@ -4,11 +4,9 @@
 use std::collections::BTreeSet;
 
 use acd::config::{
-    AgentConfig, Object, Overflow, SitePolicy, WholeAgent, WholeChoice, WholePrincipal, WholeQueue,
-    WholeSite,
+    AgentConfig, Object, ObjectRef, Overflow, SitePolicy, WholeAgent, WholeChoice, WholePrincipal,
+    WholeQueue, WholeSite,
 };
-use acd::features::ivr::Flow;
-use acd::features::scripts::Script;
 use acd::ids::QueueId;
 use acd::rejection::Rejection;
 use acd::scope::Scope;
@@ -23,8 +21,8 @@ pub(super) fn check_file(file: &CentreFile) -> Result<(), CentreFileError> {
     ValidatedObjects::of(file, &[], &[]).map(drop)
 }
 
-/// Returns a file's objects at `now`, in this order: sites, skills, calendars, queues, flows,
-/// agents, reason and disposition codes, score cards, quality policies, principals, settings. The
+/// Returns a file's objects at `now`, in this order: sites, skills, calendars, queues, agents,
+/// reason and disposition codes, the features' kinds, principals, settings. The
 /// file may also refer to the `external` objects, and its access scopes to the `deleted` ones.
 pub(super) fn objects(
     file: &CentreFile,
@@ -32,7 +30,7 @@ pub(super) fn objects(
     external: &[reconcile::Object],
     deleted: &[reconcile::Object],
 ) -> Result<Vec<Object>, CentreFileError> {
-    let ValidatedObjects { sites, queues, flows, scripts, agents, codes, quality, principals } =
+    let ValidatedObjects { sites, queues, agents, codes, features, principals } =
         ValidatedObjects::of(file, external, deleted)?;
     let mut out: Vec<Object> = sites.into_iter().map(Object::from).collect();
     out.extend(file.skills.iter().map(|skill| skill.to_whole().into()));
@@ -40,11 +38,9 @@ pub(super) fn objects(
         out.push(calendar.to_object(now).map_err(refused("calendar", &calendar.id))?.into());
     }
     out.extend(queues_in_order(queues).into_iter().map(Object::from));
-    out.extend(flows.into_iter().map(Object::from));
-    out.extend(scripts.into_iter().map(Object::from));
     out.extend(agents.into_iter().map(Object::from));
     out.extend(codes.into_iter().map(Object::from));
-    out.extend(quality);
+    out.extend(features);
     out.extend(principals.into_iter().map(Object::from));
     if let Some(settings) = &file.settings {
         out.push(settings.to_object(Some(now)).map_err(settings_rejected)?.into());
@@ -56,12 +52,10 @@ pub(super) fn objects(
 struct ValidatedObjects {
     sites: Vec<WholeSite>,
     queues: Vec<WholeQueue>,
-    flows: Vec<Flow>,
-    scripts: Vec<Script>,
     agents: Vec<WholeAgent>,
     codes: Vec<WholeChoice>,
-    /// Score cards, followed by the policies that refer to them.
-    quality: Vec<Object>,
+    /// The features' objects, in dependency order.
+    features: Vec<Object>,
     principals: Vec<WholePrincipal>,
 }
 
@@ -86,13 +80,6 @@ impl ValidatedObjects {
             defined.check_queue(&queue)?;
             queues.push(queue);
         }
-        let mut flows = Vec::with_capacity(file.flows.len());
-        for flow in &file.flows {
-            let flow = flow.to_object()?;
-            defined.check_flow(&flow)?;
-            flows.push(flow);
-        }
-        let scripts = defined.validate_scripts(file)?;
         let mut agents = Vec::with_capacity(file.agents.len());
         for agent in &file.agents {
             let agent = agent.to_object().map_err(refused("agent", &agent.id))?;
@@ -114,7 +101,7 @@ impl ValidatedObjects {
                 )?;
             }
         }
-        let quality = defined.validate_quality(file)?;
+        let features = defined.validate_features(file, external)?;
         let mut principals = Vec::with_capacity(file.principals.len());
         for principal in &file.principals {
             let principal = principal.to_object().map_err(refused("principal", &principal.id))?;
@@ -138,7 +125,7 @@ impl ValidatedObjects {
                 }
             }
         }
-        Ok(Self { sites, queues, flows, scripts, agents, codes, quality, principals })
+        Ok(Self { sites, queues, agents, codes, features, principals })
     }
 }
 
@@ -213,13 +200,11 @@ struct DefinedIds<'a> {
     skills: BTreeSet<&'a str>,
     calendars: BTreeSet<&'a str>,
     queues: BTreeSet<&'a str>,
-    score_cards: BTreeSet<&'a str>,
 }
 
 impl<'a> DefinedIds<'a> {
     fn of(file: &'a CentreFile) -> Result<Self, CentreFileError> {
         collect_unique_ids("agent", file.agents.iter().map(|entry| &entry.id))?;
-        collect_unique_ids("flow", file.flows.iter().map(|entry| &entry.id))?;
         collect_unique_ids("break", file.breaks.iter().map(|entry| &entry.id))?;
         collect_unique_ids("disposition", file.dispositions.iter().map(|entry| &entry.id))?;
         collect_unique_ids("principal", file.principals.iter().map(|entry| &entry.id))?;
@@ -229,10 +214,6 @@ impl<'a> DefinedIds<'a> {
             calendars: collect_unique_ids(
                 "calendar",
                 file.calendars.iter().map(|entry| &entry.id),
-            )?,
-            score_cards: collect_unique_ids(
-                "score_card",
-                file.score_cards.iter().map(|entry| &entry.id),
             )?,
             queues: collect_unique_ids("queue", file.queues.iter().map(|entry| &entry.id))?,
         })
@@ -245,7 +226,6 @@ impl<'a> DefinedIds<'a> {
                 ObjectKind::Skill => &mut self.skills,
                 ObjectKind::Calendar => &mut self.calendars,
                 ObjectKind::Queue => &mut self.queues,
-                ObjectKind::ScoreCard => &mut self.score_cards,
                 _ => continue,
             };
             ids.insert(id);
@@ -277,51 +257,53 @@ impl<'a> DefinedIds<'a> {
         }
     }
 
-    fn validate_scripts(&self, file: &CentreFile) -> Result<Vec<Script>, CentreFileError> {
-        collect_unique_ids("script", file.scripts.iter().map(|entry| &entry.id))?;
-        let mut scripts = Vec::with_capacity(file.scripts.len());
-        for entry in &file.scripts {
-            let script = entry.to_object()?;
-            let id = script.id.as_str();
-            for queue in &script.queues {
-                check_reference(("script", id), "queue", &self.queues, queue.as_str())?;
+    fn validate_features(
+        &self,
+        file: &CentreFile,
+        external: &[reconcile::Object],
+    ) -> Result<Vec<Object>, CentreFileError> {
+        let (mut objects, mut names) = (Vec::new(), BTreeSet::new());
+        for (kind, feature) in ObjectKind::FEATURES {
+            let first = objects.len();
+            for object in (feature.to_objects)(file)? {
+                let name = reconcile::Object::of(&object);
+                let entry = format!("{} {}", kind.keyword(), name.id);
+                if !names.insert(name) {
+                    return Err(CentreFileError::DuplicateId { entry });
+                }
+                for ObjectRef { keyword, id, .. } in object.feature_references() {
+                    let to = reconcile::Object {
+                        kind: ObjectKind::with_keyword(keyword),
+                        id: id.into(),
+                    };
+                    if !(self.contains(&to) || names.contains(&to) || external.contains(&to)) {
+                        return Err(CentreFileError::UnknownReference {
+                            entry,
+                            kind: keyword,
+                            id: to.id,
+                        });
+                    }
+                }
+                let mut earlier = objects[first..].iter();
+                if let Some(conflict) = earlier.find_map(|other| (feature.conflict)(&object, other))
+                {
+                    return Err(CentreFileError::InvalidFlow { entry, why: conflict.message });
+                }
+                objects.push(object);
             }
-            if let Some(why) = crate::script::assignment_conflict(&script, &scripts) {
-                return Err(CentreFileError::InvalidFlow { entry: format!("script {id}"), why });
-            }
-            scripts.push(script);
-        }
-        Ok(scripts)
-    }
-
-    fn check_flow(&self, flow: &Flow) -> Result<(), CentreFileError> {
-        let from = ("flow", flow.id.as_str());
-        for queue in flow.queues() {
-            check_reference(from, "queue", &self.queues, queue.as_str())?;
-        }
-        for calendar in flow.calendars() {
-            check_reference(from, "calendar", &self.calendars, calendar.as_str())?;
-        }
-        Ok(())
-    }
-
-    fn validate_quality(&self, file: &CentreFile) -> Result<Vec<Object>, CentreFileError> {
-        let mut objects = Vec::new();
-        for entry in &file.score_cards {
-            objects.push(entry.to_object().map_err(refused("score_card", &entry.id))?.into());
-        }
-        let kind = "quality_policy";
-        collect_unique_ids(kind, file.quality_policies.iter().map(|entry| &entry.queue))?;
-        for entry in &file.quality_policies {
-            let policy = entry.to_object().map_err(refused(kind, &entry.queue))?;
-            let from = (kind, policy.queue.as_str());
-            check_reference(from, "queue", &self.queues, &policy.queue)?;
-            if let Some(card) = &policy.card {
-                check_reference(from, "score_card", &self.score_cards, card)?;
-            }
-            objects.push(policy.into());
         }
         Ok(objects)
+    }
+
+    fn contains(&self, object: &reconcile::Object) -> bool {
+        let ids = match object.kind {
+            ObjectKind::Site => &self.sites,
+            ObjectKind::Skill => &self.skills,
+            ObjectKind::Calendar => &self.calendars,
+            ObjectKind::Queue => &self.queues,
+            _ => return false,
+        };
+        ids.contains(object.id.as_str())
     }
 
     fn check_agent(&self, config: &AgentConfig) -> Result<(), CentreFileError> {
@@ -396,7 +378,10 @@ fn check_reference(
     Err(CentreFileError::UnknownReference { entry, kind, id: id.into() })
 }
 
-fn refused<T: Parsed>(kind: &str, id: &Text<T>) -> impl FnOnce(Rejection) -> CentreFileError {
+pub(crate) fn refused<T: Parsed>(
+    kind: &str,
+    id: &Text<T>,
+) -> impl FnOnce(Rejection) -> CentreFileError {
     let entry = format!("{kind} {}", id.0.text());
     |why| CentreFileError::Invalid { entry, why }
 }

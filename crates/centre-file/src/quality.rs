@@ -1,21 +1,76 @@
 //! `[[score_card]]` and `[[quality_policy]]`: how contacts are reviewed and transcribed.
 
 use std::collections::BTreeMap;
+use std::mem::take;
 use std::ops::Not;
 
+use acd::config::Object;
 use acd::features::quality::{
     PhraseList, PhraseListId, PhraseSpeaker, QualityPolicy, ScoreCard, ScoreCardId, ScoreChoice,
     ScoreItem, ScoreItemId, default_policy, validate_card, validate_policy,
 };
-use acd::ids::QueueId;
+use acd::ids::{QueueId, Revision};
 use acd::rejection::Rejection;
 use acd::text::Label;
 use acd::time::Millis;
+use proto::api::v1::GetQualityConfigRequest;
 use serde::{Deserialize, Serialize};
 
+use crate::kinds::FeatureKind;
+use crate::plan::refused;
+use crate::reconcile::VersionedObject;
 use crate::{Duration, Parsed, Text};
 
 const WEIGHT_DEFAULT: u32 = 1;
+
+pub(crate) const SCORE_CARD: FeatureKind = FeatureKind {
+    since: acd::level::QUALITY,
+    to_objects: |file| {
+        let entries = file.score_cards.iter();
+        entries
+            .map(|it| it.to_object().map(Object::from).map_err(refused("score_card", &it.id)))
+            .collect()
+    },
+    to_entry: |object| {
+        let Object::ScoreCard(it) = object else { return None };
+        toml::Table::try_from(ScoreCardEntry::from_object(it)?).ok()
+    },
+    conflict: |_, _| None,
+    read: |cluster, linearizable| {
+        Box::pin(async move {
+            let cards = cluster.query(GetQualityConfigRequest { linearizable }).await?.cards;
+            Ok(cards.into_iter().map(|mut it| versioned(take(&mut it.revision), it)).collect())
+        })
+    },
+};
+
+pub(crate) const QUALITY_POLICY: FeatureKind = FeatureKind {
+    since: acd::level::QUALITY,
+    to_objects: |file| {
+        let entries = file.quality_policies.iter();
+        entries
+            .map(|it| {
+                it.to_object().map(Object::from).map_err(refused("quality_policy", &it.queue))
+            })
+            .collect()
+    },
+    to_entry: |object| {
+        let Object::QualityPolicy(it) = object else { return None };
+        toml::Table::try_from(QualityPolicyEntry::from_object(it)?).ok()
+    },
+    conflict: |_, _| None,
+    read: |cluster, linearizable| {
+        Box::pin(async move {
+            let policies = cluster.query(GetQualityConfigRequest { linearizable }).await?.policies;
+            Ok(policies.into_iter().map(|mut it| versioned(take(&mut it.revision), it)).collect())
+        })
+    },
+};
+
+/// Pairs an object with its revision, which must not take part in a comparison with a file.
+fn versioned(revision: u64, object: impl Into<Object>) -> VersionedObject {
+    VersionedObject { revision: Revision(revision), whole: object.into() }
+}
 
 /// A `[[score_card]]` entry: the form on which reviewers score a contact.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

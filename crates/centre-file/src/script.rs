@@ -1,18 +1,49 @@
 //! `[[script]]`: agent scripts.
 
-use acd::config::WebUrl;
+use std::sync::Arc;
+
+use acd::config::{Object, WebUrl};
 use acd::features::ivr::{AttributeName, StepId};
 use acd::features::scripts::{
     Script, ScriptChoice, ScriptError, ScriptField, ScriptId, ScriptLink, ScriptObjection,
-    ScriptStep, ScriptText,
+    ScriptRevision, ScriptStep, ScriptText,
 };
 use acd::ids::{CampaignId, ChoiceId, QueueId};
 use acd::text::Label;
 use i18n::{format_rejection, tr};
+use proto::api::v1 as api;
 use serde::{Deserialize, Serialize};
 
+use crate::kinds::{Conflict, FeatureKind, ObjectsFuture};
+use crate::reconcile::{Cluster, ReadError, VersionedObject};
 use crate::text::{Keyword, Named};
 use crate::{CentreFileError, Text};
+
+pub(crate) const KIND: FeatureKind = FeatureKind {
+    since: acd::level::SCRIPTS,
+    to_objects: |file| {
+        file.scripts.iter().map(|entry| entry.to_object().map(Object::from)).collect()
+    },
+    to_entry: |object| {
+        let Object::Script(script) = object else { return None };
+        toml::Table::try_from(ScriptEntry::from_object(script)).ok()
+    },
+    conflict: assignment_conflict,
+    read,
+};
+
+fn read(cluster: &Cluster, linearizable: bool) -> ObjectsFuture<'_> {
+    Box::pin(async move {
+        let listed = cluster.query(api::ListScriptsRequest { linearizable }).await?;
+        let objects = listed.scripts.into_iter().map(|stored| {
+            let entry =
+                ScriptRevision::try_from(stored).map_err(|_| ReadError::unknown_object())?;
+            let whole = Arc::unwrap_or_clone(entry.script).into();
+            Ok(VersionedObject { revision: entry.revision, whole })
+        });
+        objects.collect()
+    })
+}
 
 /// An agent script.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -170,13 +201,9 @@ impl ScriptStepEntry {
     }
 }
 
-/// Returns a message if another of `all` scripts names one of the queues or campaigns of `script`.
-pub(crate) fn assignment_conflict<'a>(
-    script: &Script,
-    all: impl IntoIterator<Item = &'a Script>,
-) -> Option<String> {
-    all.into_iter().filter(|other| other.id != script.id).find_map(|other| {
-        let (id, name) = (script.shared_assignment(other)?, &other.name);
-        Some(tr!("script-assignment-taken", id, name))
-    })
+/// Returns a conflict if two scripts name the same queue or campaign.
+fn assignment_conflict(script: &Object, other: &Object) -> Option<Conflict> {
+    let (Object::Script(script), Object::Script(other)) = (script, other) else { return None };
+    let (id, name) = (script.shared_assignment(other)?, &other.name);
+    Some(Conflict { field: "queues", message: tr!("script-assignment-taken", id, name) })
 }

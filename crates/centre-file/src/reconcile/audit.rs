@@ -8,7 +8,6 @@ use acd::config::{
     SkillOptions, WholeAgent, WholeCalendar, WholeChoice, WholePrincipal, WholeQueue,
     WholeSettings, WholeSite, WholeSkill,
 };
-use acd::features::quality::QualityCommand;
 use acd::ids::{AgentId, PrincipalId, QueueId, Revision, SiteId};
 use acd::roles::Roles;
 use acd::scope::Scope;
@@ -107,14 +106,8 @@ pub(super) fn object_from_command(command: &Command) -> Option<Whole> {
         Command::Site(SiteCommand::Put { config, .. }) => {
             return Some(WholeSite::from(config.clone()).into());
         }
-        Command::Quality(QualityCommand::PutCard { card, .. }) => {
-            return Some(Whole::ScoreCard(card.clone()));
-        }
-        Command::Quality(QualityCommand::PutPolicy { policy, .. }) => {
-            return Some(Whole::QualityPolicy(policy.clone()));
-        }
         Command::Config(command) => command.clone(),
-        _ => return None,
+        _ => return command.stored_object(),
     };
     Some(match command {
         C::Put(put) => put.object,

@@ -43,7 +43,7 @@ impl Cluster {
         }
     }
 
-    pub(super) async fn query<Q: Question>(&self, query: Q) -> Result<Q::Answer, ClientError> {
+    pub(crate) async fn query<Q: Question>(&self, query: Q) -> Result<Q::Answer, ClientError> {
         match &self.owner {
             Some(owner) => self.client.ask_for(owner, query).await,
             None => self.client.ask(query).await,

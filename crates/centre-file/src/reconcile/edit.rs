@@ -12,7 +12,7 @@ use super::order::OverflowCycle;
 use super::plan::Plan;
 use super::running::{Entry, RunningConfig};
 use super::validation::Validator;
-use crate::script::assignment_conflict;
+use crate::kinds::Conflict;
 
 /// The most edits in one plan. A node previews up to 10,000 commands, and a new queue can take two.
 pub const EDITS_MAX: usize = 5_000;
@@ -92,7 +92,7 @@ impl Plan {
             }
         }
         errors.extend(duplicate_keys(&changes, running));
-        errors.extend(script_conflicts(&changes, running));
+        errors.extend(feature_conflicts(&changes, running));
         let web_owned = running.web_owned();
         if let Some(change) = changes.iter().find(|it| !web_owned.contains(&it.object.kind)) {
             return Err(EditError::FileOwned(change.object.kind));
@@ -154,19 +154,21 @@ fn referable_objects(edits: &[Edit], running: &RunningConfig) -> Vec<Object> {
     objects.into_iter().cloned().collect()
 }
 
-/// Returns an error for each changed script that shares a queue or campaign with another script.
-fn script_conflicts(changes: &[ObjectChange], running: &RunningConfig) -> Vec<EntryError> {
-    let changes = || changes.iter().filter(|change| change.object.kind == ObjectKind::Script);
-    let existing = running.of_kind(ObjectKind::Script).map(|(id, it)| (id, Some(&it.whole)));
-    let edited = changes().map(|change| (change.object.id.as_str(), change.after.as_ref()));
-    let result: BTreeMap<_, _> = existing.chain(edited).collect();
-    let errors = changes().filter_map(|ObjectChange { object, after, .. }| {
-        let Some(Whole::Script(script)) = after else { return None };
-        let all = result.values().filter_map(|other| match other {
-            Some(Whole::Script(other)) => Some(&**other),
-            _ => None,
-        });
-        Some(EntryError::new(object, Some("queues"), assignment_conflict(script, all)?))
+/// Returns an error for each changed object of a feature that conflicts with another of its kind.
+fn feature_conflicts(changes: &[ObjectChange], running: &RunningConfig) -> Vec<EntryError> {
+    let errors = ObjectKind::FEATURES.iter().flat_map(|(kind, feature)| {
+        let changes = changes.iter().filter(move |change| change.object.kind == *kind);
+        let existing = running.of_kind(*kind).map(|(id, it)| (id, Some(&it.whole)));
+        let edited =
+            changes.clone().map(|change| (change.object.id.as_str(), change.after.as_ref()));
+        let result: BTreeMap<_, _> = existing.chain(edited).collect();
+        changes.filter_map(move |ObjectChange { object, after, .. }| {
+            let after = after.as_ref()?;
+            let mut others = result.iter().filter(|(id, _)| **id != object.id);
+            let Conflict { field, message } =
+                others.find_map(|(_, other)| (feature.conflict)(after, (*other)?))?;
+            Some(EntryError::new(object, Some(field), message))
+        })
     });
     errors.take(ERRORS_MAX).collect()
 }

@@ -4,8 +4,8 @@
 //! sites, skills, calendars
 //!   → new queues, without references to other new ones
 //!     → queues in their final form, those that do not overflow into another first
-//!       → flows, agents, breaks and dispositions, principals, settings → score cards → policies
-//!         → deletions: policies, cards, flows, agents, breaks and dispositions, principals, queues,
+//!       → agents, breaks and dispositions, principals, settings → the features' kinds in turn
+//!         → deletions: the features' kinds, agents, breaks and dispositions, principals, queues,
 //!           calendars and skills, sites
 //!           → the principal who applies the plan, whose roles may be needed until then
 //! ```
@@ -77,8 +77,6 @@ pub(super) fn plan_waves(
     let mut waves = vec![of(&[ObjectKind::Site, ObjectKind::Skill, ObjectKind::Calendar], false)];
     waves.extend(queue_waves(of(&[ObjectKind::Queue], false), changes, running)?);
     let rest = [
-        ObjectKind::Flow,
-        ObjectKind::Script,
         ObjectKind::Agent,
         ObjectKind::Break,
         ObjectKind::Disposition,
@@ -86,20 +84,9 @@ pub(super) fn plan_waves(
         ObjectKind::Settings,
     ];
     waves.push(of(&rest, false));
-    waves.push(of(&[ObjectKind::ScoreCard], false));
-    waves.push(of(&[ObjectKind::QualityPolicy], false));
-    waves.push(of(&[ObjectKind::QualityPolicy], true));
-    waves.push(of(&[ObjectKind::ScoreCard], true));
-    waves.push(of(
-        &[
-            ObjectKind::Flow,
-            ObjectKind::Script,
-            ObjectKind::Agent,
-            ObjectKind::Break,
-            ObjectKind::Disposition,
-        ],
-        true,
-    ));
+    waves.extend(ObjectKind::FEATURES.iter().map(|(kind, _)| of(&[*kind], false)));
+    waves.extend(ObjectKind::FEATURES.iter().rev().map(|(kind, _)| of(&[*kind], true)));
+    waves.push(of(&[ObjectKind::Agent, ObjectKind::Break, ObjectKind::Disposition], true));
     waves.push(of(&[ObjectKind::Principal], true));
     waves.extend(queue_deletions(of(&[ObjectKind::Queue], true), changes));
     waves.push(of(&[ObjectKind::Calendar, ObjectKind::Skill], true));

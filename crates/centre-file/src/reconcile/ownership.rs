@@ -27,22 +27,6 @@ pub enum Owner {
     Web,
 }
 
-impl From<EditableKind> for ObjectKind {
-    fn from(kind: EditableKind) -> Self {
-        match kind {
-            EditableKind::Skill => Self::Skill,
-            EditableKind::Calendar => Self::Calendar,
-            EditableKind::Queue => Self::Queue,
-            EditableKind::Agent => Self::Agent,
-            EditableKind::Break => Self::Break,
-            EditableKind::Disposition => Self::Disposition,
-            EditableKind::Principal => Self::Principal,
-            EditableKind::Script => Self::Script,
-            EditableKind::Flow => Self::Flow,
-        }
-    }
-}
-
 impl ObjectKind {
     /// Returns the kind if the web app can own it, or `None` for sites and settings.
     pub fn editable(self) -> Option<EditableKind> {
@@ -117,18 +101,6 @@ pub(super) fn keep_ownership(desired: &mut [Whole], running: &RunningConfig) {
 /// Returns `file` without its entries of the given kinds.
 pub(super) fn without_kinds(file: &CentreFile, kinds: &BTreeSet<ObjectKind>) -> CentreFile {
     let mut file = file.clone();
-    for kind in kinds.iter().filter_map(|kind| kind.editable()) {
-        match kind {
-            EditableKind::Skill => file.skills.clear(),
-            EditableKind::Calendar => file.calendars.clear(),
-            EditableKind::Queue => file.queues.clear(),
-            EditableKind::Agent => file.agents.clear(),
-            EditableKind::Break => file.breaks.clear(),
-            EditableKind::Disposition => file.dispositions.clear(),
-            EditableKind::Principal => file.principals.clear(),
-            EditableKind::Script => file.scripts.clear(),
-            EditableKind::Flow => file.flows.clear(),
-        }
-    }
+    kinds.iter().for_each(|kind| file.remove_entries(*kind));
     file
 }

@@ -53,8 +53,9 @@ impl Plan {
         let web_owned = running.web_owned();
         let file = &without_kinds(file, &web_owned);
         let is_unmanaged = |object: &Object| match object.kind {
-            ObjectKind::ScoreCard => file.score_cards.is_empty(),
-            ObjectKind::QualityPolicy => file.quality_policies.is_empty(),
+            kind if kind.feature().is_some() && kind.editable().is_none() => {
+                !file.has_entries(kind)
+            }
             kind => web_owned.contains(&kind),
         };
         let external = running.objects.keys().filter(|object| is_unmanaged(object));

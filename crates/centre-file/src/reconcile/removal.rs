@@ -8,7 +8,6 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use acd::ids::PrincipalId;
-use i18n::tr;
 
 use super::difference::{ChangeKind, ObjectChange, is_self};
 use super::object::ObjectKind;
@@ -64,22 +63,8 @@ impl Removal {
 /// Lists the kinds that lose most of their objects: `118 of 120 agents, 5 of 6 queues`.
 impl fmt::Display for Removal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let parts = self.mostly_removed.iter().map(|(kind, gone, all)| match kind {
-            // Settings are never removed.
-            ObjectKind::Settings => tr!("apply-object-settings").to_owned(),
-            ObjectKind::Site => tr!("apply-removed-sites", gone, all),
-            ObjectKind::Skill => tr!("apply-removed-skills", gone, all),
-            ObjectKind::Calendar => tr!("apply-removed-calendars", gone, all),
-            ObjectKind::Queue => tr!("apply-removed-queues", gone, all),
-            ObjectKind::Flow => tr!("apply-removed-flows", gone, all),
-            ObjectKind::Script => tr!("apply-removed-scripts", gone, all),
-            ObjectKind::Agent => tr!("apply-removed-agents", gone, all),
-            ObjectKind::Break => tr!("apply-removed-breaks", gone, all),
-            ObjectKind::Disposition => tr!("apply-removed-dispositions", gone, all),
-            ObjectKind::ScoreCard => tr!("apply-removed-score-cards", gone, all),
-            ObjectKind::QualityPolicy => tr!("apply-removed-quality-policies", gone, all),
-            ObjectKind::Principal => tr!("apply-removed-principals", gone, all),
-        });
+        let parts =
+            self.mostly_removed.iter().map(|(kind, gone, all)| kind.describe_removal(*gone, *all));
         f.write_str(&parts.collect::<Vec<_>>().join(", "))
     }
 }

@@ -1,16 +1,12 @@
 //! The configuration of a running centre.
 
 use std::collections::BTreeMap;
-use std::mem;
-use std::sync::Arc;
 
 use acd::codec::put_from_stored;
 use acd::config::Object as Whole;
-use acd::features::ivr::FlowEntry;
-use acd::features::scripts::ScriptRevision;
 use acd::ids::Revision;
+use acd::limits;
 use acd::time::LogTime;
-use acd::{level, limits};
 use client::{ClientError, reads};
 use i18n::tr;
 use proto::api::v1 as api;
@@ -42,6 +38,12 @@ pub enum ReadError {
     /// The response lacks the named part.
     #[error("{0}")]
     Malformed(&'static str),
+}
+
+impl ReadError {
+    pub(crate) fn unknown_object() -> Self {
+        Self::Malformed(tr!("response-unknown-object"))
+    }
 }
 
 /// The configuration objects of a running centre, with their revisions.
@@ -156,7 +158,7 @@ impl RunningConfig {
                 Some(Wire::Whole(put)) => put_from_stored(put).ok(),
                 _ => None,
             };
-            let put = put.ok_or_else(|| ReadError::Malformed(tr!("response-unknown-object")))?;
+            let put = put.ok_or_else(ReadError::unknown_object)?;
             feature_level.get_or_insert(put.rules);
             let (name, whole) = (Object::of(&put.object), put.object);
             objects.insert(name, VersionedObject { revision: Revision(revision), whole });
@@ -164,34 +166,10 @@ impl RunningConfig {
         let freshness =
             freshness.ok_or_else(|| ReadError::Malformed(tr!("response-lacks-freshness")))?;
         let (now, feature_level) = (LogTime(freshness.now_ms), feature_level.unwrap_or_default());
-        if feature_level >= level::IVR {
-            let request = api::ListFlowsRequest { linearizable, known_version: None };
-            for stored in cluster.query(request).await?.flows {
-                let FlowEntry { flow, revision, .. } = FlowEntry::try_from(stored)
-                    .map_err(|_| ReadError::Malformed(tr!("response-unknown-object")))?;
-                let whole = Whole::from(Arc::unwrap_or_clone(flow));
-                objects.insert(Object::of(&whole), VersionedObject { revision, whole });
-            }
-        }
-        if feature_level >= level::SCRIPTS {
-            let request = api::ListScriptsRequest { linearizable };
-            for stored in cluster.query(request).await?.scripts {
-                let ScriptRevision { script, revision, .. } = ScriptRevision::try_from(stored)
-                    .map_err(|_| ReadError::Malformed(tr!("response-unknown-object")))?;
-                let whole = Whole::from(Arc::unwrap_or_clone(script));
-                objects.insert(Object::of(&whole), VersionedObject { revision, whole });
-            }
-        }
-        if feature_level >= level::QUALITY {
-            let config = cluster.query(api::GetQualityConfigRequest { linearizable }).await?;
-            // An object's revision must not take part in its comparison with a file.
-            let cards =
-                config.cards.into_iter().map(|mut it| (mem::take(&mut it.revision), it.into()));
-            let policies =
-                config.policies.into_iter().map(|mut it| (mem::take(&mut it.revision), it.into()));
-            for (revision, whole) in cards.chain(policies) {
-                let revision = Revision(revision);
-                objects.insert(Object::of(&whole), VersionedObject { revision, whole });
+        for (_, kind) in ObjectKind::FEATURES {
+            if feature_level >= kind.since {
+                let listed = (kind.read)(cluster, linearizable).await?;
+                objects.extend(listed.into_iter().map(|it| (Object::of(&it.whole), it)));
             }
         }
         Ok(Self { freshness, now, feature_level, objects })

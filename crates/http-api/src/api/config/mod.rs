@@ -7,12 +7,13 @@ mod change;
 mod errors;
 mod import;
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use centre_file::reconcile::{Cluster, Entry, ObjectKind, Owner, ReadError, RunningConfig};
 use hyper::{Response, StatusCode};
-use schemars::JsonSchema;
-use serde::Serialize;
+use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
+use serde::{Serialize, Serializer};
 
 use crate::cluster::request_context::RequestContext;
 use crate::protocol::problem::Problem;
@@ -30,17 +31,43 @@ struct Configuration {
     /// The time zone of reporting days, if one is set.
     time_zone: Option<String>,
     feature_level: u32,
-    sites: Vec<ConfigObject>,
-    skills: Vec<ConfigObject>,
-    calendars: Vec<ConfigObject>,
-    /// Unlike other entries, these include default values.
-    queues: Vec<ConfigObject>,
-    flows: Vec<ConfigObject>,
-    scripts: Vec<ConfigObject>,
-    agents: Vec<ConfigObject>,
-    breaks: Vec<ConfigObject>,
-    dispositions: Vec<ConfigObject>,
-    principals: Vec<ConfigObject>,
+    #[serde(flatten)]
+    lists: ObjectLists,
+}
+
+/// The objects of each listed kind, under the name of their list.
+struct ObjectLists(Vec<(&'static str, Vec<ConfigObject>)>);
+
+/// Returns the kinds that the web app can edit, and the sites to which they refer.
+fn listed_kinds() -> impl Iterator<Item = (ObjectKind, &'static str)> {
+    let kinds = ObjectKind::LISTS.iter().copied();
+    kinds.filter(|(kind, _)| kind.editable().is_some() || *kind == ObjectKind::Site)
+}
+
+impl Serialize for ObjectLists {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_map(self.0.iter().map(|(name, objects)| (name, objects)))
+    }
+}
+
+impl JsonSchema for ObjectLists {
+    fn schema_name() -> Cow<'static, str> {
+        "ObjectLists".into()
+    }
+
+    fn json_schema(generator: &mut SchemaGenerator) -> Schema {
+        let required: Vec<_> = listed_kinds().map(|(_, name)| name).collect();
+        let lists = listed_kinds().map(|(kind, name)| {
+            let mut list = generator.subschema_for::<Vec<ConfigObject>>();
+            if kind == ObjectKind::Queue {
+                let description = "Unlike other entries, these include default values.";
+                list.insert("description".into(), description.into());
+            }
+            (name, list)
+        });
+        let properties: BTreeMap<_, _> = lists.collect();
+        json_schema!({ "type": "object", "properties": properties, "required": required })
+    }
 }
 
 /// A configuration object.
@@ -117,16 +144,7 @@ async fn get_configuration(context: RequestContext) -> Result<Response<Body>, Pr
             owners: running.owners().into(),
             time_zone: days.map(|zone| zone.as_str().to_owned()),
             feature_level: running.feature_level,
-            sites: list(ObjectKind::Site),
-            skills: list(ObjectKind::Skill),
-            calendars: list(ObjectKind::Calendar),
-            queues: list(ObjectKind::Queue),
-            flows: list(ObjectKind::Flow),
-            scripts: list(ObjectKind::Script),
-            agents: list(ObjectKind::Agent),
-            breaks: list(ObjectKind::Break),
-            dispositions: list(ObjectKind::Disposition),
-            principals: list(ObjectKind::Principal),
+            lists: ObjectLists(listed_kinds().map(|(kind, name)| (name, list(kind))).collect()),
         };
         Ok(ok(&views::as_of(configuration, Some(&running.freshness))))
     })
