@@ -27,9 +27,9 @@ pub(crate) fn request_id(entry: &AuditRow) -> Option<&str> {
 /// Returns the undo command, including the binary name, or `None` if the action cannot be undone.
 pub(crate) fn undo_command(entry: &AuditRow) -> Option<String> {
     match entry.others.is_empty() {
-        true => entry.undo.clone(),
+        true => entry.undo_line(),
         false => {
-            let can_be_undone = entry.commands().any(|one| one.undo.is_some());
+            let can_be_undone = entry.commands().any(|one| one.undo_line().is_some());
             can_be_undone
                 .then(|| format!("quorumcall audit undo {}", entry.action_id().unwrap_or_default()))
         }

@@ -232,7 +232,7 @@ pub struct AuditRow {
     /// The command, for describing it in a sentence.
     #[serde(skip)]
     pub narrative: Narrative,
-    /// The inverse command, of which `undo` is the command-line form.
+    /// The inverse command, if the command can be undone.
     #[serde(skip)]
     pub back: Option<Command>,
     /// Earlier commands of the same action. Only the console groups them.
@@ -285,6 +285,15 @@ pub(crate) fn hex(hash: u128) -> String {
 }
 
 impl AuditRow {
+    /// Returns the command line that undoes the command, if there is one.
+    ///
+    /// For a feature's configuration object, `undo` stays empty, because `audit verify` compares it
+    /// with the exports of earlier releases.
+    pub fn undo_line(&self) -> Option<String> {
+        let request = self.back.as_ref().and(self.request.as_ref());
+        self.undo.clone().or_else(|| Some(format!("quorumcall audit undo {}", request?)))
+    }
+
     pub fn of(entry: api::AuditEntry) -> Result<Self, Failure> {
         let hash = link_of(&entry).map(|link| hex(link.hash));
         let record =
@@ -339,7 +348,8 @@ impl AuditRow {
         });
         let (command, subject) = describe(command.as_ref());
         let undo = undo.map(|line| shell_line(&line));
-        let back = inverse.clone().flatten().filter(|_| undo.is_some());
+        let back =
+            inverse.clone().flatten().filter(|it| undo.is_some() || it.feature_object().is_some());
         let inverse = inverse.map(|inverse| {
             let (command, subject) = describe(inverse.as_ref());
             Inverse { command, subject }
@@ -462,7 +472,7 @@ impl Printable for AuditListing {
                 format!("{} {}", entry.command, entry.subject).trim_end().to_owned(),
                 outcome,
                 entry.reason.clone().unwrap_or_default(),
-                entry.undo.clone().unwrap_or_default(),
+                entry.undo_line().unwrap_or_default(),
                 entry.way.clone().unwrap_or_default(),
                 details.join(", "),
             ]);

@@ -48,6 +48,7 @@ audit-undo-incomplete = some changes were not undone
 audit-undo-not-found = request { $request } has no changes that can be undone
 audit-undo-not-found-remedy = check the UNDO column of `quorumcall audit list`, or search further back with --since
 audit-undo-outcome-unknown = whether all changes were undone
+audit-undo-partial = other changes of this action have no undo, and remain: { $number }
 audit-undo-superseded = skipped: since changed by { $who }
 audit-verify-compare-hint = Compare the last hash with that of entry { $last } in `quorumcall audit list -o json`.
 audit-verify-entries-missing = entries { $from } to { $to } are missing

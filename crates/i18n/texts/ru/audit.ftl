@@ -50,6 +50,7 @@ audit-undo-incomplete = отменено не всё
 audit-undo-not-found = по запросу { $request } нет ничего, что можно отменить
 audit-undo-not-found-remedy = в `quorumcall audit list` есть столбец ОТМЕНИТЬ; --since ищет дальше в прошлом
 audit-undo-outcome-unknown = всё ли отменено
+audit-undo-partial = остальные изменения этого действия отменить нельзя, они остаются: { $number }
 audit-undo-superseded = оставлено как есть: изменено от имени { $who }
 audit-verify-compare-hint = Сравните последний хеш с хешем записи { $last } в `quorumcall audit list -o json`.
 audit-verify-entries-missing = отсутствуют записи с { $from } по { $to }

@@ -50,6 +50,7 @@ audit-undo-incomplete = скасовано не все
 audit-undo-not-found = за запитом { $request } немає нічого, що можна скасувати
 audit-undo-not-found-remedy = у `quorumcall audit list` є стовпець СКАСУВАТИ; --since шукає далі в минулому
 audit-undo-outcome-unknown = чи все скасовано
+audit-undo-partial = інші зміни цієї дії не можна скасувати, вони залишаються: { $number }
 audit-undo-superseded = залишено, як є: змінено від імені { $who }
 audit-verify-compare-hint = Порівняйте останній хеш із хешем запису { $last } у `quorumcall audit list -o json`.
 audit-verify-entries-missing = бракує записів з { $from } по { $to }

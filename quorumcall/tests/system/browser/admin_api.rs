@@ -223,6 +223,48 @@ fn keys_and_webhook_secrets_are_shown_once() {
 }
 
 #[test]
+fn flows_scripts_cards_and_policies_can_be_undone() {
+    const OBJECTS: &str = "
+        [[flow]]
+        id = 'undone'
+        name = 'Main'
+        step = [{ id = 'end', hang_up = true }]
+        [[script]]
+        id = 'undone'
+        name = 'Greeting'
+        step = [{ id = 'greet', say = 'Hello', end = 'greeted' }]
+        [[score_card]]
+        id = 'undone'
+        name = 'Calls'
+        item = [{ id = 'polite', name = 'Polite' }]
+        [[quality_policy]]
+        queue = 'letters'
+        card = 'undone'";
+    let _turn = ClusterPermit::acquire_idle();
+    let centre = WebFixture::isolated("admin-undo-objects");
+    let lead = Session::of(&centre, "olena");
+    let export = || centre.world.must_run(&["config", "export"]);
+    let before = export();
+    let file = concat!(env!("CARGO_TARGET_TMPDIR"), "/undone-objects.toml");
+    std::fs::write(file, format!("{before}{OBJECTS}")).expect("writable");
+    centre.world.must_run(&["apply", "-f", file, "--reason", "rollout", "--yes"]);
+    let after = export();
+    assert_ne!(after, before);
+
+    for entry in lead.audit("text=rollout") {
+        let path = format!("/v1/admin/audit/{}/undo", text(&entry["action"]));
+        let undo = json!({ "at": entry["at"], "steps": 1, "reason": "rollback" });
+        assert_eq!(lead.post(200, &path, &undo), json!({ "undone": 1, "rejections": [] }));
+    }
+    assert_eq!(export(), before);
+
+    for entry in lead.audit("text=rollback") {
+        centre.world.must_run(&["audit", "undo", text(&entry["action"]), "--yes"]);
+    }
+    assert_eq!(export(), after);
+}
+
+#[test]
 fn audit_log_pages_backwards_and_undo_keeps_later_changes() {
     let _turn = ClusterPermit::acquire_idle();
     let centre = WebFixture::isolated("admin-audit");

@@ -64,11 +64,13 @@ impl UndoItem {
     /// Plans the undo of `entry`, given the `later` audit entries. Returns `None` if its command
     /// has no inverse.
     fn plan(entry: &AuditRow, later: &[AuditRow]) -> Option<Self> {
-        let (undo, back) = (entry.undo.clone()?, entry.back.clone()?);
+        let (undo, back) = (entry.undo_line()?, entry.back.clone()?);
         let inverse = entry.inverse.as_ref().map(|inverse| inverse.command);
         let is_same = |other: &&AuditRow| {
             let is_such = other.command == entry.command || Some(other.command) == inverse;
-            is_such && other.about == entry.about && other.refused.is_none()
+            let object = other.back.as_ref().and_then(Command::feature_object);
+            let is_same_object = object.is_some() && object == back.feature_object();
+            (is_same_object || is_such && other.about == entry.about) && other.refused.is_none()
         };
         let changed_by = later.iter().rfind(is_same).map(|other| other.principal.clone());
         let outcome = if changed_by.is_some() { Outcome::unchanged() } else { Outcome::planned() };
@@ -83,9 +85,15 @@ impl UndoPlan {
         let is_of_it =
             |entry: &AuditRow| entry.request.as_ref().is_some_and(|id| id.starts_with(request));
         let all = entries.iter().enumerate().filter(|(_, entry)| is_of_it(entry));
-        let undone =
-            all.filter_map(|(at, entry)| UndoItem::plan(entry, &entries[at + 1..])).collect();
-        Self { freshness, acts: undone, consequences: Vec::new() }
+        let (mut acts, mut irreversible) = (Vec::new(), 0_usize);
+        for (at, entry) in all {
+            match UndoItem::plan(entry, &entries[at + 1..]) {
+                Some(item) => acts.push(item),
+                None => irreversible += usize::from(entry.refused.is_none()),
+            }
+        }
+        let warning = (irreversible > 0).then(|| tr!("audit-undo-partial", number = irreversible));
+        Self { freshness, acts, consequences: warning.into_iter().collect() }
     }
 
     /// Returns the commands that can still be undone.
@@ -115,7 +123,7 @@ pub(super) fn run(
         return print(&plan, options.output).map(CommandOutput::from);
     }
     let forecast = Preview::request(&conversation, &commands);
-    plan.consequences = forecast.as_ref().map(Preview::describe).unwrap_or_default();
+    plan.consequences.extend(forecast.iter().flat_map(Preview::describe));
     plan.consequences.extend(preview_caveat(forecast.as_ref()));
     let count = commands.len();
     let proposal = Proposal {
@@ -227,6 +235,38 @@ mod tests {
         let again = run(&node, &format!("audit undo {entry} --yes")).assert_ok();
         assert!(again.out.contains("skipped: since changed by olena"), "{}", again.out);
         assert_eq!(run(&node, "audit undo 0123456789abcdef").error(), "E-NOT-FOUND");
+    }
+
+    #[test]
+    fn undo_restores_a_script_and_counts_the_changes_that_remain() {
+        let node = TestNode::with_live_work();
+        let centre = run(&node, "config export").assert_ok().out;
+        let apply = |more: &str| {
+            let file = node.write_file("centre.toml", &format!("{centre}\n{more}"));
+            run(&node, &format!("apply -f {} --reason test --yes", file.display())).assert_ok();
+            let log = run(&node, "audit list -o json").assert_ok().json();
+            let last = log["acts"].as_array().and_then(|acts| acts.last()).expect("an entry");
+            format!("audit undo {} --yes", &last["request"].as_str().expect("an ID")[..16])
+        };
+        let script = |name| {
+            format!(
+                "[[script]]\nid = 'a'\nname = '{name}'\nstep = [{{ id = 'a', say = 'Hi', end = 'b' }}]\n"
+            )
+        };
+        let name = || node.state().centre.scripts().next().map(|it| it.script.name.to_string());
+        let undo_creation = apply(&script("First"));
+        let undo_change = apply(&(script("Second") + "[[skill]]\nid = 'new'\nname = 'New'"));
+
+        // The web app sends such changes as one action.
+        if let [.., skill, script] = &mut node.state().canned.audit[..] {
+            let request = script.record.as_ref().and_then(|record| record.request.clone());
+            skill.record.as_mut().expect("a record").request = request;
+        }
+        let done = run(&node, &undo_change).assert_ok().out;
+        assert!(done.contains("have no undo, and remain: 1"), "{done}");
+        assert_eq!(name().as_deref(), Some("First"));
+        assert!(run(&node, &undo_creation).assert_ok().out.contains("skipped"));
+        assert_eq!(name().as_deref(), Some("First"));
     }
 
     #[test]

@@ -43,10 +43,10 @@ function undo({action, at}) {
     submitLabel: t('admin-undo'),
     reasonRequired: true,
     async plan() {
-      /** @type {{steps: UndoStep[]}} */
-      const {steps} = await get(path, {at}, {slow: true})
+      /** @type {{steps: UndoStep[], irreversible: number}} */
+      const {steps, irreversible} = await get(path, {at}, {slow: true})
       pending = steps.filter(step => !step.changed_by).length
-      const summary = callout(t('admin-undo-summary', {pending, count: steps.length}))
+      const summary = callout(t('admin-undo-summary', {pending, count: steps.length + irreversible}))
       return planOf(...steps.slice(0, STEPS_SHOWN).map(stepView), summary)
     },
     async apply({reason}) {

@@ -34,6 +34,8 @@ const IN_FLIGHT_MAX: usize = 32;
 #[derive(Debug, Serialize, JsonSchema)]
 struct UndoPlan {
     steps: Vec<UndoStep>,
+    /// Number of the action's other changes, which have no undo.
+    irreversible: usize,
 }
 
 /// The undo of one command.
@@ -114,7 +116,7 @@ pub(super) fn is_supported_inverse(inverse: &Command) -> bool {
         | Command::Prompt(_)
         | Command::Campaign(_)
         | Command::Duty(OperationsCommand::ShelveAlarm { .. }) => true,
-        _ => false,
+        _ => inverse.feature_object().is_some(),
     }
 }
 
@@ -124,7 +126,7 @@ async fn preview(
     query: Query,
 ) -> Result<Response<Body>, Problem> {
     let at = query.text("at").unwrap_or_default();
-    Ok(ok(&UndoPlan { steps: read_steps(&context, &action, at, None).await? }))
+    Ok(ok(&read_plan(&context, &action, at, None).await?))
 }
 
 async fn undo(
@@ -133,7 +135,7 @@ async fn undo(
     Change(idempotency, request): Change<UndoRequest>,
 ) -> Result<Response<Body>, Problem> {
     let own = idempotency.id(&context.key).map(|id| HEXLOWER.encode(&id[..ACT_BYTES]));
-    let steps = read_steps(&context, &action, &request.at, own.as_deref()).await?;
+    let steps = read_plan(&context, &action, &request.at, own.as_deref()).await?.steps;
     let mut pending = Vec::new();
     for (number, step) in (0..).zip(steps).filter(|(_, step)| step.changed_by.is_none()) {
         let command = command_to_stored(&step.inverse).command;
@@ -167,12 +169,12 @@ async fn undo(
 
 /// Plans the undo of `action`. The entries of the action `own`, an earlier attempt at the same
 /// undo, do not count as later changes.
-async fn read_steps(
+async fn read_plan(
     context: &RequestContext,
     action: &str,
     at: &str,
     own: Option<&str>,
-) -> Result<Vec<UndoStep>, Problem> {
+) -> Result<UndoPlan, Problem> {
     let period = parse_time(at)?.saturating_sub(REQUEST_WINDOW.0)..end_of_log(context).await?;
     let window = read_window(context, period, None, PAGES_MAX).await?.ok_or_else(|| {
         Problem::bad_request("this action is too old to undo here: use `quorumcall audit undo`")
@@ -183,7 +185,9 @@ async fn read_steps(
     if steps.is_empty() {
         return Err(Problem::not_found(format!("action {action:?} has no undo")));
     }
-    Ok(steps)
+    let applied = entries.iter().filter(|entry| entry.rejection.is_none());
+    let count = applied.filter(|entry| entry.action.as_deref() == Some(action)).count();
+    Ok(UndoPlan { irreversible: count - steps.len(), steps })
 }
 
 /// Plans the undo of `action`, given the audit entries since its start, oldest first.
@@ -193,12 +197,15 @@ fn plan(entries: &[AuditEntry], action: &str) -> Vec<UndoStep> {
     let mut later: HashMap<(&str, &str), &str> = HashMap::new();
     for entry in entries.iter().rev().filter(|entry| entry.rejection.is_none()) {
         let subject = entry.subject.as_str();
+        // Any change to a feature's object supersedes any other.
+        let object = entry.inverse.as_ref().and_then(Command::feature_object);
+        let key = |name| object.map_or((name, subject), |object| (object.keyword, object.id));
         let inverse = entry.inverse.as_ref().filter(|_| entry.action.as_deref() == Some(action));
         if let Some(inverse) = inverse {
             let command = inverse.metadata().name.unwrap_or_default();
             let changed_by = [entry.command, command]
                 .into_iter()
-                .find_map(|name| later.get(&(name, subject)).map(|&by| by.to_owned()));
+                .find_map(|name| later.get(&key(name)).map(|&by| by.to_owned()));
             steps.push(UndoStep {
                 command,
                 subject: subject.to_owned(),
@@ -207,7 +214,7 @@ fn plan(entries: &[AuditEntry], action: &str) -> Vec<UndoStep> {
                 inverse: inverse.clone(),
             });
         }
-        later.entry((entry.command, subject)).or_insert(&entry.principal);
+        later.entry(key(entry.command)).or_insert(&entry.principal);
     }
     steps.reverse();
     steps
