@@ -152,11 +152,13 @@ impl Reenqueues {
 
 #[cfg(test)]
 mod tests {
-    use acd::command::{ClusterCommand, Put};
-    use acd::config::{NumberPlan, WholeSettings};
-    use acd::ids::SiteId;
+    use acd::channel::Channel;
+    use acd::command::{ClusterCommand, ConfigCommand, Enqueue, Put};
+    use acd::config::{NumberPlan, QueueConfig, WholeSettings};
+    use acd::ids::{ContactId, OfferToken, QueueId, SiteId};
+    use acd::roles::{Role, Roles};
     use acd::text::Label;
-    use acd::time::LogTime;
+    use acd::time::{LogTime, Millis};
 
     use super::*;
 
@@ -189,5 +191,51 @@ mod tests {
         }
         let other = PrincipalId::new("bot").unwrap();
         assert!(!is_named(&other, "0441234567") && is_named(&other, "1234567"));
+    }
+
+    #[test]
+    fn promised_callback_is_rejected_outside_the_customers_hours() -> Result<(), Rejection> {
+        let arrivals = ArrivalChecks::new(ReplicaState::standalone(10));
+        // A Monday, 18:00 in Tokyo.
+        let now = LogTime(1_799_053_200_000);
+        let apply = |who: &str, command: Command| {
+            arrivals.state.apply(now, Submission::new(PrincipalId::new(who).unwrap(), command)).1
+        };
+        let init = ClusterCommand::Init {
+            cluster: Label::new("test")?,
+            site: SiteId::new("kyiv")?,
+            admin: PrincipalId::new("olena")?,
+            replay: false,
+            rules: Some(acd::limits::CLUSTER_VERSION_MAX),
+        };
+        apply("olena", init.into())?;
+        let ingress = ConfigCommand::PutPrincipal {
+            principal: PrincipalId::new("pbx")?,
+            roles: Roles::of(&[Role::Ingress]),
+            site: Some(SiteId::new("kyiv")?),
+            expected: None,
+        };
+        apply("olena", ingress.into())?;
+        let config = QueueConfig::new(QueueId::new("sales")?, Label::new("Sales")?);
+        let mut call = Enqueue::new(ContactId::new("call")?, config.id.clone(), Channel::Voice);
+        apply("olena", ConfigCommand::PutQueue { config, expected: None }.into())?;
+        call.attributes = Attributes::default()
+            .with_appended("campaign", "renewals")?
+            .with_appended("attempt", "1")?
+            .with_appended("campaign.hours", "09:00-20:00 12345")?
+            .with_appended("campaign.time_zone", "Asia/Tokyo")?;
+        apply("pbx", ContactCommand::Enqueue(call).into())?;
+
+        for (hours, expected) in [(1, Ok(())), (3, Err(Rejection::OutsideCallingHours))] {
+            let promise = Command::Work(WorkCommand::CallBackAt {
+                contact: ContactId::new("call")?,
+                token: OfferToken(1),
+                callback: ContactId::new("later")?,
+                at: now.plus(Millis::hours(hours)),
+                number: None,
+            });
+            assert_eq!(arrivals.check_calling_hours(&promise), expected, "in {hours} h");
+        }
+        Ok(())
     }
 }
