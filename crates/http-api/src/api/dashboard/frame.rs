@@ -271,4 +271,13 @@ mod tests {
         assert_eq!(event["changed"][0]["agent"], "a2");
         assert!(agent_events(&after, Some(&after)).is_empty());
     }
+
+    #[test]
+    fn handled_count_includes_outbound_conversations() {
+        let mut status = api::AgentStatus::default();
+        status.metrics.get_or_insert_default().today.get_or_insert_default().handled = 3;
+        status.outgoing.get_or_insert_default().today =
+            Some(stored::OutgoingCounters { calls: 5, reached: 2, ..Default::default() });
+        assert_eq!(AgentRow::new(status).handled, Some(5));
+    }
 }
