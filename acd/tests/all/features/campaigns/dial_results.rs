@@ -1,5 +1,6 @@
 //! The causes of unanswered calls, suspensions, and the reset of rows.
 
+use acd::report::Sums;
 use proto::stored::v1::{DialCause, DialFault};
 
 use super::*;
@@ -96,6 +97,21 @@ fn queue_counts_the_calls_that_were_dialled() {
     fail(&mut s, &undialled, BridgeFailure::AgentNoAnswer);
     let counted = s.centre.queue(&queue("sales")).unwrap().outgoing.as_ref().unwrap().today;
     assert_eq!((counted.calls, counted.reached), (23, 20));
+}
+
+#[test]
+fn report_counts_an_unanswered_predictive_call() {
+    let mut s = scene(DialMode::Predictive);
+    for at in 0..20 {
+        let call = dial(&mut s, at, false);
+        s.bridge(&call);
+        s.complete(&call);
+    }
+    let call = dial(&mut s, 20, true);
+    let (contact, failure) = (contact(&call), Some(BridgeFailure::CustomerBusy));
+    s.apply_ok("edge-kyiv", CampaignCommand::ReportLine { contact, failure });
+    let counted = Sums::of(s.record(&call)).outgoing;
+    assert_eq!((counted.calls, counted.reached), (1, 0));
 }
 
 #[test]
