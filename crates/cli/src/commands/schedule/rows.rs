@@ -302,7 +302,8 @@ impl<'a> RowReader<'a> {
             return Ok(());
         }
         let Some(ranges) = parse_ranges(cell) else {
-            let kind = ActivityKind::of(&excerpt(cell));
+            let name = excerpt(cell);
+            let kind = self.decision(&name).unwrap_or_else(|| ActivityKind::of(&name));
             cells.is_day_off |= kind == ActivityKind::Absence;
             return match kind {
                 ActivityKind::Work => Err(RowError::invalid_time(cell)),

@@ -223,3 +223,12 @@ fn unknown_activity_is_reported_until_it_is_decided() {
         );
     }
 }
+
+#[test]
+fn decision_applies_to_a_mark_in_place_of_a_shift() {
+    let text = "agent,2027-02-01,2027-02-02\nanna,9-17,В";
+    assert!(read(text).is_err());
+    let (decisions, zone) = ([parse_decision("В=off").unwrap()], hours::Zone::utc());
+    let file = parse(text.as_bytes(), &Mapping::default(), None, &decisions, &zone, |_| Ok(0));
+    assert_eq!(file.unwrap().agents[&0].length().0, 8 * 3_600_000);
+}
