@@ -1,6 +1,6 @@
 //! Backups in S3-compatible storage.
 
-mod storage;
+pub(super) mod storage;
 
 use std::fs;
 use std::io::{self, Read, Write};

@@ -1,6 +1,7 @@
 //! The runbooks' commands that need the package's units and users.
 
 use super::Machine;
+use crate::deployment::s3::storage::{ACCESS_KEY, ObjectStorage, SECRET_KEY, in_network_of};
 
 /// Sets up the backup timer as `deploy/README.md` describes, and diagnoses the services.
 pub(super) fn back_up_and_diagnose(machine: &Machine) {
@@ -16,6 +17,7 @@ pub(super) fn back_up_and_diagnose(machine: &Machine) {
     machine.run("grep -q '^#safeguards' /var/lib/quorumcall-erased/*.txt");
     let log = machine.run("journalctl --sync && journalctl -u quorumcall-backup");
     assert!(log.contains("/var/lib/quorumcall-backup/"), "{log}");
+    back_up_to_s3(machine);
     machine.run("systemctl status quorumcall-node && systemctl status quorumcall-gateway");
     machine.run(
         "systemctl stop quorumcall-node
@@ -23,4 +25,27 @@ pub(super) fn back_up_and_diagnose(machine: &Machine) {
          systemctl start quorumcall-node",
     );
     machine.wait_for_leader_pid();
+}
+
+/// Redirects the backup service to S3 as `docs/backups.md` describes.
+fn back_up_to_s3(machine: &Machine) {
+    let (dir, init) = (machine.root.join("srv/s3"), &machine.init);
+    let storage =
+        ObjectStorage::start_in(&dir, Some(init.clone()), |weed| in_network_of(init, weed));
+    let mut blocks = include_str!("../../../../../docs/backups.md").split("```");
+    let settings =
+        blocks.find_map(|it| it.strip_prefix("ini\n")).expect("the guide has the settings");
+    std::fs::write(machine.root.join("root/override.conf"), settings).unwrap();
+    // `script` gives `systemctl edit` its terminal.
+    let log = machine.run(&format!(
+        "install -m 0600 /dev/null /etc/quorumcall-backup/s3.env
+         printf '%s\\n' AWS_ACCESS_KEY_ID={ACCESS_KEY} AWS_SECRET_ACCESS_KEY={SECRET_KEY} \
+             AWS_ENDPOINT_URL=http://{} AWS_ALLOW_HTTP=true >/etc/quorumcall-backup/s3.env
+         SYSTEMD_EDITOR='cp /root/override.conf' script -qec 'systemctl edit quorumcall-backup' /dev/null
+         systemctl start quorumcall-backup
+         systemctl revert quorumcall-backup
+         journalctl --sync && journalctl -u quorumcall-backup",
+        storage.address
+    ));
+    assert!(log.contains("s3://backups/centre"), "{log}");
 }

@@ -18,6 +18,8 @@ pub struct ObjectStorage {
     server: Child,
     /// The S3 API's `host:port`.
     pub address: String,
+    /// The process in whose network namespace the server listens, unless that is the test's.
+    network_of: Option<String>,
 }
 
 impl ObjectStorage {
@@ -27,6 +29,15 @@ impl ObjectStorage {
 
     /// Starts the server in `dir`, with the command that `launcher` returns for its executable.
     pub fn start_with(dir: &Path, launcher: impl FnOnce(PathBuf) -> Command) -> Self {
+        Self::start_in(dir, None, launcher)
+    }
+
+    /// Like [`Self::start_with`], for a launcher that enters the network namespace of a process.
+    pub fn start_in(
+        dir: &Path,
+        network_of: Option<String>,
+        launcher: impl FnOnce(PathBuf) -> Command,
+    ) -> Self {
         fs::create_dir_all(dir).unwrap();
         let credentials = json!([{"accessKey": ACCESS_KEY, "secretKey": SECRET_KEY}]);
         let identity = json!({"name": "backup", "credentials": credentials, "actions": ["Admin"]});
@@ -50,7 +61,7 @@ impl ObjectStorage {
         }
         let log = File::create(dir.join("log")).unwrap();
         weed.env_clear().current_dir(dir).stdout(log.try_clone().unwrap()).stderr(log);
-        let storage = Self { server: weed.spawn().unwrap(), address };
+        let storage = Self { server: weed.spawn().unwrap(), address, network_of };
         let started = Instant::now();
         while storage.request("PUT", "ready", "ready").is_none() {
             assert!(started.elapsed() < TEST_TIMEOUT, "SeaweedFS is not ready: {}", dir.display());
@@ -62,7 +73,11 @@ impl ObjectStorage {
 
     /// Sends a signed request for an object, and returns the body of a successful response.
     pub fn request(&self, method: &str, key: &str, body: &str) -> Option<Vec<u8>> {
-        let output = Command::new("curl")
+        let mut curl = self
+            .network_of
+            .as_ref()
+            .map_or_else(|| Command::new("curl"), |pid| in_network_of(pid, "curl"));
+        let output = curl
             .args(["--silent", "--fail", "--noproxy", "*", "--max-time", "60", "--request", method])
             .args(["--aws-sigv4", "aws:amz:us-east-1:s3", "--data-binary", body])
             .args(["--header", "x-amz-content-sha256: UNSIGNED-PAYLOAD"])
@@ -73,6 +88,13 @@ impl ObjectStorage {
             .unwrap();
         output.status.success().then_some(output.stdout)
     }
+}
+
+/// Returns a command that runs `program` in the network namespace of process `pid`.
+pub fn in_network_of(pid: &str, program: impl AsRef<Path>) -> Command {
+    let mut command = Command::new("nsenter");
+    command.args(["--net", "--target", pid]).arg(program.as_ref());
+    command
 }
 
 impl Drop for ObjectStorage {
