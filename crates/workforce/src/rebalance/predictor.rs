@@ -61,6 +61,7 @@ pub struct Predictor<'a> {
     sandbox: Sandbox,
     runs: Vec<Run>,
     end: LogTime,
+    is_cancelled: &'a dyn Fn() -> bool,
     /// The prediction without any action.
     pub baseline: Prediction,
 }
@@ -72,6 +73,19 @@ impl<'a> Predictor<'a> {
     ///
     /// Fails if the centre's configuration cannot be simulated.
     pub fn new(situation: &'a Situation<'a>) -> Result<Self, Rejection> {
+        Self::cancellable(situation, &|| false)
+    }
+
+    /// Like [`Self::new`], but stops simulating once `is_cancelled` holds. Predictions are then
+    /// incomplete, and the caller must discard them.
+    ///
+    /// # Errors
+    ///
+    /// Fails like [`Self::new`].
+    pub fn cancellable(
+        situation: &'a Situation<'a>,
+        is_cancelled: &'a dyn Fn() -> bool,
+    ) -> Result<Self, Rejection> {
         let Situation { now, horizon, model, queues, .. } = situation;
         let threshold = model.queues.iter().map(|queue| queue.target.within).max();
         let end = now.plus(*horizon).plus(threshold.unwrap_or_default().min(RUN_OUT_MAX));
@@ -84,6 +98,7 @@ impl<'a> Predictor<'a> {
             sandbox: Sandbox::new(model)?,
             runs: (0..count).map(Draws).map(draw).collect(),
             end,
+            is_cancelled,
             baseline: Prediction(Vec::new()),
         };
         predictor.baseline = predictor.simulate(&predictor.sandbox, &predictor.runs, |_| true);
@@ -139,7 +154,7 @@ impl<'a> Predictor<'a> {
     ) -> Prediction {
         let Situation { now, horizon, model, .. } = self.situation;
         let mut tallies = vec![[(0, 0); PARTS]; model.queues.len()];
-        for (arrivals, shifts) in runs {
+        for (arrivals, shifts) in runs.iter().take_while(|_| !(self.is_cancelled)()) {
             let shifts: Vec<_> = shifts.iter().filter(|shift| is_kept(shift)).cloned().collect();
             for visit in Simulation::run(sandbox, arrivals, &shifts, self.end) {
                 let part = (visit.arrived.since(*now).0 * PARTS as u64 / horizon.0) as usize;

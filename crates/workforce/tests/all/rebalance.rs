@@ -19,6 +19,19 @@ pub fn options(simulation: &Simulation<'_>) -> Vec<Assessment> {
 }
 
 #[test]
+fn cancelled_predictor_stops_simulating() {
+    let day = Scenario::surge(0, 70, 15..70);
+    let simulation = day.run_until(minute(30));
+    let board = simulation.centre().board();
+    let situation = Situation::new(&board, closed_since(&simulation, minute(0)));
+    let level = |is_cancelled| {
+        Predictor::cancellable(&situation, &|| is_cancelled).unwrap().baseline.overall()
+    };
+    assert!(level(false).is_some());
+    assert_eq!(level(true), None);
+}
+
+#[test]
 fn recommended_move_relieves_a_surge() {
     let day = Scenario::surge(0, 70, 15..70);
     let mut simulation = day.run_until(minute(30));

@@ -26,8 +26,10 @@ pub(super) fn respond(
     let since = LogTime(inputs.board.now().0.saturating_sub(LOOKBACK.0));
     let situation =
         Situation::new(&inputs.board, inputs.visits_closed_in(since..LogTime(u64::MAX))?);
-    let (predictor, rules) =
-        (Predictor::new(&situation).map_err(malformed)?, inputs.rules.as_ref());
+    // A query that outlived its request would hold the permit, and make the retry time out too.
+    let is_cancelled = || inputs.cancellation.check().is_err();
+    let predictor = Predictor::cancellable(&situation, &is_cancelled).map_err(malformed)?;
+    let rules = inputs.rules.as_ref();
     let position = |id: &String| {
         let found = QueueId::new(id).ok().and_then(|queue| situation.model.position(&queue));
         found.ok_or_else(|| not_found_status("queue", id))
