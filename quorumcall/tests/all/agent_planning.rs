@@ -18,7 +18,7 @@ use tokio::runtime::Runtime;
 
 use crate::drain::workload::execute_all;
 use crate::http::Gateway;
-use crate::sites::{Operator, TEST_TIMEOUT, bootstrap_three_sites, text};
+use crate::sites::{Operator, TEST_TIMEOUT, bootstrap_three_sites, text, with_long_timeout};
 use crate::world::{json as parsed, reserve_address};
 
 /// Returns a centre in which all agents serve `billing`, and none `sales`.
@@ -125,7 +125,9 @@ fn idle_agents_are_recommended_and_a_schedule_is_planned() {
     floor.call_sales(6);
 
     let operator = &floor.operator;
-    let balance = operator.watch_until(&["rebalance"], |balance| balance["queue"] == "sales");
+    // An unoptimised prediction takes seconds of CPU time.
+    let balance = operator
+        .watch_until(&with_long_timeout(&["rebalance"]), |balance| balance["queue"] == "sales");
     let best = &balance["options"][0];
     assert_eq!(best["recommended"], true, "{balance}");
     assert!(best["effects"][0]["after"].as_f64() > best["effects"][0]["before"].as_f64(), "{best}");
