@@ -1676,6 +1676,8 @@ export type ErasurePlan = {
   live: number
   /** Number of closed contacts with a recording. */
   recordings: number
+  /** Whether a restore or a damaged file may hide recordings from the erasure. `null` if unknown, for example because the caller is not an admin. */
+  recordings_may_remain: boolean | null
   /** Changes when the customer gains or loses a contact. The erasure must name it. */
   revision: number
   /** If the customer has no contacts: recent numbers that end with the same digits. */
@@ -3204,6 +3206,8 @@ export type TranscriptSegment = {
 
 /** The commands that would undo an action. */
 export type UndoPlan = {
+  /** Number of the action's other changes, which have no undo. */
+  irreversible: number
   steps: UndoStep[]
 }
 
