@@ -94,9 +94,11 @@ export class DataTable extends HTMLElement {
   /** All rows in their displayed order, including those not rendered yet. */
   get sortedRows() {
     const sortBy = this.options.columns.find(({id}) => id === this.sort?.id)?.sortBy
-    const rows = [...this.#rows]
-    if (sortBy) rows.sort((one, other) => compare(sortBy(one), sortBy(other), this.sort?.descending))
-    return rows
+    if (!sortBy) return [...this.#rows]
+    return this.#rows
+      .map(row => ({row, key: sortBy(row)}))
+      .sort((one, other) => compare(one.key, other.key, this.sort?.descending))
+      .map(({row}) => row)
   }
 
   /** @param {number} limit */
