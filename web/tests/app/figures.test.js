@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import {test} from 'node:test'
 import {definitionOf} from '../../app/charts/definitions.js'
 import {formatNumber, formatPercent, formatServiceLevel} from '../../app/core/format.js'
+import {t} from '../../app/core/i18n.js'
 import {canOpen} from '../../app/core/router.js'
 import {store} from '../../app/core/store.js'
 import {queuesAccepting} from '../../app/screens/agent/dialogs/queue-options.js'
@@ -111,4 +112,8 @@ test('the wait of an answered contact includes its ringing', async ({mock}) => {
   interaction.update({...contact, state: 'connected'})
   await settle()
   assert.equal(interaction.screenPop.waited_ms, 33_000)
+})
+
+test('the description of the viewer role discloses its access to the audit log', () => {
+  assert.match(t('admin-role-viewer-hint'), /audit log/)
 })

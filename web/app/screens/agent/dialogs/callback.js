@@ -22,7 +22,7 @@ const timeOf = at => new Intl.DateTimeFormat('en-GB', {timeStyle: 'short', timeZ
 const chosenTime = data => instantOf(String(data.get('day')), String(data.get('time')))
 
 /** Describes `at` and the calling hours for a campaign's customer. @param {Record<string, string>} attributes @param {number} at */
-function describeCustomerTime({'campaign.time_zone': zone, 'campaign.hours': schedule = ''}, at) {
+export function describeCustomerTime({'campaign.time_zone': zone, 'campaign.hours': schedule = ''}, at) {
   const [hours, weekdays = ''] = schedule.split(' ')
   const days = (weekdays.match(/[1-7]/g) ?? []).map(day => weekdayName(Number(day))).join(', ')
   let time = '–'
