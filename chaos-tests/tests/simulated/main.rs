@@ -1,6 +1,7 @@
 //! Tests that use virtual time or no time at all: the checks, the workload, the simulated world,
 //! and real nodes within it.
 
+mod bootstrap;
 mod checks;
 mod cluster;
 mod deletion;
