@@ -1,5 +1,7 @@
 //! Deprecated names of released items. Each is re-exported at its released path.
 
+pub(crate) mod rejection_cache;
+
 use std::time::Duration;
 
 use tokio::time::Instant;

@@ -81,6 +81,7 @@ pub use connection::liveness::until_silent;
 pub use connection::outcome::Committed;
 pub use connection::response_freshness::{CURRENT_MS_MAX, Fresh, is_current};
 pub use connection::tls::{CertificateExpired, certificate_expiry_ms};
+pub use connection::translation::{set_error_translator, with_error_translator};
 pub use connection::{ACT_BYTES, Client, answer_bytes_max, new_request, reads};
 pub use json::{
     counters, incident, ivr, labels, live, period, quality, rebalancing, record, responses, scores,

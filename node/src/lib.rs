@@ -37,6 +37,7 @@ pub mod daemon;
 pub mod dir;
 pub mod drill;
 pub mod environment;
+mod errors;
 pub mod explain;
 pub mod holder_status;
 pub mod identity;

@@ -3,26 +3,43 @@
 //! The leader returns its commit index once a quorum has confirmed its leadership. This node serves
 //! the read after applying that index.
 
+use i18n::error_text;
 use openraft::raft::ReadPolicy;
 use openraft_rt::AsyncRuntime;
+use proto::error_text::ErrorText;
 use proto::peer::v1::read_index_response::Result as Answer;
 
+use crate::errors;
 use crate::peers::{MemberDirectory, Peers};
 use crate::replica::{Raft, ReplicaState, StateView};
 use crate::submit::COMMAND_DEADLINE;
 
 /// An error returned when a linearizable read is not currently possible. The caller may retry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{}", self.text())]
 pub enum ReadError {
     /// There is no leader, or the leader is unreachable or unable to respond.
-    #[error("no leader is available to confirm the latest commit")]
     NoLeader,
     /// The node has halted, so its state is unreliable.
-    #[error("this node has stopped; try another node")]
     Halted,
     /// The node did not catch up in time.
-    #[error("this node is lagging; try again, or try another node")]
     Behind,
+}
+
+impl ReadError {
+    pub(crate) fn text(self) -> ErrorText {
+        match self {
+            Self::NoLeader => error_text!("read-no-leader"),
+            Self::Halted => error_text!("read-node-stopped"),
+            Self::Behind => error_text!("read-node-lagging"),
+        }
+    }
+}
+
+impl From<ReadError> for tonic::Status {
+    fn from(error: ReadError) -> Self {
+        errors::unavailable(error.text())
+    }
 }
 
 /// Brings this node's state up to date for a linearizable read.

@@ -12,11 +12,13 @@ use acd::limits::SESSION_MAX;
 use acd::ssh_key::PublicKey;
 use acd::time::LogTime;
 use data_encoding::BASE32_NOPAD;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use rand::RngExt;
 use tonic::Status;
 
 use crate::environment::WallClock;
+use crate::errors;
 use crate::identity::sha256;
 use crate::node::Node;
 use crate::rpc::{Caller, CallerCredential, not_started};
@@ -115,7 +117,7 @@ impl<RT: AsyncRuntime> Sessions<RT> {
             .await
             .is_ok_and(|view| view.is_ok());
         self.find_local(key).ok_or_else(|| match is_current {
-            true => Status::unauthenticated("this session has ended"),
+            true => errors::unauthenticated(error_text!("sign-in-session-ended")),
             false => unconfirmed_session_status(),
         })
     }
@@ -123,5 +125,5 @@ impl<RT: AsyncRuntime> Sessions<RT> {
 
 /// Returns the status for an RPC whose session cannot be validated because there is no quorum.
 pub fn unconfirmed_session_status() -> Status {
-    not_started("cannot validate the session without a quorum; try again")
+    not_started(error_text!("session-check-no-quorum"))
 }

@@ -5,6 +5,7 @@ pub mod backup;
 mod compat;
 pub mod encrypted;
 pub mod erased;
+pub mod error_text;
 pub mod files;
 pub mod older;
 pub mod passphrase;

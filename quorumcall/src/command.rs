@@ -217,6 +217,10 @@ fn run_for_ssh_user(
 fn dispatch(program: CommandLine, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
     let CommandLine { options, command } = program;
     options.set_process_time_zone(err);
+    // A gateway logs in English, and translates for each request.
+    if !matches!(command, Command::Gateway(_)) {
+        client::set_error_translator(i18n::localise_error);
+    }
     if let Command::Ask(command) = command {
         cli::set_machine_readable(!io::stdout().is_terminal());
         return cli::run(Cli { options, command }, out, err);

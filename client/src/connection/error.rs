@@ -6,6 +6,7 @@ use tonic::metadata::MetadataMap;
 use tonic::{Code, Status};
 
 use super::ssh_login::SessionEnded;
+use super::translation::translate;
 
 /// An error from an RPC to a cluster.
 #[derive(Debug, thiserror::Error)]
@@ -140,7 +141,7 @@ pub(crate) fn failed(status: &Status) -> ClientError {
 pub(crate) fn format_status(status: &Status) -> String {
     match std::error::Error::source(status) {
         Some(source) => format!("{}: {}", status.message(), format_chain(source)),
-        None => status.message().to_owned(),
+        None => translate(status).unwrap_or_else(|| status.message().to_owned()),
     }
 }
 

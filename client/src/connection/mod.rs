@@ -6,7 +6,6 @@ pub(crate) mod identity;
 mod known_nodes;
 pub(crate) mod liveness;
 pub(crate) mod outcome;
-mod rejection_cache;
 pub(crate) mod response_freshness;
 pub(crate) mod retry;
 pub(crate) mod slow_nodes;
@@ -15,6 +14,7 @@ mod ssh_remote;
 #[cfg(test)]
 mod tests;
 pub(crate) mod tls;
+pub(crate) mod translation;
 
 use std::collections::BTreeMap;
 use std::future::Future;

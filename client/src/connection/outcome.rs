@@ -8,7 +8,7 @@ use proto::api::v1 as api;
 use tonic::Code;
 
 use super::error::ClientError;
-use super::rejection_cache;
+use crate::compat::rejection_cache;
 
 /// A committed command.
 #[derive(Clone, Debug, PartialEq)]

@@ -11,13 +11,16 @@
 //! assert_eq!(Language::Ukrainian.scope(|| agents(3)), "3 оператори");
 //! ```
 //!
+//! A node builds its errors with [`error_text!`], and clients translate them with
+//! [`localise_error`].
+//!
 //! Text that is available only as English is mapped to its id through `texts/en`:
 //!
 //! | Text | Function | Files |
 //! |---|---|---|
 //! | Column headers, states, command-line help | [`localise_static`], [`text`] | `labels`, `help` |
 //! | Rejections | [`refusal()`] | `rejections` |
-//! | Alarms; errors of nodes and libraries | [`localise_received()`], [`localise_or_quote`] | `alarms`, `received`, `system` |
+//! | Stored text; errors of released nodes and libraries | [`localise_received()`], [`localise_or_quote`] | `alarms`, `received`, `system` |
 //!
 //! In those files, a `.released` attribute holds a wording that a release stored or still sends,
 //! or that is part of the replicated state. It is displayed in the current wording, in English too.
@@ -32,8 +35,10 @@
 mod advice;
 mod bundle;
 mod choice;
+mod compat;
 mod date;
 pub mod durations;
+mod error;
 mod idn;
 mod key;
 mod message;
@@ -41,7 +46,6 @@ pub mod numbers;
 mod placeholders;
 mod prompt;
 pub mod ranged;
-mod received;
 mod refusal;
 mod search_term;
 mod texts;
@@ -54,11 +58,12 @@ use std::sync::atomic::{AtomicU8, Ordering};
 
 pub use advice::Advice;
 pub use choice::{parse_language, select_language, set_language_from_args};
+pub use compat::{localise_or_quote, localise_received};
 pub use date::format_date;
+pub use error::{build_error, localise_error, rejection_error};
 pub use key::text_key;
 pub use message::Message;
 pub use prompt::prompt_if_interactive;
-pub use received::{localise_or_quote, localise_received};
 pub use refusal::{format_rejection, refusal, rejection_message, rejection_values};
 pub use search_term::SearchTerm;
 pub use texts::error_explanations;

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use acd::rejection::Rejection;
 use acd::time::Millis;
 
-use crate::received::{TEXT_BYTES_MAX, format_with_values, localise_received, match_template};
+use crate::compat::{TEXT_BYTES_MAX, format_with_values, localise_received, match_template};
 use crate::{Message, durations, tr};
 
 /// Translates a rejection, given as its code and English message, into the current language.

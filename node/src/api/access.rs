@@ -12,7 +12,9 @@ use acd::ids::PrincipalId;
 use acd::roles::Role;
 use acd::time::LogTime;
 use futures::future::BoxFuture;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
+use proto::error_text::ErrorText;
 use tonic::Status;
 use tonic::metadata::MetadataValue;
 
@@ -21,6 +23,7 @@ use super::auth::api_keys::ApiKeys;
 use super::auth::permissions::{AccessRule, ApiKeyUse, Effect, Method};
 use super::methods::find_method;
 use crate::drill::Fence;
+use crate::errors;
 use crate::identity::{CaKeyPresence, node_of};
 use crate::peers::{CA_KEY_HELD_HEADER, REMOVED_HEADER};
 use crate::replica::ReplicaState;
@@ -66,20 +69,18 @@ impl<RT: AsyncRuntime> Access<RT> {
 
     /// Returns why `who` is rejected if it is a gateway at another site that a drill has isolated
     /// to rehearse island mode. Returns `None` otherwise.
-    fn drill_isolation_reason(&self, centre: &Centre, who: &PrincipalId) -> Option<String> {
+    fn drill_isolation_reason(&self, centre: &Centre, who: &PrincipalId) -> Option<ErrorText> {
         let drill = centre.failing_drill().filter(|drill| drill.island)?;
         let gateway =
             centre.principal(who).filter(|principal| principal.roles.contains(Role::Gateway))?;
         let site = gateway.site.as_ref()?;
         let is_cut_off = site == drill.site() && site.as_str() != self.site;
-        is_cut_off.then(|| {
-            format!("drill {} is in progress: {site} is partitioned from the other sites", drill.id)
-        })
+        is_cut_off.then(|| error_text!("drill-site-partitioned", drill = drill.id, site))
     }
 
     /// Returns why `caller` is rejected if it is a node at the far end of a link that a drill has
     /// severed.
-    fn severed_link_reason(&self, caller: &Caller) -> Option<String> {
+    fn severed_link_reason(&self, caller: &Caller) -> Option<ErrorText> {
         let node = node_of(&caller.principal).filter(|_| self.fence.may_be_raised())?;
         let view = self.state.view();
         let (_, site) = view.centre().nodes().find(|(id, _)| *id == node)?;
@@ -88,7 +89,7 @@ impl<RT: AsyncRuntime> Access<RT> {
 
     /// Checks that `caller` is a current member or an admitted client. Returns the time until its
     /// admission expires, if it does.
-    fn check_caller(&self, caller: &Caller) -> Result<Option<Duration>, String> {
+    fn check_caller(&self, caller: &Caller) -> Result<Option<Duration>, ErrorText> {
         let view = self.state.view();
         let centre = view.centre();
         if let Some(why) = self.drill_isolation_reason(centre, &caller.principal) {
@@ -98,7 +99,7 @@ impl<RT: AsyncRuntime> Access<RT> {
             let now = self.sessions.now(centre);
             return match check_admission(centre, caller, now) {
                 Ok(until) => Ok(until.map(|until| Duration::from_millis(until.since(now).0))),
-                Err(why) => Err(format!("{why}, or it has not been replicated to this node yet")),
+                Err(why) => Err(error_text!("access-maybe-not-replicated"; why)),
             };
         };
         // A node that this replica may not know yet has its identity checked on each call. Node ids
@@ -108,7 +109,7 @@ impl<RT: AsyncRuntime> Access<RT> {
         if may_be_new || centre.node(acd::ids::NodeId(node)).is_some() {
             return Ok(None);
         }
-        Err(format!("node {node} was removed from the cluster"))
+        Err(error_text!("access-node-removed", node))
     }
 }
 
@@ -120,25 +121,24 @@ fn may_be_connector(centre: &Centre, principal: &PrincipalId) -> bool {
 }
 
 impl<RT: AsyncRuntime> Gate for Access<RT> {
-    fn check_connection(&self, caller: &Caller) -> Result<Option<Duration>, String> {
+    fn check_connection(&self, caller: &Caller) -> Result<Option<Duration>, ErrorText> {
         self.severed_link_reason(caller).map_or_else(|| self.check_caller(caller), Err)
     }
 
     fn check_call(&self, caller: Option<&Caller>, path: &str) -> Result<(), Status> {
         let method = implemented_method(path)?;
         if let Some(up) = self.fence.active().filter(|_| !self.passes_fence(caller, method)) {
-            return Err(Status::unavailable(up.to_string()));
+            return Err(errors::unavailable(up.error()));
         }
         if let Some(why) = caller.and_then(|caller| self.severed_link_reason(caller)) {
-            return Err(not_started(&why));
+            return Err(not_started(why));
         }
-        let refused = |why| Status::permission_denied(format!("{path} {why}"));
         if let Some((caller, Err(why))) = caller.map(|caller| (caller, self.check_caller(caller))) {
             if self.drill_isolation_reason(self.state.view().centre(), &caller.principal).is_some()
             {
-                return Err(not_started(&why));
+                return Err(not_started(why));
             }
-            let mut status = Status::permission_denied(why);
+            let mut status = errors::permission_denied(why);
             let incarnation = format!("{:032x}", self.incarnation);
             // Hexadecimal digits are valid metadata.
             if let Ok(incarnation) = MetadataValue::try_from(incarnation) {
@@ -152,7 +152,7 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
         match (method.rule, caller) {
             (AccessRule::Unauthenticated, _) => Ok(()),
             (_, None) => {
-                Err(Status::unauthenticated(format!("{path} requires a client certificate")))
+                Err(errors::unauthenticated(error_text!("access-certificate-required", path)))
             }
             (_, Some(caller)) => {
                 let (view, principal) = (self.state.view(), &caller.principal);
@@ -165,15 +165,12 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
                 method.check_access(centre, principal).map_err(|why| {
                     match centre.version() {
                         // A node without state must return a retryable error.
-                        0 => Status::unavailable(
-                            "this node has no principals yet: it has just joined, or the cluster \
-                             is still bootstrapping; try another node",
-                        ),
+                        0 => errors::unavailable(error_text!("access-no-principals-yet")),
                         _ => {
                             if method.effect == Effect::Administrative {
-                                tracing::warn!(caller = %principal, path, why, "administrative request rejected");
+                                tracing::warn!(caller = %principal, path, %why, "administrative request rejected");
                             }
-                            refused(why)
+                            why.status(path)
                         }
                     }
                 })
@@ -189,12 +186,12 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
     ) -> BoxFuture<'static, Result<Caller, Status>> {
         let check_carrier = || {
             let carrier = carrier.ok_or_else(|| {
-                Status::unauthenticated("forwarding an API key requires a client certificate")
+                errors::unauthenticated(error_text!("access-forwarder-unauthenticated"))
             })?;
             // Every method accepts session secrets, subject to the user's roles.
             let key_method =
                 (!is_session_secret(secret)).then(|| api_key_method(path)).transpose()?;
-            self.check_connection(carrier).map_err(Status::permission_denied)?;
+            self.check_connection(carrier).map_err(errors::permission_denied)?;
             Ok::<_, Status>(key_method)
         };
         let key_method = check_carrier();
@@ -212,9 +209,8 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
         let key = is_ssh_login_secret(secret).then(|| hash_secret(secret.as_bytes()));
         let sessions = self.sessions.clone();
         Box::pin(async move {
-            let key = key.ok_or_else(|| {
-                Status::permission_denied("the request does not come from an SSH login")
-            })?;
+            let key =
+                key.ok_or_else(|| errors::permission_denied(error_text!("access-not-ssh-login")))?;
             Ok(sessions.find(&key).await?.0)
         })
     }
@@ -237,15 +233,14 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
 }
 
 fn implemented_method(path: &str) -> Result<&'static Method, Status> {
-    find_method(path)
-        .ok_or_else(|| Status::unimplemented(format!("{path} is not available on this node")))
+    find_method(path).ok_or_else(|| errors::unimplemented(error_text!("api-path-unknown", path)))
 }
 
 /// Returns the method at `path` if it accepts API keys.
 fn api_key_method(path: &str) -> Result<&'static Method, Status> {
     let method = implemented_method(path)?;
     if method.api_keys == ApiKeyUse::Denied {
-        return Err(Status::permission_denied(format!("{path} does not accept API keys")));
+        return Err(errors::permission_denied(error_text!("api-key-not-accepted", path)));
     }
     Ok(method)
 }
@@ -333,8 +328,8 @@ mod tests {
             assert_eq!(refused(), [None, None]);
             must(ConfigCommand::DeletePrincipal { principal: vera.clone(), expected: None });
             must(put_principal);
-            let [certificate, by_ssh] =
-                refused().map(|why| why.expect("the certificate belongs to the deleted principal"));
+            let [certificate, by_ssh] = refused()
+                .map(|why| why.expect("the certificate belongs to the deleted principal").message);
             assert!(
                 certificate.contains("a principal with this name was removed"),
                 "{certificate}"

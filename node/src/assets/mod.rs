@@ -21,12 +21,14 @@ use acd::asset::Asset;
 use bytes::Bytes;
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use storage::StorageError;
 use storage::assets::{AssetStore, asset_of};
 use tonic::{Code, Status};
 
 use crate::environment::DiskSpace;
+use crate::errors;
 use crate::peers::{MemberDirectory, OwnVitals, Peers};
 use crate::raft::{Member, NodeId};
 
@@ -61,15 +63,15 @@ impl<RT: AsyncRuntime> Assets<RT> {
     ) -> Result<T, Status> {
         let store = self.store().clone();
         let result = RT::spawn_blocking(move || operation(&store)).await;
-        let result = result.map_err(|error| Status::unavailable(error.to_string()))?;
-        result.map_err(|error| Status::unavailable(error.to_string()))
+        let result = result.map_err(|error| errors::unavailable(errors::relayed(error)))?;
+        result.map_err(|error| errors::unavailable(errors::relayed(error)))
     }
 
     /// Stores `content` durably on this node, unless that would endanger the Raft log's disk space.
     pub(crate) async fn insert(&self, content: Bytes) -> Result<Asset, Status> {
         let is_low = |DiskSpace { free, size }| free < size / 100 * DISK_FREE_PERCENT_MIN;
         if self.vitals.disk_space.measure_now::<RT>().await.is_some_and(is_low) {
-            return Err(Status::unavailable("this node is too low on disk space to store assets"));
+            return Err(errors::unavailable(error_text!("asset-disk-low")));
         }
         self.with_store(move |store| store.insert(&content)).await
     }
@@ -85,7 +87,9 @@ impl<RT: AsyncRuntime> Assets<RT> {
             return Ok(content);
         }
         self.ensure_local(asset, None).await?;
-        self.read_local(asset).await?.ok_or_else(|| Status::unavailable("the asset was deleted"))
+        self.read_local(asset)
+            .await?
+            .ok_or_else(|| errors::unavailable(error_text!("asset-deleted")))
     }
 
     /// Stores `content` on this node and at a majority of sites.
@@ -111,15 +115,14 @@ impl<RT: AsyncRuntime> Assets<RT> {
         let mut members = self.directory.other_members();
         let own_site = &self.directory.own_identity().site;
         members.sort_by_key(|(node, member)| (Some(*node) != source, member.site != *own_site));
-        let mut failure = Status::not_found(format!("no node has asset {}", asset.id));
+        let mut failure = errors::not_found(error_text!("asset-on-no-node", id = asset.id));
         for (node, member) in members {
             match self.fetch(asset, node, &member).await {
                 Ok(content) => return self.insert(content).await.map(drop),
                 Err(status) if status.code() == Code::NotFound => {}
                 Err(status) => {
-                    let (id, why) = (asset.id, status.message());
-                    let message = format!("cannot fetch asset {id} from node {node}: {why}");
-                    failure = Status::unavailable(message);
+                    let (id, why) = (asset.id, errors::text_of(&status));
+                    failure = errors::unavailable(error_text!("asset-fetch-failed", id, node; why));
                 }
             }
         }
@@ -131,10 +134,10 @@ impl<RT: AsyncRuntime> Assets<RT> {
         let request = peer.fetch_asset(proto::stored::v1::Asset::from(asset));
         let response = RT::timeout(transfer::CHUNK_TIMEOUT, request).await;
         let chunks =
-            response.map_err(|_| Status::unavailable("no response before the timeout"))??;
+            response.map_err(|_| errors::unavailable(error_text!("client-no-response")))??;
         let content = receive::<RT>(chunks.into_inner(), asset.bytes).await?;
         let verified = RT::spawn_blocking(move || (asset_of(&content) == asset).then_some(content));
-        verified.await.ok().flatten().ok_or_else(|| Status::data_loss("the content is corrupt"))
+        verified.await.ok().flatten().ok_or_else(|| errors::data_loss(error_text!("asset-corrupt")))
     }
 
     /// Waits until a majority of sites has stored an asset durably. The copies to the remaining
@@ -157,9 +160,10 @@ impl<RT: AsyncRuntime> Assets<RT> {
         let mut stored_at = BTreeSet::from([own_site]);
         while stored_at.len() <= site_count / 2 {
             let Some(copied) = copies.next().await else {
-                return Err(Status::unavailable(format!(
-                    "only {} of {site_count} sites could store the file, and a majority is required",
-                    stored_at.len()
+                return Err(errors::unavailable(error_text!(
+                    "asset-too-few-sites",
+                    stored = stored_at.len(),
+                    sites = site_count
                 )));
             };
             stored_at.extend(copied.ok().flatten());

@@ -5,10 +5,12 @@ use std::time::Duration;
 use acd::asset::CHUNK_BYTES_MAX;
 use bytes::{Bytes, BytesMut};
 use futures::stream::{self, BoxStream};
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::stored::v1::AssetChunk;
 use tonic::{Status, Streaming};
 
+use crate::errors;
 use crate::peers::Pacer;
 
 /// Timeout for each chunk of an incoming asset.
@@ -40,13 +42,13 @@ pub(crate) async fn receive<RT: AsyncRuntime>(
     let mut content = BytesMut::new();
     loop {
         let next = RT::timeout(CHUNK_TIMEOUT, chunks.message()).await;
-        let next = next.map_err(|_| Status::deadline_exceeded("the transfer stalled"))??;
+        let next = next.map_err(|_| errors::deadline_exceeded(error_text!("upload-stalled")))??;
         let Some(AssetChunk { data }) = next else { return Ok(content.freeze()) };
         if data.is_empty() {
-            return Err(Status::invalid_argument("a chunk is empty"));
+            return Err(errors::invalid_argument(error_text!("upload-chunk-empty")));
         }
         if (content.len() + data.len()) as u64 > bytes_max {
-            return Err(Status::invalid_argument(format!("the file exceeds {bytes_max} bytes")));
+            return Err(errors::invalid_argument(error_text!("upload-too-large", max = bytes_max)));
         }
         content.extend_from_slice(&data);
     }

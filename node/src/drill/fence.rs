@@ -9,7 +9,9 @@ use std::time::Duration;
 
 use acd::ids::{DrillId, SiteId};
 use futures::future::BoxFuture;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
+use proto::error_text::ErrorText;
 use tokio::sync::Notify;
 
 use crate::raft::LogId;
@@ -23,15 +25,17 @@ pub struct ActiveFence {
     pub remaining: Duration,
 }
 
+impl ActiveFence {
+    /// Returns the error with which the fenced node rejects calls.
+    pub fn error(&self) -> ErrorText {
+        let seconds = self.remaining.as_millis().div_ceil(1_000);
+        error_text!("drill-node-fenced", drill = self.drill, seconds)
+    }
+}
+
 impl fmt::Display for ActiveFence {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { drill, remaining } = self;
-        let seconds = remaining.as_millis().div_ceil(1_000);
-        write!(
-            f,
-            "drill {drill} is in progress: this node is deliberately offline for up to {seconds} \
-             s more; use a node at another site"
-        )
+        self.error().fmt(f)
     }
 }
 
@@ -213,15 +217,14 @@ impl Fence {
 
     /// Returns the error for traffic with the nodes of `site` if a drill has severed that link.
     /// Safe to call while holding the replicated state.
-    pub fn link_error(&self, site: &str) -> Option<String> {
+    pub fn link_error(&self, site: &str) -> Option<ErrorText> {
         if !self.may_be_raised() {
             return None;
         }
         let state = self.lock_state();
         let (drill, until) = state.raised?;
-        (state.far_site.as_ref()?.as_str() == site && (self.shared.now)() < until).then(|| {
-            format!("drill {drill} is in progress: the link between the sites is deliberately down")
-        })
+        (state.far_site.as_ref()?.as_str() == site && (self.shared.now)() < until)
+            .then(|| error_text!("drill-link-fenced", drill))
     }
 
     /// Returns whether this node has ended the failure of `drill`, whatever the log says.

@@ -22,7 +22,7 @@ impl PeerFence {
     /// Returns why the peer must not be contacted, or `None` if it may be.
     pub fn error(&self) -> Option<String> {
         let isolation = self.fence.active().map(|active| active.to_string());
-        isolation.or_else(|| self.fence.link_error(&self.peer_site))
+        isolation.or_else(|| Some(self.fence.link_error(&self.peer_site)?.message))
     }
 
     /// Returns a future that completes when a drill starts to block the peer.

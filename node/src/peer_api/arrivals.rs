@@ -3,13 +3,15 @@
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::peer::v1;
 use storage::{Snapshot, SnapshotReceiver, SnapshotStore};
 use tonic::metadata::MetadataMap;
-use tonic::{Code, Status, Streaming};
+use tonic::{Status, Streaming};
 
 use super::{error_status, refused};
+use crate::errors;
 use crate::peers::SnapshotOffset;
 use crate::raft::Vote;
 use crate::raft::stored::vote_from_stored;
@@ -77,8 +79,10 @@ impl SnapshotInbox {
             }
             let mut headers = MetadataMap::new();
             SnapshotOffset { from: received, ..offset }.write_headers(&mut headers);
-            let message = format!("{received} bytes of this snapshot have already been received");
-            return Err(Status::with_metadata(Code::Aborted, message, headers));
+            let mut status =
+                errors::aborted(error_text!("peer-snapshot-partial", bytes = received));
+            *status.metadata_mut() = headers;
+            return Err(status);
         }
         if offset.is_some_and(|offset| offset.from > 0) {
             return Err(error_status(

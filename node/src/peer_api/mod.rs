@@ -17,6 +17,7 @@ use acd::codec::decode_submission;
 use acd::time::LogTime;
 use futures::StreamExt;
 use futures::stream::{self, BoxStream};
+use i18n::error_text;
 use openraft::raft::{AppendEntriesRequest, ReadPolicy, VoteRequest};
 use openraft_rt::watch::WatchReceiver;
 use openraft_rt::{AsyncRuntime, Instant as _};
@@ -32,6 +33,7 @@ use tonic::{Request, Response, Status, Streaming};
 
 use crate::assets::{self, Assets};
 use crate::drill::{Fence, island_service};
+use crate::errors;
 use crate::identity::{CaKeyPresence, SecretStore, SigningRequest};
 use crate::island::Islands;
 use crate::leader::Leadership;
@@ -85,12 +87,12 @@ pub struct PeerService<RT: AsyncRuntime> {
 }
 
 fn refused(error: impl std::fmt::Display) -> Status {
-    Status::invalid_argument(error.to_string())
+    errors::invalid_argument(errors::relayed(error))
 }
 
 /// Returns the status for a Raft or disk failure. The peer retries, here or on another node.
 fn error_status(error: impl std::fmt::Display) -> Status {
-    Status::unavailable(error.to_string())
+    errors::unavailable(errors::relayed(error))
 }
 
 impl<RT: AsyncRuntime> PeerService<RT> {
@@ -124,13 +126,11 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         if !request.get_ref().leadership_transfer
             && self.directory.may_be_clone(candidate, request.metadata())
         {
-            let message = "another process responds at the candidate's address";
-            return Err(Status::failed_precondition(message));
+            return Err(errors::failed_precondition(error_text!("peer-candidate-cloned")));
         }
         let request = convert::vote_request_from_wire(request.into_inner()).map_err(refused)?;
         if !self.rollback.can_vote_for(request.last_log_id) {
-            let message = "the candidate's log lacks entries that this node previously held";
-            return Err(Status::failed_precondition(message));
+            return Err(errors::failed_precondition(error_text!("peer-candidate-behind")));
         }
         Ok(request)
     }
@@ -322,7 +322,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         let pacer = self.authorise_transfer(&request)?;
         let asset = Asset::try_from(request.into_inner()).map_err(refused)?;
         let content = self.assets.read_local(asset).await?;
-        let content = content.ok_or_else(|| Status::not_found("this node lacks the asset"))?;
+        let content = content.ok_or_else(|| errors::not_found(error_text!("asset-not-on-node")))?;
         Ok(Response::new(assets::send(content, Some(pacer))))
     }
 
@@ -391,7 +391,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             committed.voter_ids().any(|voter| voter == node)
         };
         if is_leaving || !is_voter {
-            return Err(Status::permission_denied("only voters may hold the CA key"));
+            return Err(errors::permission_denied(error_text!("ca-key-voters-only")));
         }
         let secret_store = self.secret_store.clone();
         let loaded =
@@ -418,11 +418,13 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             (is_voter, member.is_some() && committed.get_node(&node) == member.as_ref())
         };
         if !is_voter {
-            return Err(Status::failed_precondition("this node is not a voter"));
+            return Err(errors::failed_precondition(error_text!("peer-not-voter")));
         }
         if !is_member {
-            let message = format!("node {node} is not in this node's committed membership");
-            return Err(Status::permission_denied(message));
+            return Err(errors::permission_denied(error_text!(
+                "peer-membership-uncommitted",
+                node
+            )));
         }
         let signing_request = &request.get_ref().signing_request;
         let signing_request = SigningRequest::parse(signing_request).map_err(refused)?;
@@ -430,7 +432,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         let loaded =
             RT::spawn_blocking(move || secret_store.authority()).await.map_err(error_status)?;
         let loaded = loaded.map_err(|_| error_status("this node cannot read the CA key"))?;
-        let no_key = || Status::failed_precondition("this node does not hold the CA key");
+        let no_key = || errors::failed_precondition(error_text!("ca-key-not-held"));
         let ca = loaded.ok_or_else(no_key)?;
         let (for_whom, now_ms) = (acd::ids::NodeId(node), self.clock.wall_ms());
         let signed = ca.certify_node(for_whom, &signing_request, now_ms).map_err(error_status)?;
@@ -466,9 +468,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         // The next drill may have started without being applied here yet. Any higher id is an error
         // and would exclude this node from future drills.
         if drill.0 > last.saturating_add(1) {
-            return Err(Status::failed_precondition(format!(
-                "drill {drill} is unknown to this node"
-            )));
+            return Err(errors::failed_precondition(error_text!("peer-drill-unknown", drill)));
         }
         // `applied` was read before lifting the fence, so it reflects nothing received since the
         // fence was raised.

@@ -8,12 +8,14 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, PoisonError, RwLock};
 
 use hyper::http::{HeaderName, HeaderValue};
+use i18n::error_text;
 use storage::DiskIdentity;
 use tokio::sync::Notify;
 use tonic::Status;
 use tonic::metadata::MetadataMap;
 
 use super::cloned_disk::CloneDetector;
+use crate::errors;
 use crate::identity::node_of;
 use crate::raft::{Member, NodeId};
 use crate::rpc::Caller;
@@ -148,10 +150,7 @@ impl MemberDirectory {
         if caller_boot_number(metadata)
             .is_some_and(|start| self.clone_detector.is_clone(node, start))
         {
-            return Err(Status::permission_denied(format!(
-                "the data directory of node {node} is in use by two processes, and this one is \
-                 not at the member's address: stop it and delete its data directory"
-            )));
+            return Err(errors::permission_denied(error_text!("peer-cloned", node)));
         }
         Ok(())
     }
@@ -230,11 +229,11 @@ impl MemberDirectory {
         metadata: &MetadataMap,
     ) -> Result<NodeId, Status> {
         let caller =
-            caller.ok_or_else(|| Status::unauthenticated("no client certificate was presented"))?;
+            caller.ok_or_else(|| errors::unauthenticated(error_text!("access-no-certificate")))?;
         let Some(acd::ids::NodeId(node)) = node_of(&caller.principal) else {
-            return Err(Status::permission_denied(format!(
-                "{} is not a node; only nodes may use this service",
-                caller.principal
+            return Err(errors::permission_denied(error_text!(
+                "peer-not-a-node",
+                principal = caller.principal
             )));
         };
         self.check_disk_identity(node, metadata)?;
@@ -247,26 +246,21 @@ impl MemberDirectory {
             u128::from_str_radix(text, 16).ok()
         };
         if number(&CLUSTER) != Some(self.own.cluster) {
-            return Err(Status::permission_denied("the request is for a different cluster"));
+            return Err(errors::permission_denied(error_text!("peer-other-cluster")));
         }
         if number(&TO_INCARNATION) != Some(self.own.incarnation) {
-            return Err(Status::permission_denied(format!(
-                "the request is for a different disk of node {}. If its data directory was \
-                 replaced, join a new node and then remove this node ID; if the cluster was \
-                 recovered without the calling node, wipe the caller's data directory and rejoin",
-                self.own.node
+            return Err(errors::permission_denied(error_text!(
+                "peer-other-disk",
+                node = self.own.node
             )));
         }
         let from = metadata.get(FROM.as_str()).and_then(|v| v.to_str().ok()?.parse().ok());
         let Some(member) = self.get(node).filter(|_| from == Some(node)) else {
             self.unknown_caller.notify_one();
-            return Err(Status::permission_denied(format!("node {node} is not a cluster member")));
+            return Err(errors::permission_denied(error_text!("peer-not-member", node)));
         };
         if number(&FROM_INCARNATION) != Some(member.incarnation) {
-            return Err(Status::permission_denied(format!(
-                "the disk of node {node} is not the one it joined with: join a replacement node, \
-                 then remove this node ID"
-            )));
+            return Err(errors::permission_denied(error_text!("peer-disk-replaced", node)));
         }
         Ok(())
     }

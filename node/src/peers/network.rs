@@ -37,6 +37,7 @@ use super::pacer::{InFlightAppends, Pacer};
 use super::snapshot_resume::SnapshotOffset;
 use crate::drill::{Fence, PeerFence};
 use crate::environment::{BoxByteStream, Connector};
+use crate::errors;
 use crate::identity::{self, ClusterId, Credentials};
 use crate::log_time::LogClock;
 use crate::raft::stored::{vote_from_stored, vote_to_stored};
@@ -378,7 +379,7 @@ fn malformed<RT: AsyncRuntime>(error: &crate::raft::stored::DecodeError) -> RPCE
 
 fn malformed_status(error: impl std::fmt::Display) -> tonic::Status {
     tracing::error!(%error, "failed to read snapshot for transfer");
-    tonic::Status::unavailable(error.to_string())
+    errors::unavailable(errors::relayed(error))
 }
 
 /// Sends a snapshot, resuming an interrupted transfer if possible.

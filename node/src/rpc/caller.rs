@@ -8,9 +8,12 @@ use acd::ids::PrincipalId;
 use acd::ssh_key::PublicKey;
 use acd::time::LogTime;
 use futures::future::BoxFuture;
+use i18n::error_text;
+use proto::error_text::ErrorText;
 use tonic::Status;
 use tonic::metadata::MetadataValue;
 
+use crate::errors;
 use crate::identity::CertificateInfo;
 
 /// The principal at the other end of a connection, attached to each of its requests as an
@@ -63,7 +66,7 @@ pub trait Gate: Send + Sync + 'static {
     /// # Errors
     ///
     /// Returns the reason if the caller is rejected.
-    fn check_connection(&self, caller: &Caller) -> Result<Option<Duration>, String>;
+    fn check_connection(&self, caller: &Caller) -> Result<Option<Duration>, ErrorText>;
 
     /// Checks whether a caller may invoke the method at `path`. `caller` is `None` if
     /// unauthenticated.
@@ -85,7 +88,7 @@ pub trait Gate: Send + Sync + 'static {
 
     /// Resolves the secret of an SSH login to its user.
     fn resolve_ssh_login(&self, _secret: &str) -> BoxFuture<'static, Result<Caller, Status>> {
-        Box::pin(ready(Err(not_started("SSH login is not supported on this node"))))
+        Box::pin(ready(Err(not_started(error_text!("access-ssh-unsupported")))))
     }
 
     /// Returns whether `carrier` is a gateway, which is trusted to report the addresses of the
@@ -107,8 +110,8 @@ pub trait Gate: Send + Sync + 'static {
 
 /// Returns the status for an RPC that this node has not started, which the client may safely retry
 /// on another node.
-pub fn not_started(reason: &str) -> Status {
-    let mut status = Status::unavailable(reason);
+pub fn not_started(reason: ErrorText) -> Status {
+    let mut status = errors::unavailable(reason);
     status.metadata_mut().insert(proto::NOT_DONE, MetadataValue::from_static("1"));
     status
 }

@@ -8,6 +8,8 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use hyper::Uri;
+use i18n::error_text;
+use proto::error_text::ErrorText;
 use tonic::Status;
 
 use super::caller::{Caller, Gate, not_started};
@@ -61,14 +63,12 @@ struct IslandNotFound;
 
 impl IslandNotFound {
     fn refusal() -> Status {
-        not_started(
-            "the island is not running on this node: it has ended, or the node is still starting",
-        )
+        not_started(error_text!("island-not-running-here"))
     }
 }
 
 impl Gate for IslandNotFound {
-    fn check_connection(&self, _: &Caller) -> Result<Option<Duration>, String> {
+    fn check_connection(&self, _: &Caller) -> Result<Option<Duration>, ErrorText> {
         Ok(None)
     }
 
@@ -120,7 +120,7 @@ mod tests {
     struct AllowAll;
 
     impl Gate for AllowAll {
-        fn check_connection(&self, _: &Caller) -> Result<Option<Duration>, String> {
+        fn check_connection(&self, _: &Caller) -> Result<Option<Duration>, ErrorText> {
             Ok(None)
         }
 

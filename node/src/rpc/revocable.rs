@@ -10,19 +10,22 @@ use bytes::Bytes;
 use futures::future::BoxFuture;
 use hyper::body::{self, Frame, SizeHint};
 use hyper::header::HeaderMap;
+use proto::error_text::ErrorText;
 use tonic::Status;
 use tonic::body::Body;
+
+use crate::errors;
 
 /// A response body that ends when its caller's access is revoked.
 pub(super) struct RevocableBody {
     /// The wrapped response body, or `None` once access has been revoked.
     body: Option<Body>,
     /// Resolves to the reason for the revocation.
-    revoked: BoxFuture<'static, String>,
+    revoked: BoxFuture<'static, ErrorText>,
 }
 
 impl RevocableBody {
-    pub(super) fn new(body: Body, revoked: BoxFuture<'static, String>) -> Self {
+    pub(super) fn new(body: Body, revoked: BoxFuture<'static, ErrorText>) -> Self {
         Self { body: Some(body), revoked }
     }
 }
@@ -45,7 +48,7 @@ impl body::Body for RevocableBody {
         let mut trailers = HeaderMap::new();
         // Not a rejection, because a command may already have been executed. The next call gets the
         // actual rejection.
-        let ended = Status::unavailable(why).add_header(&mut trailers);
+        let ended = errors::unavailable(why).add_header(&mut trailers);
         Poll::Ready(Some(ended.map(|()| Frame::trailers(trailers))))
     }
 
@@ -88,7 +91,7 @@ mod tests {
     #[test]
     fn stream_ends_with_reason_when_access_is_revoked() {
         let endless = Body::new(EndlessBody(Some(Bytes::from_static(b"first"))));
-        let (dismiss, dismissed) = oneshot::channel::<String>();
+        let (dismiss, dismissed) = oneshot::channel::<ErrorText>();
         let dismissed = Box::pin(async move { dismissed.await.expect("a reason") });
         let mut answer = RevocableBody::new(endless, dismissed);
         let mut next = || {
@@ -97,7 +100,7 @@ mod tests {
         };
         let first = next().expect("the operation continues").into_data().expect("data");
         assert_eq!(first, "first");
-        dismiss.send("revoked".to_owned()).expect("the contact is waiting");
+        dismiss.send(errors::relayed("revoked")).expect("the contact is waiting");
         let last = next().expect("a status").into_trailers().expect("trailers");
         assert_eq!(last["grpc-message"], "revoked");
         assert!(next().is_none());

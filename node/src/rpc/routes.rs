@@ -7,10 +7,12 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use hyper::http::{Request, Response};
-use tonic::Status;
+use i18n::error_text;
 use tonic::body::Body;
 use tonic::server::NamedService;
 use tower_service::Service;
+
+use crate::errors;
 
 type ResponseFuture = BoxFuture<'static, Result<Response<Body>, Infallible>>;
 
@@ -74,7 +76,10 @@ impl Routes {
                 let Ok(response) = service.dispatch(request).await;
                 response
             }
-            None => Status::unimplemented("").into_http(),
+            None => {
+                errors::unimplemented(error_text!("api-path-unknown", path = request.uri().path()))
+                    .into_http()
+            }
         }
     }
 }

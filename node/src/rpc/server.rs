@@ -15,6 +15,7 @@ use hyper::server::conn::http2::Builder;
 use hyper::service::service_fn;
 use hyper_util::rt::TokioIo;
 use openraft_rt::{AsyncRuntime, Select2};
+use proto::error_text::ErrorText;
 use rustls::server::Acceptor;
 use tokio_rustls::LazyConfigAcceptor;
 use tokio_rustls::server::TlsStream;
@@ -165,7 +166,7 @@ impl<RT: AsyncRuntime> Server<RT> {
             if let Select2::First(why) =
                 RT::select2(pin!(admitted.caller().wait_disconnect()), served).await
             {
-                tracing::debug!(%from, why, "closing unauthenticated connection");
+                tracing::debug!(%from, %why, "closing unauthenticated connection");
             }
             return;
         }
@@ -207,7 +208,7 @@ impl<RT: AsyncRuntime> Server<RT> {
             Ok(caller) => caller,
             Err(why) => {
                 self.stats.refused(ConnectionRejection::UnknownPrincipal);
-                return tracing::info!(%remote_address, why, "client rejected");
+                return tracing::info!(%remote_address, %why, "client rejected");
             }
         };
         drop(slot);
@@ -225,7 +226,7 @@ impl<RT: AsyncRuntime> Server<RT> {
     ) {
         if let Err(why) = self.gate.check_connection(&caller) {
             self.stats.refused(ConnectionRejection::Revoked);
-            tracing::info!(%remote_address, caller = %caller.principal, why, "client rejected");
+            tracing::info!(%remote_address, caller = %caller.principal, %why, "client rejected");
             // Keep the connection only long enough for its first calls to receive the reason.
             return self.serve_brief_connection(stream, Some(caller), None, remote_address).await;
         }
@@ -234,7 +235,7 @@ impl<RT: AsyncRuntime> Server<RT> {
         let connection =
             pin!(self.serve_http2(stream, Some(caller.clone()), None, limits, remote_address));
         if let Select2::First(why) = RT::select2(pin!(dismissed), connection).await {
-            tracing::info!(%remote_address, caller = %caller.principal, why, "connection closed");
+            tracing::info!(%remote_address, caller = %caller.principal, %why, "connection closed");
         }
     }
 
@@ -381,7 +382,7 @@ fn host_of(remote_address: &str) -> String {
 }
 
 /// Waits until a caller's access is revoked or expires, and returns the reason.
-async fn wait_revoked<RT: AsyncRuntime>(gate: Arc<dyn Gate>, caller: Caller) -> String {
+async fn wait_revoked<RT: AsyncRuntime>(gate: Arc<dyn Gate>, caller: Caller) -> ErrorText {
     loop {
         // Register before checking, so that no change is missed.
         let changed = gate.access_changed();
@@ -447,10 +448,10 @@ mod tests {
     struct AdmitOnce(AtomicBool);
 
     impl Gate for AdmitOnce {
-        fn check_connection(&self, _: &Caller) -> Result<Option<Duration>, String> {
+        fn check_connection(&self, _: &Caller) -> Result<Option<Duration>, ErrorText> {
             match self.0.swap(false, Ordering::Relaxed) {
                 true => Ok(Some(Duration::from_millis(1))),
-                false => Err("its time is over".to_owned()),
+                false => Err(crate::errors::relayed("its time is over")),
             }
         }
 
@@ -485,6 +486,6 @@ mod tests {
         let principal = PrincipalId::new("vera").expect("a name");
         let caller = Caller::new(principal, CallerCredential::SshCertificate(LogTime(0)));
         let gate = Arc::new(AdmitOnce(AtomicBool::new(true)));
-        assert_eq!(wait_revoked::<TokioRuntime>(gate, caller).await, "its time is over");
+        assert_eq!(wait_revoked::<TokioRuntime>(gate, caller).await.message, "its time is over");
     }
 }

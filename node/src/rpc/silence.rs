@@ -10,7 +10,9 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::task::{Context, Poll};
 use std::time::Duration;
 
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
+use proto::error_text::ErrorText;
 use tokio::io::{AsyncRead, ReadBuf};
 
 use crate::environment::BoxByteStream;
@@ -46,7 +48,7 @@ impl SilenceDetector {
     }
 
     /// Waits until the connection is silent, and returns the reason for ending its stream.
-    pub async fn wait<RT: AsyncRuntime>(self, verdict: SilenceVerdict) -> String {
+    pub async fn wait<RT: AsyncRuntime>(self, verdict: SilenceVerdict) -> ErrorText {
         let (mut seen, mut silent_checks) = (self.0.load(Ordering::Relaxed), 0);
         while silent_checks < SILENT_CHECKS_MAX {
             RT::sleep(CHECK_INTERVAL).await;
@@ -56,7 +58,7 @@ impl SilenceDetector {
         }
         verdict.0.store(true, Ordering::Relaxed);
         tracing::info!("ingress stream closed: the connector does not respond to pings");
-        "the connector did not respond to pings".to_owned()
+        error_text!("stream-connector-silent")
     }
 }
 

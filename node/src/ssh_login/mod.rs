@@ -258,7 +258,8 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         let principal = visitor.caller.principal.clone();
         {
             let view = self.node.state().view();
-            check_admission(view.centre(), &visitor.caller, self.sessions.now(view.centre()))?;
+            check_admission(view.centre(), &visitor.caller, self.sessions.now(view.centre()))
+                .map_err(|why| why.message)?;
         }
         let origin = Label::new(from).map_err(|why| why.to_string())?;
         let secret = new_ssh_login_secret::<RT>();

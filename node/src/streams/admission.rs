@@ -7,9 +7,12 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use i18n::error_text;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::Status;
+
+use crate::errors;
 
 /// Maximum time that a new desktop or ingress stream waits for the rate limiter to admit it: three
 /// times the 10 s that 10,000 agent logins take on one node.
@@ -77,12 +80,10 @@ impl<RT: AsyncRuntime> Admission<RT> {
         let place = match place {
             Ok(Ok(place)) => place,
             Ok(Err(_)) => {
-                return Err(Status::unavailable("this node is shutting down; try another node"));
+                return Err(errors::unavailable(error_text!("stream-node-shutting-down")));
             }
             Err(_) => {
-                let message = "timed out opening the stream: the node is starting, has no leader \
-                             or is overloaded; retry shortly, or try another node";
-                return Err(Status::unavailable(message));
+                return Err(errors::unavailable(error_text!("stream-open-timeout")));
             }
         };
         // At most `concurrent_max` streams wait here, which takes under a second at any sensible
@@ -114,11 +115,7 @@ impl<'a> WaitSlot<'a> {
         let before = waiting.fetch_add(1, Ordering::Relaxed);
         let taken = Self(waiting);
         if before >= max {
-            let message = format!(
-                "{max} streams are already waiting to open on this node; try another node, or \
-                 retry in a few seconds"
-            );
-            return Err(Status::unavailable(message));
+            return Err(errors::unavailable(error_text!("stream-backlog-full", max)));
         }
         Ok(taken)
     }

@@ -27,6 +27,7 @@ use acd::codec::event_to_stored;
 use acd::contact::Contact;
 use acd::event::{ContactEvent, Event};
 use acd::ids::{AgentId, ContactId, NodeId, PrincipalId, SessionEpoch};
+use i18n::error_text;
 use openraft_rt::{AsyncRuntime, Select2};
 use proto::api::v1::desktop_event::Why;
 use proto::api::v1::{DesktopEvent, IngressEvent, desktop_event, ingress_event};
@@ -39,6 +40,7 @@ use super::desktop_view::{self, DesktopView};
 use super::outbox::{Outbox, OutboxFull};
 use super::reaper::PendingReports;
 use super::sections::{SentSections, SessionSection, StaleSections};
+use crate::errors;
 use crate::replica::{ConversationChanges, ReplicaState, StateView, Watch, WatchEnd};
 use crate::shutdown::Shutdown;
 
@@ -349,9 +351,7 @@ impl Connections {
         }
         for (_, ingress) in std::mem::take(&mut routes.ingresses) {
             for stream in ingress.streams {
-                stream
-                    .outbox
-                    .fail(Status::unavailable("this node is stopping; reconnect to another node"));
+                stream.outbox.fail(errors::unavailable(error_text!("stream-node-stopping")));
             }
         }
     }
@@ -610,8 +610,7 @@ fn index_of(view: &StateView<'_>) -> u64 {
 }
 
 fn overflow_status(waiting_max: usize) -> Status {
-    let message = format!("stream dropped: {waiting_max} messages were unread; open a new stream");
-    Status::resource_exhausted(message)
+    errors::resource_exhausted(error_text!("stream-overflow", max = waiting_max))
 }
 
 impl IngressSlots {

@@ -7,6 +7,7 @@ use acd::ids::{AgentId, PrincipalId};
 use acd::rejection::Rejection;
 use acd::reply::Reply;
 use futures::stream::{self, BoxStream};
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1::desktop_event::{Answered, Event, Why};
 use proto::api::v1::desktop_request::{Call, NotReady, Open, Request as Asked, UsePhone};
@@ -21,6 +22,7 @@ use super::desktop_view;
 use super::outbox::Outbox;
 use super::stream_loop::{StreamEvent, StreamLoop, index_of, submission};
 use super::{Shared, caller, first_message, open_error};
+use crate::errors;
 use crate::submit::{Answer, encode_response};
 
 /// Maximum number of in-flight requests per agent session. Further requests are not read, which
@@ -95,10 +97,10 @@ impl<RT: AsyncRuntime> OpeningSession<RT> {
     async fn open(mut self: Box<Self>) -> Result<Session<RT>, SessionOpenError> {
         let first = first_message::<RT, _>(&mut self.requests).await?;
         let Some(Asked::Open(Open { agent })) = first.request else {
-            return Err(Status::invalid_argument("the first message must be `open`").into());
+            return Err(errors::invalid_argument(error_text!("stream-open-expected")).into());
         };
-        let agent =
-            AgentId::new(&agent).map_err(|why| Status::invalid_argument(why.to_string()))?;
+        let agent = AgentId::new(&agent)
+            .map_err(|why| errors::invalid_argument(errors::rejection(&why)))?;
         let admitted = self.shared.logins.acquire().await?;
         let mut joining = self.shared.connections.begin_login(agent.clone());
         // The state machine checks that the caller is the agent or a gateway.
@@ -224,7 +226,7 @@ impl<RT: AsyncRuntime> Session<RT> {
                 (None, presence(stored::Command::LogOut(stored::LogOut { agent, epoch })))
             }
             Some(Asked::Open(_)) => {
-                return Err(Status::invalid_argument("this stream already has an open session"));
+                return Err(errors::invalid_argument(error_text!("stream-already-open")));
             }
             None => {
                 let what = "the request is missing or not supported by this version".to_owned();

@@ -14,6 +14,7 @@ use acd::limits::REATTACH_CONTACTS_MAX;
 use acd::rejection::Rejection;
 use acd::reply::Reply;
 use futures::stream::{self, BoxStream};
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1::ingress_event::{Answered, Attached, Event};
 use proto::api::v1::ingress_request::{Attach, Request as Asked};
@@ -29,6 +30,7 @@ use super::connected::{
 use super::outbox::Outbox;
 use super::stream_loop::{StreamEvent, StreamLoop, index_of, submission};
 use super::{Shared, caller, first_message, open_error};
+use crate::errors;
 use crate::replica::ReplicaState;
 use crate::rpc::SilenceVerdict;
 use crate::submit::{Answer, answer_to_wire, encode_response, loggable_age, submit_with_deadline};
@@ -96,20 +98,21 @@ impl<RT: AsyncRuntime> OpeningStream<RT> {
     async fn open(mut self: Box<Self>) -> Result<(IngressEvent, IngressStream<RT>), Status> {
         let first = first_message::<RT, _>(&mut self.requests).await?;
         let Some(Asked::Attach(Attach { ingress, held })) = first.request else {
-            return Err(Status::invalid_argument("the first message must be `attach`"));
+            return Err(errors::invalid_argument(error_text!("stream-attach-expected")));
         };
-        let invalid = |why: Rejection| Status::invalid_argument(why.to_string());
+        let invalid = |why: Rejection| errors::invalid_argument(errors::rejection(&why));
         let ingress = PrincipalId::new(&ingress).map_err(invalid)?;
         let held = held_contacts(held).map_err(invalid)?;
         let admitted = self.shared.attachments.acquire().await?;
         let attaching = self.shared.connections.begin_attach(ingress.clone());
         let mut attaching = attaching.map_err(|why| match why {
-            StreamRejection::TooMany => Status::resource_exhausted(format!(
-                "{ingress} already has {STREAMS_PER_INGRESS_MAX} streams to this node; close one \
-                 first"
+            StreamRejection::TooMany => errors::resource_exhausted(error_text!(
+                "stream-ingress-limit",
+                ingress,
+                max = STREAMS_PER_INGRESS_MAX
             )),
             StreamRejection::Closed => {
-                Status::unavailable("this node is shutting down; try another node")
+                errors::unavailable(error_text!("stream-node-shutting-down"))
             }
         })?;
         // The state machine checks that the caller is the ingress or a gateway.
@@ -130,9 +133,9 @@ impl<RT: AsyncRuntime> OpeningStream<RT> {
         drop(admitted);
         self.shared.wait_applied(index).await?;
         let outbox = Arc::new(Outbox::new(INGRESS_OUTBOX_MAX));
-        let place = attaching.register(outbox.clone(), index).ok_or_else(|| {
-            Status::unavailable("the cluster has marked this node as lost; connect to another node")
-        })?;
+        let place = attaching
+            .register(outbox.clone(), index)
+            .ok_or_else(|| errors::unavailable(error_text!("stream-node-marked-lost")))?;
         // The stream is already registered, so it receives the resulting events.
         let verdicts = match held.is_empty() {
             true => Answer::Committed { index, reply: Reply::Verdicts(Vec::new()) },
@@ -235,10 +238,10 @@ impl<RT: AsyncRuntime> IngressStream<RT> {
             Some(Asked::Command(command)) => command,
             Some(Asked::Detach(_)) => {
                 self.reported_silence_ms = age_ms;
-                return Err(Status::cancelled("the ingress has detached"));
+                return Err(errors::cancelled(error_text!("stream-ingress-detached")));
             }
             Some(Asked::Attach(_)) => {
-                return Err(Status::invalid_argument("the stream is already attached"));
+                return Err(errors::invalid_argument(error_text!("stream-already-attached")));
             }
             None => {
                 let what = "the request is missing or not supported by this version".to_owned();

@@ -40,6 +40,7 @@ use acd::Centre;
 use acd::command::{SiteCommand, Submission};
 use acd::ids::{NodeId, PrincipalId};
 use futures::future::BoxFuture;
+use i18n::{error_text, rejection_error};
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::api::v1::desktop_server::DesktopServer;
 use proto::api::v1::ingress_server::IngressServer;
@@ -52,6 +53,7 @@ use self::desktop::DesktopService;
 use self::ingress::IngressService;
 use self::reaper::{PendingReports, Reaper};
 pub use self::sections::SessionSection;
+use crate::errors;
 use crate::read_index::ReadIndex;
 use crate::replica::ReplicaState;
 use crate::rpc::Caller;
@@ -245,8 +247,8 @@ impl<RT: AsyncRuntime> Shared<RT> {
     async fn wait_applied(&self, index: u64) -> Result<(), Status> {
         match RT::timeout(COMMAND_DEADLINE, self.state.wait_applied(index)).await {
             Ok(Ok(())) => Ok(()),
-            Ok(Err(_)) => Err(Status::unavailable("this node is shutting down; try another node")),
-            Err(_) => Err(Status::unavailable("this node is lagging; try another node")),
+            Ok(Err(_)) => Err(errors::unavailable(error_text!("stream-node-shutting-down"))),
+            Err(_) => Err(errors::unavailable(error_text!("stream-node-lagging"))),
         }
     }
 
@@ -274,7 +276,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
 pub(crate) fn caller<T>(request: &Request<T>) -> Result<PrincipalId, Status> {
     let caller = request.extensions().get::<Caller>();
     Ok(caller
-        .ok_or_else(|| Status::unauthenticated("no client certificate was presented"))?
+        .ok_or_else(|| errors::unauthenticated(error_text!("access-no-certificate")))?
         .principal
         .clone())
 }
@@ -289,25 +291,30 @@ where
     let first = pin!(requests.message());
     match RT::timeout(FIRST_MESSAGE_TIMEOUT, first).await {
         Ok(Ok(Some(first))) => Ok(first),
-        Ok(Ok(None)) => Err(Status::invalid_argument("the stream ended before its first message")),
+        Ok(Ok(None)) => Err(errors::invalid_argument(error_text!("stream-ended-early"))),
         Ok(Err(status)) => Err(status),
-        Err(_) => Err(Status::deadline_exceeded("no first message received within 10 s")),
+        Err(_) => Err(errors::deadline_exceeded(error_text!("stream-first-message-late"))),
     }
 }
 
 /// Converts the response to a failed stream-opening command into a status.
 fn open_error(answer: Answer) -> Status {
     match answer {
-        Answer::Rejected { code, message, .. } => {
+        Answer::Rejected { code, message, values, .. } => {
             let status = match &*code {
                 "not-permitted" | "not-yours" => Code::PermissionDenied,
                 "unknown" => Code::NotFound,
                 _ => Code::FailedPrecondition,
             };
-            Status::new(status, format!("{code}: {message}"))
+            let why = rejection_error(&code, message, values);
+            error_text!("command-rejected", code; why).into_status(status)
         }
-        Answer::Unavailable { message, .. } => Status::unavailable(message),
-        Answer::Unknown { message } => Status::unavailable(format!("{message}; reopen the stream")),
-        Answer::Committed { .. } => Status::internal("the reply does not match the command"),
+        Answer::Unavailable { message, .. } => errors::unavailable(errors::relayed(message)),
+        Answer::Unknown { message } => {
+            errors::unavailable(error_text!("stream-outcome-unknown", why = message))
+        }
+        Answer::Committed { .. } => {
+            error_text!("stream-reply-mismatch").into_status(Code::Internal)
+        }
     }
 }

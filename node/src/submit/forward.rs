@@ -5,6 +5,7 @@ use std::pin::pin;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use futures::stream;
+use i18n::error_text;
 use openraft_rt::{AsyncRuntime, Select2};
 use proto::api::v1::SubmitRequest;
 use proto::api::v1::submit_request::Command;
@@ -14,6 +15,7 @@ use tokio::sync::mpsc;
 use super::answer::{Answer, ReplyTo};
 use super::inbox::{ShedClass, Submitted};
 use super::service::outcome_from_wire;
+use crate::errors;
 use crate::peers::{MemberDirectory, Peers};
 use crate::raft::NodeId;
 use crate::rpc::RpcError;
@@ -112,7 +114,9 @@ impl LeaderLink {
                     loop {
                         match responses.message().await {
                             Ok(Some(response)) => deliver_outcomes(&answered, response.outcomes),
-                            Ok(None) => break tonic::Status::unavailable("the stream ended"),
+                            Ok(None) => {
+                                break errors::unavailable(error_text!("submit-stream-ended"));
+                            }
                             Err(status) => break status,
                         }
                     }

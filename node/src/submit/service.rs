@@ -6,6 +6,7 @@ use acd::codec::{decode_submission, encode_submission, reply_from_stored, reply_
 use acd::level;
 use acd::rejection::Rejection;
 use futures::stream::{self, BoxStream};
+use i18n::error_text;
 use i18n::rejection_values;
 use openraft_rt::{AsyncRuntime, Instant as _, Select3};
 use proto::api::v1 as api;
@@ -23,6 +24,7 @@ use super::forward::COMMANDS_PER_MESSAGE_MAX;
 use super::in_flight::InFlightWindow;
 use super::inbox::{ShedClass, Submitted};
 use super::router::{CommandRouter, Route};
+use crate::errors;
 use crate::identity;
 use crate::peers::MemberDirectory;
 use crate::rpc::Caller;
@@ -62,7 +64,7 @@ impl<RT: AsyncRuntime> Commands for CommandsService<RT> {
     ) -> Result<Response<Self::SubmitStream>, Status> {
         let caller = request.extensions().get::<Caller>().cloned();
         let caller =
-            caller.ok_or_else(|| Status::unauthenticated("no client certificate was presented"))?;
+            caller.ok_or_else(|| errors::unauthenticated(error_text!("access-no-certificate")))?;
         let client = if identity::node_of(&caller.principal).is_some() {
             self.directory.check_peer(Some(&caller), request.metadata())?;
             StreamClient::Node
@@ -138,11 +140,10 @@ impl<RT: AsyncRuntime> CommandStream<RT> {
                 Select3::Second(Ok(Some(_))) if self.responses.is_closed() => return,
                 Select3::Second(Ok(Some(SubmitRequest { commands }))) => {
                     if commands.len() > COMMANDS_PER_MESSAGE_MAX {
-                        let message = format!(
-                            "a message may contain at most {COMMANDS_PER_MESSAGE_MAX} commands"
-                        );
+                        let message =
+                            error_text!("stream-too-many-commands", max = COMMANDS_PER_MESSAGE_MAX);
                         // If sending fails, the client has disconnected.
-                        let _ = self.responses.send(Err(Status::invalid_argument(message))).await;
+                        let _ = self.responses.send(Err(errors::invalid_argument(message))).await;
                         return;
                     }
                     let (route, now) = (self.router.route(), RT::Instant::now());
@@ -213,11 +214,8 @@ impl<RT: AsyncRuntime> CommandStream<RT> {
             if self.router.is_unknown_principal(&caller.principal) {
                 // Report unavailability rather than rejecting, as other nodes may know that it is a
                 // gateway.
-                let message = format!(
-                    "{} is not yet known to this node; try again, or try another node",
-                    caller.principal
-                );
-                return turn_away(reply_to, Answer::unavailable(&message, None));
+                let error = error_text!("submit-principal-unknown", principal = caller.principal);
+                return turn_away(reply_to, Answer::unavailable(&error.message, None));
             }
             let why = "an agent's command must specify its session";
             return turn_away(reply_to, Answer::refused(0, &Rejection::SessionMissing { why }));

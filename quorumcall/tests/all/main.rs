@@ -29,6 +29,7 @@ mod incidents;
 mod island;
 mod messaging;
 mod no_quorum;
+mod node_errors;
 mod probes;
 mod prompts;
 mod recovery;

@@ -105,8 +105,12 @@ pub(super) async fn expose_route(request: Request, next: Next) -> Response<Body>
 /// Translates a problem's detail into the client's language.
 async fn translate_problems(request: Request, next: Next) -> Response<Body> {
     let language = language_of(request.headers());
-    let response = Problem::recover(next.run(request).await);
-    response.unwrap_or_else(|problem| problem.translate(language).response())
+    let response = client::with_error_translator(
+        move |error| language.scope(|| i18n::localise_error(error)),
+        next.run(request),
+    );
+    Problem::recover(response.await)
+        .unwrap_or_else(|problem| problem.translate(language).response())
 }
 
 /// Returns the first supported language in `Accept-Language`, defaulting to English.

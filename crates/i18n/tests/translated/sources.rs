@@ -369,3 +369,23 @@ fn daemon_errors_are_translated_when_printed() {
         }
     }
 }
+
+#[test]
+fn every_status_of_a_node_has_an_id() {
+    let constructors = "aborted already_exists cancelled data_loss deadline_exceeded \
+        failed_precondition internal invalid_argument new not_found out_of_range permission_denied \
+        resource_exhausted unauthenticated unavailable unimplemented unknown with_metadata";
+    let mut sources = BTreeMap::new();
+    collect_sources(&workspace_root().join("node/src"), &mut sources);
+    for (path, source) in sources {
+        let converts_to_status = source.contains("for Status {");
+        for tokens in tokenise(&source).windows(4) {
+            if let [Token::Word(of), Token::Sign(':'), Token::Sign(':'), Token::Word(name)] = tokens
+                && (of == "Status" || of == "Self" && converts_to_status && name != "new")
+            {
+                let is_constructor = constructors.split(' ').any(|it| it == name);
+                assert!(!is_constructor, "{path}: replace Status::{name}; see node/src/errors.rs");
+            }
+        }
+    }
+}

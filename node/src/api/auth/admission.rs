@@ -4,7 +4,10 @@ use acd::Centre;
 use acd::identity::CertificateSubject;
 use acd::ssh_key::PublicKey;
 use acd::time::LogTime;
+use i18n::error_text;
+use proto::error_text::ErrorText;
 
+use crate::errors;
 use crate::identity::{CertificateInfo, utc_date};
 use crate::rpc::{Caller, CallerCredential};
 
@@ -17,7 +20,7 @@ pub(crate) fn check_admission(
     centre: &Centre,
     caller: &Caller,
     now: LogTime,
-) -> Result<Option<LogTime>, String> {
+) -> Result<Option<LogTime>, ErrorText> {
     let Caller { principal, credential, .. } = caller;
     match credential {
         CallerCredential::Certificate(CertificateInfo { serial, signed_at }) => {
@@ -28,11 +31,16 @@ pub(crate) fn check_admission(
                 subject.unlisted.is_some() && subject.is_past(*signed_at)
             };
             Err(match centre.subject(principal).is_some_and(removed) {
-                true => format!(
-                    "certificate {serial:032x} of {principal} is invalid: a principal with this \
-                     name was removed; issue a new certificate with `quorumcall identity issue`"
+                true => error_text!(
+                    "access-certificate-principal-removed",
+                    serial = format!("{serial:032x}"),
+                    principal
                 ),
-                false => format!("certificate {serial:032x} of {principal} has been revoked"),
+                false => error_text!(
+                    "access-certificate-revoked",
+                    serial = format!("{serial:032x}"),
+                    principal
+                ),
             })
         }
         CallerCredential::Key(key) => match centre.owner_of(key, now) {
@@ -46,19 +54,18 @@ pub(crate) fn check_admission(
                     (_, true) => "session",
                     _ => "SSH key",
                 };
-                Err(format!("the {kind} of {principal} has been revoked or has expired"))
+                Err(error_text!("access-credential-invalid", kind, principal))
             }
         },
         CallerCredential::SshCertificate(from) if centre.admits_by_ssh(principal, *from) => {
             Ok(None)
         }
         CallerCredential::SshCertificate(_) if centre.is_revoked(principal) => {
-            Err(format!("access for {principal} has been revoked"))
+            Err(error_text!("access-principal-revoked", principal))
         }
-        CallerCredential::SshCertificate(_) => Err(format!(
-            "the SSH certificate of {principal} was issued before that principal was revoked or \
-             removed"
-        )),
+        CallerCredential::SshCertificate(_) => {
+            Err(error_text!("access-ssh-certificate-stale", principal))
+        }
         CallerCredential::Unrecorded { verified, session } => match centre.owner_of(session, now) {
             Some((owner, until)) if owner == principal => Ok(until),
             _ => check_admission(
@@ -75,11 +82,11 @@ pub(crate) fn expired_key_message(
     centre: &Centre,
     key: &PublicKey,
     now: LogTime,
-) -> Option<String> {
+) -> Option<ErrorText> {
     let listed = centre.ssh_keys().find(key).filter(|listed| !listed.is_good(now))?;
     let date = utc_date(listed.expires?);
     Some(match key.is_api_key() {
-        true => acd::alarm::api_key_expired(&listed.principal, date),
-        false => acd::alarm::ssh_key_expired(&listed.principal, date),
+        true => errors::relayed(acd::alarm::api_key_expired(&listed.principal, date)),
+        false => errors::relayed(acd::alarm::ssh_key_expired(&listed.principal, date)),
     })
 }

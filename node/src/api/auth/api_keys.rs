@@ -14,6 +14,7 @@ use acd::ids::PrincipalId;
 use acd::ssh_key::PublicKey;
 use acd::text::Label;
 use acd::time::LogTime;
+use i18n::error_text;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::stored::v1 as stored;
 use proto::stored::v1::config_command::Command;
@@ -23,6 +24,7 @@ use tonic::Status;
 use super::admission::expired_key_message;
 use super::permissions::{ApiKeyUse, Method};
 use crate::environment::WallClock;
+use crate::errors;
 use crate::node::Node;
 use crate::rpc::{Caller, CallerCredential, not_started};
 use crate::submit::Answer;
@@ -68,7 +70,7 @@ impl<RT: AsyncRuntime> ApiKeys<RT> {
             let view = self.node.state().view();
             let now = view.centre().now().max(LogTime(self.wall_clock.now_ms()));
             if is_current && let Some(why) = expired_key_message(view.centre(), &key, now) {
-                return Err(Status::unauthenticated(why));
+                return Err(errors::unauthenticated(why));
             }
             let found = view.centre().admitted_by(&key, now);
             found.map(|found| {
@@ -87,10 +89,8 @@ impl<RT: AsyncRuntime> ApiKeys<RT> {
                 }
                 Ok(Caller::new(principal, CallerCredential::Key(key)))
             }
-            None if is_current => {
-                Err(Status::unauthenticated("the API key is unknown, revoked or expired"))
-            }
-            _ => Err(not_started("cannot verify the API key: no quorum; try again")),
+            None if is_current => Err(errors::unauthenticated(error_text!("api-key-invalid"))),
+            _ => Err(not_started(error_text!("api-key-no-quorum"))),
         }
     }
 

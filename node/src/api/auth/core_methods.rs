@@ -10,6 +10,7 @@ use super::permissions::{
     AUDITORS, ApiKeyUse, DESKTOPS, INGRESSES, ISLAND_CONTROLLERS, Method, READERS, STATS_READERS,
     SUPERVISORS,
 };
+use crate::api::auth::denial::Denial;
 use crate::replica::ReplicaState;
 
 pub(crate) const METHODS: &[Method] = &[
@@ -257,7 +258,7 @@ pub(crate) fn check_stream_access(
     state: &ReplicaState,
     principal: &PrincipalId,
     path: &str,
-) -> Result<(), String> {
+) -> Result<(), Denial> {
     check_access(state.view().centre(), principal, path)
 }
 
@@ -267,9 +268,7 @@ pub(crate) fn check_access(
     centre: &Centre,
     principal: &PrincipalId,
     path: &str,
-) -> Result<(), String> {
+) -> Result<(), Denial> {
     let method = METHODS.iter().find(|method| method.path == path);
-    method
-        .ok_or_else(|| format!("{path} is not available on this node"))?
-        .check_access(centre, principal)
+    method.ok_or(Denial::UnknownMethod)?.check_access(centre, principal)
 }

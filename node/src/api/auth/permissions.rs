@@ -12,6 +12,7 @@ use acd::roles::Role::{
 use acd::roles::Roles;
 use acd::scope::Scope;
 
+use crate::api::auth::denial::Denial;
 use crate::identity::node_of;
 
 /// The callers that may use a method.
@@ -100,7 +101,7 @@ impl Method {
     }
 
     /// Checks that `principal` may call this method.
-    pub fn check_access(&self, centre: &Centre, principal: &PrincipalId) -> Result<(), String> {
+    pub fn check_access(&self, centre: &Centre, principal: &PrincipalId) -> Result<(), Denial> {
         check_rule(self.rule, principal, || centre.roles_of(principal))?;
         let needed = match self.rule {
             AccessRule::AnyOf(needed) => needed,
@@ -110,7 +111,7 @@ impl Method {
         };
         match self.scope {
             ScopePolicy::Denied if centre.limit_of(principal, Roles::of(needed)).is_some() => {
-                Err(format!("is of the whole centre; {principal} is limited to a part of it"))
+                Err(Denial::LimitedScope(principal.clone()))
             }
             _ => Ok(()),
         }
@@ -145,7 +146,7 @@ pub(crate) fn scope_of(
     centre: &Centre,
     principal: &PrincipalId,
     needed: &'static [Role],
-) -> Result<Scope, String> {
+) -> Result<Scope, Denial> {
     check_rule(AccessRule::AnyOf(needed), principal, || centre.roles_of(principal))?;
     let limit = centre.limit_of(principal, Roles::of(needed));
     Ok(limit.map(Cow::into_owned).unwrap_or_default())
@@ -156,18 +157,15 @@ pub(crate) fn check_rule(
     rule: AccessRule,
     principal: &PrincipalId,
     roles: impl FnOnce() -> Roles,
-) -> Result<(), String> {
+) -> Result<(), Denial> {
     let (needed, held) = match rule {
         AccessRule::Unauthenticated | AccessRule::Authenticated => return Ok(()),
         AccessRule::Nodes if node_of(principal).is_some() => return Ok(()),
-        AccessRule::Nodes => return Err(format!("is for nodes; {principal} is not a node")),
+        AccessRule::Nodes => return Err(Denial::NotANode(principal.clone())),
         AccessRule::AnyOf(needed) => (Roles::of(needed), roles()),
     };
     if held.any_of(needed) {
         return Ok(());
     }
-    let plural = if needed.iter().count() > 1 { "one of the roles" } else { "the role" };
-    let held =
-        if held.is_empty() { "no roles known to this node".into() } else { held.to_string() };
-    Err(format!("takes {plural} {needed}; {principal} has {held}"))
+    Err(Denial::MissingRole { principal: principal.clone(), needed, held })
 }

@@ -19,6 +19,7 @@ use acd::{Centre, level};
 use storage::records::RecordStore;
 
 use super::permissions::{AUDITOR_ROLES, scope_of};
+use crate::api::auth::denial::Denial;
 use crate::replica::ReplicaState;
 
 /// Maximum number of contacts for which an event filter caches whether they are in the caller's
@@ -49,7 +50,7 @@ impl VisibleScope {
         principal: &PrincipalId,
         needed: &'static [Role],
         state: &ReplicaState,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, Denial> {
         let view = state.view();
         let scope = scope_of(view.centre(), principal, needed)?;
         let auditor = scope_of(view.centre(), principal, AUDITOR_ROLES);

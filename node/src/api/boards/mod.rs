@@ -34,6 +34,7 @@ use acd::explain::Exclusions;
 use acd::ids::{ContactId, PrincipalId};
 use acd::scope::Scope;
 use futures::stream::{self, BoxStream};
+use i18n::error_text;
 use openraft_rt::{AsyncRuntime, Instant as _, Select3};
 use proto::api::v1 as api;
 use proto::api::v1::boards_server::Boards;
@@ -45,6 +46,7 @@ use self::window::{Page, RowWindow};
 use super::auth::core_methods::check_access;
 use super::reads::live::{agents, cluster, contacts, queues, wait_explanation};
 use super::reads::service::{ReadsService, Viewer};
+use crate::errors;
 use crate::streams::{caller, first_message};
 
 /// The gRPC path of `Boards.Follow`, as listed in the access table.
@@ -93,10 +95,7 @@ impl<RT: AsyncRuntime> Boards for BoardsService<RT> {
     ) -> Result<Response<Self::FollowStream>, Status> {
         let principal = caller(&request)?;
         let place = self.permits.clone().try_acquire_owned().map_err(|_| {
-            let message = format!(
-                "this node is already serving {STREAMS_MAX} dashboard streams; try another node"
-            );
-            Status::unavailable(message)
+            errors::unavailable(error_text!("api-too-many-dashboards", max = STREAMS_MAX))
         })?;
         let following = BoardSubscription {
             reads: self.reads.clone(),
@@ -210,7 +209,7 @@ impl<RT: AsyncRuntime> BoardSubscription<RT> {
 
     async fn build_response(&mut self) -> Result<api::FollowResponse, Status> {
         if self.is_shutting_down() {
-            return Err(Status::unavailable("this node is shutting down; connect to another node"));
+            return Err(errors::unavailable(error_text!("api-node-shutting-down-retry")));
         }
         let now = RT::Instant::now();
         let node = self.reads.node().clone();
@@ -292,8 +291,7 @@ fn waiting(
 /// Returns the current roles of the dashboard viewer `principal`, or an error if access has been
 /// revoked.
 fn viewer(centre: &Centre, principal: &PrincipalId) -> Result<api::Viewer, Status> {
-    let refused = |why| Status::permission_denied(format!("{FOLLOW_PATH} {why}"));
-    check_access(centre, principal, FOLLOW_PATH).map_err(refused)?;
+    check_access(centre, principal, FOLLOW_PATH).map_err(|why| why.status(FOLLOW_PATH))?;
     Ok(api::Viewer {
         principal: principal.as_str().to_owned(),
         roles: roles_to_stored(&centre.roles_of(principal)),

@@ -10,6 +10,7 @@ use acd::explain::{Exclusions, Rule};
 use acd::ids::QueueId;
 use acd::scope::Scope;
 use acd::time::LogTime;
+use i18n::error_text;
 use i18n::{CollationKey, fold};
 use proto::api::v1 as api;
 use proto::api::v1::follow_request::{AgentWindow, ContactWindow, Rows};
@@ -20,6 +21,7 @@ use crate::api::reads::live::agents::AgentFilter;
 use crate::api::reads::live::wait_explanation::rule_subject;
 use crate::api::reads::service::text_filter::TextFilter;
 use crate::api::reads::service::{malformed, page, page_rows, parse_search_text};
+use crate::errors;
 
 /// The rows that a client has requested.
 #[derive(Default)]
@@ -217,9 +219,8 @@ fn matches_text(
 
 /// Parses a sort order from its protobuf value.
 fn parse_order<O: TryFrom<i32>>(order: i32) -> Result<O, Status> {
-    O::try_from(order).map_err(|_| {
-        Status::invalid_argument(format!("sort order {order} is not supported by this version"))
-    })
+    O::try_from(order)
+        .map_err(|_| errors::invalid_argument(error_text!("read-sort-order-unsupported", order)))
 }
 
 /// Returns the 1-based rank of each of `keys` among `all`.

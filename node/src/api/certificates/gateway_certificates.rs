@@ -12,12 +12,14 @@ use acd::ids::NodeId;
 use acd::level;
 use acd::rejection::Rejection;
 use acd::time::{LogTime, Millis};
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::gateway_certificates_server::GatewayCertificates;
 use tonic::{Request, Response, Status};
 
 use crate::api::common::intake::authenticated_caller;
+use crate::errors;
 use crate::identity::{
     CLOCK_SKEW, CertificateInfo, SecretStore, SigningRequest, Subject, Validity, node_principal,
 };
@@ -45,30 +47,24 @@ impl<RT: AsyncRuntime> GatewayCertificates for GatewayCertificatesService<RT> {
         let caller = authenticated_caller(&request)?;
         let CallerCredential::Certificate(CertificateInfo { serial, .. }) = caller.credential
         else {
-            return Err(Status::permission_denied("the caller has no certificate to renew"));
+            return Err(errors::permission_denied(error_text!("renewal-no-certificate")));
         };
         let request = request.into_inner();
         let key = SigningRequest::parse(&request.signing_request)
-            .map_err(|error| Status::invalid_argument(error.to_string()))?;
+            .map_err(|error| errors::invalid_argument(errors::relayed(error)))?;
         let (listed, now, level, origin) = {
-            let view = self.node.catch_up().await;
-            let view = view.map_err(|error| Status::unavailable(error.to_string()))?;
+            let view = self.node.catch_up().await?;
             let centre = view.centre();
             if centre.is_replay() {
-                return Err(Status::failed_precondition(
-                    "a replay cluster does not renew certificates",
-                ));
+                return Err(errors::failed_precondition(error_text!("renewal-in-replay")));
             }
             let subject = centre.subject(&caller.principal);
             let mut listed = subject.into_iter().flat_map(|subject| &subject.certificates);
             let listed = listed.find(|listed| listed.serial == serial).copied();
             (listed, centre.now(), centre.version(), describe_auth_origin(centre, &caller))
         };
-        let listed = listed.ok_or_else(|| {
-            Status::failed_precondition(
-                "the certificate is not registered because it was issued offline",
-            )
-        })?;
+        let listed = listed
+            .ok_or_else(|| errors::failed_precondition(error_text!("renewal-issued-offline")))?;
         let is_due = listed.expires < now.plus(RENEWAL_WINDOW);
         // Certificates have a resolution of seconds.
         let expires = if is_due { now.plus(RENEWED_VALIDITY) } else { listed.expires };
@@ -79,15 +75,14 @@ impl<RT: AsyncRuntime> GatewayCertificates for GatewayCertificatesService<RT> {
         if level < level::CERTIFICATE_RENEWAL {
             let rejection =
                 Rejection::NeedsUpgrade { now: level, needs: level::CERTIFICATE_RENEWAL };
-            return Err(Status::failed_precondition(rejection.to_string()));
+            return Err(errors::failed_precondition(errors::rejection(&rejection)));
         }
 
         let secret_store = self.secret_store.clone();
         let ca = RT::spawn_blocking(move || secret_store.authority()).await;
-        let ca = ca.map_err(|error| Status::unavailable(error.to_string()))?;
-        let ca = ca.map_err(|error| Status::internal(error.to_string()))?;
-        let ca =
-            ca.ok_or_else(|| Status::failed_precondition("this node does not hold the CA key"))?;
+        let ca = ca.map_err(|error| errors::unavailable(errors::relayed(error)))?;
+        let ca = ca.map_err(errors::internal)?;
+        let ca = ca.ok_or_else(|| errors::failed_precondition(error_text!("ca-key-not-held")))?;
         if is_due {
             let principal = caller.principal.clone();
             let renew = IdentityCommand::Renew { principal, serial, expires }.into();
@@ -96,13 +91,13 @@ impl<RT: AsyncRuntime> GatewayCertificates for GatewayCertificatesService<RT> {
                 self.node.call(&Submission { way: origin, ..Submission::new(own, renew) }).await;
             if !matches!(answer, Answer::Committed { .. }) {
                 tracing::warn!(principal = %caller.principal, ?answer, "certificate renewal failed");
-                return Err(Status::unavailable("the renewal was not committed"));
+                return Err(errors::unavailable(error_text!("renewal-not-committed")));
             }
         }
         let not_before_ms = listed.issued.0.saturating_sub(CLOCK_SKEW.as_millis() as u64);
         let validity = Validity { not_before_ms, not_after_ms: expires.0 };
         let signed = ca.sign(&Subject::Client(caller.principal), &key, serial, validity);
-        let signed = signed.map_err(|error| Status::internal(error.to_string()))?;
+        let signed = signed.map_err(errors::internal)?;
         // After a restore, the gateway may already hold a later renewal than the state listed.
         let certificate = (expires.0 > request.expires_ms).then(|| signed.to_vec().into());
         Ok(Response::new(api::RenewCertificateResponse { certificate }))

@@ -37,6 +37,7 @@ use crate::api::common::intake::{
     Intake, admin_submission, authenticated_caller, refused, rejection_response,
 };
 use crate::api::reads::service::{freshness, page_rows};
+use crate::errors;
 use crate::identity::{
     CertificateAuthority, SecretStore, SigningRequest, Subject, Validity, fingerprint,
     to_serial_number,
@@ -191,11 +192,10 @@ impl<RT: AsyncRuntime> IdentitiesService<RT> {
     ) -> Result<api::ListIdentitiesResponse, Status> {
         let api::ListIdentitiesRequest { linearizable, after, page_size, principal } = request;
         let only = principal.map(|only| PrincipalId::new(&only)).transpose();
-        let only = only.map_err(|why| Status::invalid_argument(why.to_string()))?;
+        let only = only.map_err(|why| errors::invalid_argument(errors::rejection(&why)))?;
         let size = page_rows(page_size)?;
         if linearizable {
-            let caught_up = self.node.catch_up().await;
-            drop(caught_up.map_err(|why| Status::unavailable(why.to_string()))?);
+            drop(self.node.catch_up().await?);
         }
         let mut names = match only {
             Some(only) => vec![only],
@@ -203,7 +203,7 @@ impl<RT: AsyncRuntime> IdentitiesService<RT> {
                 // This scans all identities, so run it on a blocking thread.
                 let all = self.node.state().view().centre().identities();
                 let names = RT::spawn_blocking(move || all.after(&after, size + 1)).await;
-                names.map_err(|error| Status::internal(error.to_string()))?
+                names.map_err(errors::internal)?
             }
         };
         let more = names.len() > size;

@@ -8,6 +8,7 @@ use acd::contact::Contact;
 use acd::ids::{ContactId, PrincipalId};
 use acd::rejection::Rejection;
 use acd::roles::Role;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::Answer;
@@ -27,11 +28,12 @@ use crate::api::common::intake::{
     Intake, admin_submission, authenticated_caller, caller, refused, rejection_response,
 };
 use crate::api::common::missing_records::{
-    TRY_ANOTHER_NODE, not_found_message, retry_later_response, unreadable_response,
+    not_found_message, retry_later_response, still_replicating, unreadable_response,
 };
 use crate::api::reads::live::contacts::latest_records;
 use crate::backup::{LAST_BACKUP, LAST_RESTORE_CHECK};
 use crate::environment::Disk;
+use crate::errors;
 use crate::leader::Leadership;
 use crate::node::Node;
 use crate::replica::ReplicaState;
@@ -165,8 +167,8 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
             Ok(view) => match check_admission(view.centre(), caller, view.centre().now()) {
                 Ok(_) => Ok(None),
                 Err(message) => {
-                    tracing::warn!(caller = %caller.principal, why = message, "administrative request rejected");
-                    Err(Status::permission_denied(message))
+                    tracing::warn!(caller = %caller.principal, why = %message, "administrative request rejected");
+                    Err(errors::permission_denied(message))
                 }
             },
             Err(why) => {
@@ -193,8 +195,8 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         let (records, state) = (self.records.clone(), self.state.clone());
         let live = state.view().centre().contact(&id).and_then(of_live);
         let visible_scope = VisibleScope::for_principal(caller, &[Role::Listener], &state);
-        let visible_scope =
-            visible_scope.map_err(|why| Status::permission_denied(format!("listening {why}")))?;
+        let visible_scope = visible_scope
+            .map_err(|why| why.action_status(&error_text!("permission-action-listening")))?;
         let is_live = match (live, visible_scope.is_live_contact_visible(&id)) {
             // Respond exactly as for an unknown contact.
             (_, Some(false)) => return Ok(Ok((None, self.records.is_index_incomplete()))),
@@ -212,7 +214,7 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
             .map(|found| found.restrict_to(visible_scope.scope()).recording())
         };
         let found = RT::spawn_blocking(find).await;
-        let found = found.map_err(|error| Status::internal(error.to_string()))?;
+        let found = found.map_err(errors::internal)?;
         // Every node knows the recording of a live contact.
         Ok(found.map(|(recording, incomplete)| (recording, incomplete && !is_live)))
     }
@@ -221,13 +223,13 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
     /// may lack records.
     fn recording_not_found(&self, contact: String, incomplete: bool) -> Response<Answer> {
         let why = Rejection::Unknown { kind: "recording of", id: contact };
-        let nothing = why.to_string();
+        let nothing = errors::rejection(&why);
         if !incomplete {
-            return refused(why.code(), nothing);
+            return refused(why.code(), nothing.message);
         }
         match not_found_message(&self.node, &nothing) {
-            Some(message) => refused(why.code(), message),
-            None => retry_later_response(TRY_ANOTHER_NODE),
+            Some(error) => refused(why.code(), error.message),
+            None => retry_later_response(&still_replicating().message),
         }
     }
 }
@@ -265,8 +267,7 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
         let caller = authenticated_caller(&message)?;
         let api::ConfigureRequest { request, reason, command } = message.into_inner();
         if caller.credential.is_api_key() && !command.as_ref().is_some_and(is_allowed_for_api_key) {
-            let words = "API keys can configure webhooks only";
-            return Err(Status::permission_denied(words));
+            return Err(errors::permission_denied(error_text!("api-key-webhooks-only")));
         }
         self.administer(caller, request, reason, command.map(Group::Config)).await
     }

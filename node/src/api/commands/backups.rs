@@ -11,6 +11,7 @@ use acd::asset::Asset;
 use acd::ids::PrincipalId;
 use bytes::Bytes;
 use futures::stream::{self, BoxStream};
+use i18n::{error_text, rejection_error};
 use openraft_rt::watch::WatchReceiver as _;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::api::v1::backups_server::Backups;
@@ -26,9 +27,10 @@ use tonic::{Code, Request, Response, Status};
 use super::administration::NO_REQUEST;
 use crate::api::auth::core_methods::check_stream_access;
 use crate::api::common::intake::{admin_submission, authenticated_caller};
-use crate::api::common::missing_records::{TRY_ANOTHER_NODE, retry_later_error};
+use crate::api::common::missing_records::{retry_later_error, still_replicating};
 use crate::backup::{BackupChunks, BackupInputs, LAST_BACKUP, Passphrase, seal};
 use crate::environment::Disk;
+use crate::errors;
 use crate::identity::{ClusterId, SecretStore};
 use crate::node::Node;
 use crate::replica::{ReplicaState, would_lose_events};
@@ -48,10 +50,6 @@ const CHUNK_READ_TIMEOUT: Duration = Duration::from_secs(60);
 /// Rejection code for a caller that no longer has the required role.
 const NOT_PERMITTED: &str = "not-permitted";
 const SAVE_PATH: &str = "/quorumcall.api.v1.Backups/Save";
-/// Error message for a backup that is rejected because this node's events exist only in its log,
-/// which the backup's snapshot would truncate.
-const EVENT_LOSS_MESSAGE: &str = "this node cannot write events and is the cluster's only node, so taking a backup could lose \
-     them; check its events directory and try again";
 
 /// Streams cluster backups from this node's data.
 pub struct BackupsService<RT: AsyncRuntime> {
@@ -78,8 +76,7 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
     /// Returns a snapshot that includes every write acknowledged before this call.
     async fn take_snapshot(&self) -> Result<Snapshot, Status> {
         let needed = {
-            let view = self.node.catch_up().await;
-            let view = view.map_err(|error| Status::unavailable(error.to_string()))?;
+            let view = self.node.catch_up().await?;
             view.applied().map(|id| id.index)
         };
         let metrics = self.node.raft().data_metrics();
@@ -91,13 +88,9 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
             // A snapshot already in progress may be too old, so keep triggering until one is recent
             // enough.
             let triggered = self.node.raft().trigger().snapshot().await;
-            triggered.map_err(|_| {
-                Status::unavailable(
-                    "the node is shutting down; request the backup from another node",
-                )
-            })?;
+            triggered.map_err(|_| errors::unavailable(error_text!("backup-node-shutting-down")))?;
             if RT::Instant::now() >= until {
-                return Err(Status::unavailable("timed out creating a snapshot; try another node"));
+                return Err(errors::unavailable(error_text!("backup-snapshot-timed-out")));
             }
             RT::sleep(POLL_INTERVAL).await;
         }
@@ -105,7 +98,7 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
         let latest = RT::spawn_blocking(move || store.latest()).await.map_err(error_status)?;
         latest
             .map_err(error_status)?
-            .ok_or_else(|| Status::unavailable("the node has no data to back up yet"))
+            .ok_or_else(|| errors::unavailable(error_text!("backup-no-data-yet")))
     }
 
     /// Verifies this node's copies of `assets` and fetches missing ones. Returns the assets to back
@@ -136,20 +129,19 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
         includes_ca_key: bool,
     ) -> Result<(), Status> {
         if request.is_none() {
-            return Err(Status::invalid_argument(NO_REQUEST.to_string()));
+            return Err(errors::invalid_argument(errors::rejection(&NO_REQUEST)));
         }
         let node = self.node.number();
         let back_up = stored::cluster_command::BackUp { node, with_authority: includes_ca_key };
         let command = Some(stored::cluster_command::Command::BackUp(back_up));
         let command = Some(Group::Cluster(stored::ClusterCommand { command }));
         let (submission, version) = {
-            let view = self.node.catch_up().await;
-            let view = view.map_err(|error| Status::unavailable(error.to_string()))?;
+            let view = self.node.catch_up().await?;
             let submission = admin_submission(view.centre(), caller, request, reason, command);
             (submission, view.centre().version())
         };
-        let submission =
-            submission.map_err(|rejection| Status::invalid_argument(rejection.to_string()))?;
+        let submission = submission
+            .map_err(|rejection| errors::invalid_argument(errors::rejection(&rejection)))?;
         if version < submission.command.since() {
             let (principal, reason) = (submission.principal.as_str(), &submission.reason);
             tracing::warn!(
@@ -162,14 +154,15 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
         }
         match self.node.router().call(&submission).await {
             Answer::Committed { .. } => Ok(()),
-            Answer::Rejected { code, message, .. } if code == NOT_PERMITTED => {
-                Err(Status::permission_denied(message))
+            Answer::Rejected { code, message, values, .. } if code == NOT_PERMITTED => {
+                Err(errors::permission_denied(rejection_error(&code, message, values)))
             }
-            Answer::Rejected { code, message, .. } => {
-                Err(Status::failed_precondition(format!("{code}: {message}")))
+            Answer::Rejected { code, message, values, .. } => {
+                let why = rejection_error(&code, message, values);
+                Err(errors::failed_precondition(error_text!("command-rejected", code; why)))
             }
             Answer::Unavailable { message, .. } | Answer::Unknown { message } => {
-                Err(Status::unavailable(message))
+                Err(errors::unavailable(errors::relayed(message)))
             }
         }
     }
@@ -179,7 +172,7 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
         passphrase: String,
     ) -> Result<proto::stored::v1::SealedAuthority, Status> {
         let passphrase = Passphrase::new(&passphrase)
-            .map_err(|error| Status::invalid_argument(error.to_string()))?;
+            .map_err(|error| errors::invalid_argument(errors::relayed(error)))?;
         let secret_store = self.secret_store.clone();
         let sealed = RT::spawn_blocking(move || {
             secret_store.authority()?.map(|ca| seal(&ca, &passphrase)).transpose()
@@ -187,17 +180,21 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
         let sealed = sealed.await.map_err(error_status)?.map_err(error_status)?;
         // Only voters hold the CA key, so the client should retry on another node.
         sealed.ok_or_else(|| {
-            Status::unavailable(format!(
-                "node {} does not keep the authority's key; ask one that votes, or save without it \
-                 if no node has it",
-                self.node.number()
-            ))
+            let node = self.node.number();
+            // Released clients recognise this wording.
+            let released = format!(
+                "node {node} does not keep the authority's key; ask one that votes, or save \
+                 without it if no node has it"
+            );
+            errors::unavailable(
+                error_text!("backup-node-lacks-ca-key", node).with_message(released),
+            )
         })
     }
 }
 
 fn error_status(error: impl std::fmt::Display) -> Status {
-    Status::internal(error.to_string())
+    errors::internal(error)
 }
 
 /// The next chunk of a backup or the error that aborted it. `None` once the backup is complete.
@@ -234,12 +231,12 @@ impl BackupInProgress {
             self = sending;
             let left = until.saturating_duration_since(RT::Instant::now());
             let next = match piece {
-                _ if left.is_zero() => Some(Err(Status::deadline_exceeded(
-                    "the backup download did not finish within an hour",
-                ))),
+                _ if left.is_zero() => {
+                    Some(Err(errors::deadline_exceeded(error_text!("backup-download-too-long"))))
+                }
                 Ok(piece) => match check_stream_access(&self.state, &self.principal, SAVE_PATH) {
                     Ok(()) => piece.map(Ok),
-                    Err(why) => Some(Err(Status::permission_denied(format!("{SAVE_PATH} {why}")))),
+                    Err(why) => Some(Err(why.status(SAVE_PATH))),
                 },
                 Err(error) => Some(Err(error_status(error))),
             };
@@ -278,7 +275,7 @@ fn backup_response_stream(
         }
         let next = match ready!(from.poll_recv(context)) {
             Some(next) => next,
-            None => Some(Err(Status::deadline_exceeded("the backup download timed out"))),
+            None => Some(Err(errors::deadline_exceeded(error_text!("backup-download-timed-out")))),
         };
         is_over = !matches!(next, Some(Ok(_)));
         Poll::Ready(next.map(|next| next.map(|bytes| SaveBackupResponse { bytes })))
@@ -295,8 +292,9 @@ impl<RT: AsyncRuntime> Backups for BackupsService<RT> {
     ) -> Result<Response<Self::SaveStream>, Status> {
         let place = self.permits.clone().try_acquire_owned();
         let place = place.map_err(|_| {
-            Status::unavailable(format!(
-                "this node is already sending {CONCURRENT_BACKUPS_MAX} backups"
+            errors::unavailable(error_text!(
+                "backup-too-many-downloads",
+                count = CONCURRENT_BACKUPS_MAX
             ))
         })?;
         let caller = authenticated_caller(&request)?;
@@ -309,7 +307,7 @@ impl<RT: AsyncRuntime> Backups for BackupsService<RT> {
         // Check this before auditing the backup. Waiting would not help, because an operator has to
         // fix the disk.
         if would_lose_events::<RT>(self.node.state(), self.node.events()).await {
-            return Err(retry_later_error(EVENT_LOSS_MESSAGE));
+            return Err(retry_later_error(error_text!("backup-events-unwritable")));
         }
         let missing = RecordGaps::from_iter(self.records.unavailable());
         let accepted = without_records.iter().map(|range| range.from..=range.to).collect();
@@ -329,7 +327,7 @@ impl<RT: AsyncRuntime> Backups for BackupsService<RT> {
         segments.retain(|(it, _)| !missing.ranges.iter().any(|gap| gap.contains(&it.from)));
         let reach = segments.last().map(|(segment, _)| segment.to);
         if reach != Some(to) || self.records.unavailable() != missing.ranges {
-            return Err(Status::unavailable(TRY_ANOTHER_NODE));
+            return Err(errors::unavailable(still_replicating()));
         }
         let name = {
             let view = self.node.state().view();

@@ -47,6 +47,7 @@ use crate::api::common::missing_records::{
     may_be_on_peer, retry_later_response, unreadable_response,
 };
 use crate::api::reads::{has_any, original_response};
+use crate::errors;
 use crate::submit::answer_to_wire;
 
 /// Response metadata key that is set when a customer's erasure succeeded, but some records are
@@ -135,7 +136,7 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
             (collect_customer_references(&board, &records, &recent, &names), names)
         })
         .await;
-        let (found, names) = found.map_err(|error| Status::internal(error.to_string()))?;
+        let (found, names) = found.map_err(errors::internal)?;
         let mut spellings: BTreeSet<_> = names.into_iter().chain(typed).collect();
         let found = match found {
             Ok(found) => found,

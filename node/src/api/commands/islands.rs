@@ -9,6 +9,7 @@ use acd::ids::{NodeId, SiteId};
 use acd::island::IslandMerge;
 use acd::roles::{Role, Roles};
 use acd::site::NodeRole;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::island_status::State;
@@ -21,6 +22,7 @@ use tonic::{Request, Response, Status};
 
 use super::administration::NO_REQUEST;
 use crate::api::common::intake::{admin_submission, authenticated_caller};
+use crate::errors;
 use crate::identity::node_principal;
 use crate::island::{IslandError, Islands, has_rejoined};
 use crate::node::Node;
@@ -42,7 +44,7 @@ impl<RT: AsyncRuntime> IslandsService<RT> {
     fn check_ready(&self) -> Result<(), Status> {
         match self.islands.is_loaded() {
             true => Ok(()),
-            false => Err(Status::unavailable("this node is starting; try again")),
+            false => Err(errors::unavailable(error_text!("api-node-starting"))),
         }
     }
 
@@ -59,18 +61,19 @@ impl<RT: AsyncRuntime> IslandsService<RT> {
         let view = self.node.state().view();
         let centre = view.centre();
         let submission = admin_submission(centre, caller, request, reason, command);
-        let mut submission = submission.map_err(|why| Status::invalid_argument(why.to_string()))?;
+        let mut submission =
+            submission.map_err(|why| errors::invalid_argument(errors::rejection(&why)))?;
         let Some(request) = &mut submission.request else {
             let ingresses = Roles::of(&[Role::Ingress, Role::Gateway]);
             if !centre.roles_of(&caller.principal).any_of(ingresses) {
-                return Err(Status::invalid_argument(NO_REQUEST.to_string()));
+                return Err(errors::invalid_argument(errors::rejection(&NO_REQUEST)));
             }
             let own = node_principal(NodeId(self.node.number()));
             return Ok(Submission::new(own, submission.command));
         };
         let is_elevated =
             centre.check_elevation(&submission.principal, request, &submission.command);
-        is_elevated.map_err(|why| Status::failed_precondition(why.to_string()))?;
+        is_elevated.map_err(|why| errors::failed_precondition(errors::rejection(&why)))?;
         // Islands have no elevations.
         request.elevation = None;
         Ok(submission)
@@ -86,7 +89,7 @@ impl<RT: AsyncRuntime> IslandsService<RT> {
             let state = State::GivenBack.into();
             Some(api::IslandStatus { island, state, ..Default::default() })
         });
-        let unknown = || Status::not_found(IslandError::NotFound.to_string());
+        let unknown = || errors::not_found(error_text!("island-not-on-node"));
         status.map(Response::new).ok_or_else(unknown)
     }
 
@@ -217,10 +220,10 @@ fn latest_merged<'a>(merged: impl Iterator<Item = &'a IslandMerge>) -> Vec<&'a I
 }
 
 fn refusal(error: IslandError) -> Status {
-    let message = error.to_string();
+    let message = errors::relayed(&error);
     match error {
-        IslandError::Rejected(_) => Status::failed_precondition(message),
-        IslandError::Unavailable(_) => Status::unavailable(message),
-        IslandError::NotFound => Status::not_found(message),
+        IslandError::Rejected(_) => errors::failed_precondition(message),
+        IslandError::Unavailable(_) => errors::unavailable(message),
+        IslandError::NotFound => errors::not_found(error_text!("island-not-on-node")),
     }
 }

@@ -3,9 +3,11 @@
 
 use std::time::Duration;
 
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use tonic::Status;
 
+use crate::errors;
 use crate::node::{NORMAL_LAG_MAX, Node};
 
 /// Maximum time that a read waits for the node to catch up. Clients fail over to another node after
@@ -35,11 +37,7 @@ pub(crate) async fn ensure_erasures_applied<RT: AsyncRuntime>(
             RT::sleep(RETRY_DELAY).await;
         }
     };
-    RT::timeout(CATCH_UP_TIMEOUT, caught_up).await.map_err(|_| {
-        Status::unavailable(
-            "this node cannot serve past contacts until it has caught up with the leader, \
-             because customers may have been erased while it was offline; try again or use \
-             another node",
-        )
-    })
+    RT::timeout(CATCH_UP_TIMEOUT, caught_up)
+        .await
+        .map_err(|_| errors::unavailable(error_text!("records-erasures-unconfirmed")))
 }

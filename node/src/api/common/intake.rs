@@ -6,6 +6,7 @@ use acd::command::Submission;
 use acd::ids::PrincipalId;
 use acd::rejection::Rejection;
 use acd::reply::Reply;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::CONTACT_OVER;
 use proto::api::v1 as api;
@@ -14,6 +15,7 @@ use proto::stored::v1::submission::Command as Group;
 use tonic::metadata::MetadataValue;
 use tonic::{Request, Response, Status};
 
+use crate::errors;
 use crate::rpc::Caller;
 use crate::submit::{
     Answer, CommandRouter, answer_to_wire, describe_auth_origin, encode_response, is_already_closed,
@@ -116,7 +118,7 @@ pub(crate) fn rejection_response(rejection: &Rejection) -> Response<api::Answer>
 pub(crate) fn authenticated_caller<T>(request: &Request<T>) -> Result<Caller, Status> {
     // The server attaches the caller to each request.
     let caller = request.extensions().get::<Caller>().cloned();
-    caller.ok_or_else(|| Status::unauthenticated("no client certificate was presented"))
+    caller.ok_or_else(|| errors::unauthenticated(error_text!("access-no-certificate")))
 }
 
 pub(crate) fn caller<T>(request: &Request<T>) -> Result<PrincipalId, Status> {

@@ -3,19 +3,23 @@
 
 use std::ops::RangeInclusive;
 
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
+use proto::error_text::ErrorText;
 use storage::StorageError;
 use tonic::metadata::{MetadataMap, MetadataValue};
 use tonic::{Response, Status};
 
+use crate::errors;
 use crate::node::Node;
 use crate::submit::{Answer, answer_to_wire};
 
 /// Error message of a node that lacks some records, which makes clients fail over to a node that
 /// may have them.
-pub(crate) const TRY_ANOTHER_NODE: &str =
-    "this node is still receiving historical records; try another node";
+pub(crate) fn still_replicating() -> ErrorText {
+    error_text!("records-still-replicating")
+}
 
 /// The retry delay, in seconds, that a node with missing records suggests to clients.
 const RETRY_DELAY_S: &str = "10";
@@ -24,46 +28,46 @@ const RETRY_DELAY_S: &str = "10";
 /// node. Returns `None` if another node may have the records that this node lacks.
 pub(crate) fn not_found_message<RT: AsyncRuntime>(
     node: &Node<RT>,
-    message: &str,
-) -> Option<String> {
+    what: &ErrorText,
+) -> Option<ErrorText> {
+    (!peer_may_have_more(node)).then(|| error_text!("records-incomplete-everywhere"; what))
+}
+
+/// Returns whether another node may have records that `node` lacks.
+pub(crate) fn peer_may_have_more<RT: AsyncRuntime>(node: &Node<RT>) -> bool {
     let (own, peer_gaps) =
         (node.records().unavailable(), node.peer_probes().missing_record_ranges());
     let others = node.directory().other_members();
     // Assume that a node that has not responded yet has all records.
     let others =
         others.iter().map(|(other, _)| peer_gaps.get(other).map(Vec::as_slice).unwrap_or_default());
-    (!may_be_on_peer(&own, others)).then(|| {
-        format!(
-            "some records are missing or damaged on every node; according to the remaining \
-                 records, {message}"
-        )
-    })
+    may_be_on_peer(&own, others)
 }
 
 /// Builds the error for a lookup that found nothing.
 ///
-/// `plain_message` is used if the records are complete, and `incomplete` indicates that some may be
+/// `error` is used if the records are complete, and `incomplete` indicates that some may be
 /// missing.
 pub(crate) fn not_found<RT: AsyncRuntime>(
     node: &Node<RT>,
-    plain_message: &str,
+    error: ErrorText,
     incomplete: bool,
 ) -> Status {
     if !incomplete {
-        return Status::not_found(plain_message);
+        return errors::not_found(error);
     }
-    if let Some(message) = not_found_message(node, plain_message) {
-        return Status::not_found(message);
+    if let Some(message) = not_found_message(node, &error) {
+        return errors::not_found(message);
     }
-    retry_later_error(TRY_ANOTHER_NODE)
+    retry_later_error(still_replicating())
 }
 
 /// Builds the error for unreadable records.
 pub(crate) fn unreadable_error(error: &StorageError) -> Status {
     match error {
         // Clients retry until the index is ready.
-        StorageError::Unindexed { .. } => Status::unavailable(error.to_string()),
-        error => retry_later_error(&format!("cannot read this node's records: {error}")),
+        StorageError::Unindexed { .. } => errors::unavailable(errors::relayed(error)),
+        error => retry_later_error(error_text!("records-unreadable-on-node", error)),
     }
 }
 
@@ -78,8 +82,8 @@ pub(crate) fn unreadable_response(prefix: &str, error: &StorageError) -> Respons
 }
 
 /// Builds an `Unavailable` error with a retry delay.
-pub(crate) fn retry_later_error(why: &str) -> Status {
-    let mut status = Status::unavailable(why);
+pub(crate) fn retry_later_error(why: ErrorText) -> Status {
+    let mut status = errors::unavailable(why);
     add_retry_delay(status.metadata_mut());
     status
 }

@@ -5,6 +5,7 @@ use std::pin::pin;
 use std::time::Duration;
 
 use futures::stream::{self, BoxStream, StreamExt};
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use openraft_rt::watch::WatchReceiver;
 use proto::grpc::health::v1::health_check_response::ServingStatus;
@@ -15,6 +16,7 @@ use proto::grpc::health::v1::{
 use tonic::{Request, Response, Status};
 
 use super::descriptor::api_descriptor;
+use crate::errors;
 use crate::node::Node;
 
 /// How often a health watch checks for a quorum, because losing the quorum raises no event.
@@ -80,7 +82,7 @@ impl<RT: AsyncRuntime> Health for HealthService<RT> {
     ) -> Result<Response<HealthCheckResponse>, Status> {
         let service = request.into_inner().service;
         if !is_served(&service) {
-            return Err(Status::not_found("unknown service"));
+            return Err(errors::not_found(error_text!("health-service-unknown")));
         }
         Ok(Response::new(response(status(&self.0))))
     }

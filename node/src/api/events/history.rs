@@ -12,6 +12,7 @@ use acd::ids::{QueueId, SiteId};
 use acd::roles::Role;
 use acd::scope::Scope;
 use acd::time::LogTime;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use prost::Message;
 use proto::api::v1 as api;
@@ -32,6 +33,7 @@ use crate::api::common::intake::{authenticated_caller, caller};
 use crate::api::reads::audit_customer_read;
 use crate::api::reads::live::cluster::restrict_to_scope;
 use crate::api::reads::service::{malformed, not_found_status, page_rows};
+use crate::errors;
 use crate::node::Node;
 
 /// Maximum number of points in a time series. Exceeds the number of columns on a wallboard.
@@ -65,7 +67,7 @@ impl<RT: AsyncRuntime> HistoryService<RT> {
     ) -> Result<VisibleScope, Status> {
         let visible_scope =
             VisibleScope::for_principal(&caller(request)?, roles, self.node.state());
-        visible_scope.map_err(|why| Status::permission_denied(format!("history {why}")))
+        visible_scope.map_err(|why| why.action_status(&error_text!("permission-action-history")))
     }
 
     /// Builds a time series whose contact figures cover `queue`, or all visible queues.
@@ -77,13 +79,14 @@ impl<RT: AsyncRuntime> HistoryService<RT> {
     ) -> Result<Response<api::GetCurveResponse>, Status> {
         let api::GetCurveRequest { from_ms, to_ms, points } = range;
         if !(1..=POINTS_MAX).contains(&points) {
-            let message = format!("a time series must have 1 to {POINTS_MAX} points, not {points}");
-            return Err(Status::invalid_argument(message));
+            return Err(errors::invalid_argument(error_text!(
+                "time-series-points",
+                max = POINTS_MAX,
+                points
+            )));
         }
         if to_ms.checked_sub(from_ms).is_none_or(|time| time > TIME_SERIES_MS_MAX) {
-            return Err(Status::invalid_argument(
-                "a time series must end after it starts and span at most 31 days",
-            ));
+            return Err(errors::invalid_argument(error_text!("time-series-period")));
         }
         let screens = self.node.dashboard_snapshots().clone();
         let points = self.read(move || {
@@ -101,7 +104,7 @@ impl<RT: AsyncRuntime> HistoryService<RT> {
         &self,
         read: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, Status> {
-        let failed = |error: &dyn std::fmt::Display| Status::unavailable(error.to_string());
+        let failed = |error: &dyn std::fmt::Display| errors::unavailable(errors::relayed(error));
         let turn =
             self.read_permit.clone().acquire_owned().await.map_err(|error| failed(&error))?;
         let read = RT::spawn_blocking(move || {
@@ -203,7 +206,8 @@ impl<RT: AsyncRuntime> QueueHistory for HistoryService<RT> {
         if !visible_scope.scope().has_queue(&queue) {
             return Err(not_found_status("queue", queue.as_str()));
         }
-        let range = range.ok_or_else(|| Status::invalid_argument("a time series needs a range"))?;
+        let range =
+            range.ok_or_else(|| errors::invalid_argument(error_text!("time-series-no-range")))?;
         self.time_series(visible_scope, range, Some(queue)).await
     }
 }

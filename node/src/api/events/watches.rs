@@ -15,6 +15,7 @@ use acd::event::{ContactEvent, Event};
 use acd::ids::{ContactId, PrincipalId};
 use acd::time::{LogTime, Millis};
 use futures::stream::{self, BoxStream};
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use prost::Message;
 use proto::api::v1 as api;
@@ -25,11 +26,13 @@ use storage::events::{EntryEvents, EventStore, EventsGone, names_erased_customer
 use storage::records::{ErasedCustomers, RecordStore};
 use tonic::{Request, Response, Status};
 
+use crate::api::auth::denial::Denial;
 use crate::api::auth::permissions::{READER_ROLES, scope_of};
 use crate::api::auth::visibility::{ScopedEventFilter, VisibleScope, is_live_contact_in_scope};
 use crate::api::common::catch_up::ensure_erasures_applied;
 use crate::api::common::intake::authenticated_caller;
 use crate::api::reads::audit_customer_read;
+use crate::errors;
 use crate::node::Node;
 use crate::replica::{ReplicaState, Watch, WatchEnd, WatchToken};
 
@@ -139,8 +142,7 @@ impl<RT: AsyncRuntime> WatchStreamState<RT> {
                     Some((Ok(ended_response(telling.last_sent, why)), Self::Finished))
                 }
                 Err(WatchStopReason::Unauthorised(why)) => {
-                    let text = format!("{WATCH_PATH} {why}");
-                    Some((Err(Status::permission_denied(text)), Self::Finished))
+                    Some((Err(why.status(WATCH_PATH)), Self::Finished))
                 }
             },
             Self::Ending(token, why) => Some((Ok(ended_response(token, why)), Self::Finished)),
@@ -154,7 +156,7 @@ enum WatchStopReason {
     /// No further event can be sent.
     Ended(WatchEnd),
     /// The watcher is no longer authorised.
-    Unauthorised(String),
+    Unauthorised(Denial),
 }
 
 /// An open event subscription (watch).
@@ -380,14 +382,14 @@ impl EventKindSet {
             return Ok(Self(u32::MAX));
         }
         if kinds.len() > KINDS_MAX {
-            return Err(Status::invalid_argument(format!(
-                "a filter can list at most {KINDS_MAX} event kinds"
+            return Err(errors::invalid_argument(error_text!(
+                "watch-too-many-kinds",
+                max = KINDS_MAX
             )));
         }
         kinds.iter().try_fold(Self(0), |Self(set), number| match Kind::try_from(*number) {
             Ok(Kind::Unspecified) | Err(_) => {
-                let text = format!("event kind {number} is not supported by this version");
-                Err(Status::invalid_argument(text))
+                Err(errors::invalid_argument(error_text!("watch-kind-unsupported", number)))
             }
             Ok(kind) => Ok(Self(set | 1 << kind as u32)),
         })

@@ -25,10 +25,11 @@ use crate::api::common::intake::{
     MESSAGE_BYTES_MAX, authenticated_caller, caller, rejection_response,
 };
 use crate::api::common::missing_records::{
-    TRY_ANOTHER_NODE, not_found_message, retry_later_response, unreadable_response,
+    peer_may_have_more, retry_later_response, still_replicating, unreadable_response,
 };
 use crate::api::context::ServiceContext;
 use crate::api::reads::live::contacts::{RECORDS_MAX, latest_records};
+use crate::errors;
 use crate::rpc::Routes;
 use crate::streams::SessionSection;
 use crate::submit::answer_to_wire;
@@ -117,16 +118,16 @@ impl<RT: AsyncRuntime> ContactUpdatesService<RT> {
             latest_records(&records, &state.recent_of_contact(&id), &id, &erased, is_own)
         };
         let found = RT::spawn_blocking(find).await;
-        let found = match found.map_err(|error| Status::internal(error.to_string()))? {
+        let found = match found.map_err(errors::internal)? {
             Ok(found) => found,
             Err(error) => return Ok(unreadable_response("", &error)),
         };
         let latest = found.latest();
         let Some(arrived) = live_since.or(latest.as_ref().map(|(record, _)| record.arrived)) else {
             let why = Rejection::Unknown { kind: "contact", id: contact.as_str().to_owned() };
-            let may_be_on_peer = found.is_incomplete(None) && not_found_message(node, "").is_none();
+            let may_be_on_peer = found.is_incomplete(None) && peer_may_have_more(node);
             return Ok(match may_be_on_peer {
-                true => retry_later_response(TRY_ANOTHER_NODE),
+                true => retry_later_response(&still_replicating().message),
                 false => rejection_response(&why),
             });
         };

@@ -8,13 +8,16 @@ use acd::level;
 use acd::rejection::Rejection;
 use dialler::list::is_e164;
 use i18n::numbers::to_e164;
+use i18n::{error_text, rejection_error};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
+use proto::error_text::ErrorText;
 use rand::RngExt as _;
 use tonic::{Response, Status};
 
 use crate::api::common::intake::rejection_response;
 use crate::api::common::missing_records::{retry_later_error, retry_later_response};
+use crate::errors;
 use crate::node::{NORMAL_LAG_MAX, Node, Role};
 use crate::submit::Answer;
 
@@ -25,31 +28,32 @@ pub(super) enum Failure {
     Rejected(#[from] Rejection),
     /// Another node or a later attempt may succeed.
     #[error("{0}")]
-    Unavailable(String),
+    Unavailable(ErrorText),
 }
 
 impl Failure {
     pub(super) fn response(&self) -> Response<api::Answer> {
         match self {
             Self::Rejected(rejection) => rejection_response(rejection),
-            Self::Unavailable(why) => retry_later_response(why),
+            Self::Unavailable(why) => retry_later_response(&why.message),
         }
     }
 }
 
 impl From<Status> for Failure {
     fn from(status: Status) -> Self {
-        Self::Unavailable(status.message().to_owned())
+        Self::Unavailable(errors::text_of(&status))
     }
 }
 
 impl From<Failure> for Status {
     fn from(failure: Failure) -> Self {
-        let message = failure.to_string();
         match failure {
-            Failure::Rejected(Rejection::NeedsUpgrade { .. }) => Self::failed_precondition(message),
-            Failure::Rejected(_) => Self::invalid_argument(message),
-            Failure::Unavailable(_) => retry_later_error(&message),
+            Failure::Rejected(why @ Rejection::NeedsUpgrade { .. }) => {
+                errors::failed_precondition(errors::rejection(&why))
+            }
+            Failure::Rejected(why) => errors::invalid_argument(errors::rejection(&why)),
+            Failure::Unavailable(why) => retry_later_error(why),
         }
     }
 }
@@ -60,12 +64,12 @@ pub(super) async fn compute<RT: AsyncRuntime, T: Send + 'static>(
 ) -> Result<T, Failure> {
     Ok(RT::spawn_blocking(work)
         .await
-        .map_err(|error| Failure::Unavailable(error.to_string()))??)
+        .map_err(|error| Failure::Unavailable(errors::relayed(error)))??)
 }
 
 /// Waits until this replica is current, and checks the feature level.
 pub(super) async fn catch_up<RT: AsyncRuntime>(node: &Node<RT>) -> Result<(), Failure> {
-    let view = node.catch_up().await.map_err(|error| Failure::Unavailable(error.to_string()))?;
+    let view = node.catch_up().await.map_err(|error| Failure::Unavailable(error.text()))?;
     match (view.centre().version(), level::CAMPAIGNS) {
         (now, needs) if now < needs => Err(Rejection::NeedsUpgrade { now, needs }.into()),
         _ => Ok(()),
@@ -87,7 +91,7 @@ pub(super) async fn ensure_key<RT: AsyncRuntime>(node: &Node<RT>) -> Result<u128
 /// Like [`ensure_key`], but fails on an island, which cannot replicate assets.
 pub(super) async fn prepare_upload<RT: AsyncRuntime>(node: &Node<RT>) -> Result<u128, Failure> {
     if node.state().view().centre().island().is_some() {
-        return Err(Failure::Unavailable("lists cannot be imported in island mode".into()));
+        return Err(Failure::Unavailable(error_text!("list-island")));
     }
     ensure_key(node).await
 }
@@ -99,8 +103,10 @@ pub(super) async fn submit<RT: AsyncRuntime>(
 ) -> Result<(), Failure> {
     match node.router().call(&Submission::new(node.principal().clone(), command.into())).await {
         Answer::Committed { .. } => Ok(()),
-        Answer::Rejected { message, .. } => Err(Failure::Unavailable(message)),
-        _ => Err(Failure::Unavailable("no response before the timeout".into())),
+        Answer::Rejected { code, message, values, .. } => {
+            Err(Failure::Unavailable(rejection_error(&code, message, values)))
+        }
+        _ => Err(Failure::Unavailable(error_text!("client-no-response"))),
     }
 }
 

@@ -18,6 +18,7 @@ use crate::api::auth::permissions::ScopePolicy::{Commands, Denied};
 use crate::api::common::intake::{MESSAGE_BYTES_MAX, authenticated_caller};
 use crate::api::context::ServiceContext;
 use crate::api::reads::service::Viewer;
+use crate::errors;
 use crate::raft::stored::member_to_stored;
 use crate::rpc::Routes;
 use crate::streams::SessionSection;
@@ -66,7 +67,8 @@ impl<RT: AsyncRuntime> Restores for RestoresService<RT> {
         let (freshness, (mut safeguards, mut assets)) = read.await?;
         if let Some(asset) = asset {
             let asset = Asset::try_from(asset).ok().filter(|asset| assets.contains(asset));
-            let stale = || Status::aborted(acd::rejection::Rejection::DoNotCallStale.to_string());
+            let stale =
+                || errors::aborted(errors::rejection(&acd::rejection::Rejection::DoNotCallStale));
             match node.assets().read(asset.ok_or_else(stale)?).await {
                 Ok(content) => safeguards.assets.push(content),
                 // A lost asset must not prevent all backups. The restore reports it.

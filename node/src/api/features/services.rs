@@ -21,6 +21,7 @@ use crate::api::auth::permissions::{ApiKeyUse, Method, READERS};
 use crate::api::common::intake::{MESSAGE_BYTES_MAX, authenticated_caller};
 use crate::api::context::ServiceContext;
 use crate::api::reads::service::Viewer;
+use crate::errors;
 use crate::peers::service_reports::{ProcessReport, merge_services};
 use crate::raft::NodeId;
 use crate::rpc::Routes;
@@ -92,7 +93,7 @@ impl<RT: AsyncRuntime> Services for ServiceHealthApi<RT> {
         let principal = authenticated_caller(&message)?.principal;
         let (node, report) = (&self.0.node, message.into_inner());
         let recorded = self.record(&principal, &report);
-        recorded.map_err(|rejection| Status::invalid_argument(rejection.to_string()))?;
+        recorded.map_err(|rejection| errors::invalid_argument(errors::rejection(&rejection)))?;
         let leader = node.freshness().leader.filter(|_| node.has_quorum());
         let is_leader = leader == Some(node.number());
         let is_monitored = node.state().view().centre().version() >= level::SERVICE_HEALTH;
@@ -112,7 +113,7 @@ impl<RT: AsyncRuntime> Services for ServiceHealthApi<RT> {
             let (now, needs) = (centre.version(), level::SERVICE_HEALTH);
             if now < needs {
                 let rejection = Rejection::NeedsUpgrade { now, needs };
-                return Err(Status::failed_precondition(rejection.to_string()));
+                return Err(errors::failed_precondition(errors::rejection(&rejection)));
             }
             Ok(centre.gateways().cloned().collect::<Vec<_>>())
         });

@@ -123,9 +123,9 @@ fn expired_group_roles_fail_closed() {
     let seen = || scope_of(state.view().centre(), &vira, READER_ROLES);
     assert_eq!(seen(), Ok(scope));
     let whole = check_stream_access(&state, &vira, "/quorumcall.api.v1.Reads/GetConfiguration");
-    assert!(whole.is_err_and(|why| why.ends_with("vira is limited to a part of it")));
+    assert!(whole.is_err_and(|why| why.to_string().ends_with("vira is limited to a part of it")));
     must(until, &node, ClusterCommand::Tick.into());
-    assert!(seen().is_err_and(|why| why.contains("vira has no roles")));
+    assert!(seen().is_err_and(|why| why.to_string().contains("vira has no roles")));
 }
 
 #[test]
@@ -165,7 +165,9 @@ fn read_only_methods_belong_to_read_only_services() {
 #[test]
 fn denial_lists_required_and_held_roles() {
     let petro = PrincipalId::new("petro").unwrap();
-    let refused = |rule, roles: &[Role]| check_rule(rule, &petro, || Roles::of(roles)).unwrap_err();
+    let refused = |rule, roles: &[Role]| {
+        check_rule(rule, &petro, || Roles::of(roles)).unwrap_err().to_string()
+    };
     assert_eq!(
         refused(INGRESSES, &[Viewer, Agent]),
         "takes one of the roles ingress, gateway; petro has viewer, agent"

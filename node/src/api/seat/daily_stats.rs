@@ -22,6 +22,8 @@ use super::WorkspaceService;
 use super::csat_scores::CsatScores;
 use crate::api::common::missing_records::unreadable_error;
 use crate::api::reads::report::AgentsToday;
+use crate::api::reads::service::not_found_status;
+use crate::errors;
 
 /// How long today's aggregated agent statistics are cached. Computing them takes about 0.3 s of CPU
 /// time with 2,500 agents.
@@ -183,7 +185,7 @@ impl<RT: AsyncRuntime> WorkspaceService<RT> {
         let view = self.reads.node().state().view();
         let centre = view.centre();
         let found = centre.agent(&agent);
-        let found = found.ok_or_else(|| Status::not_found(format!("there is no agent {agent}")))?;
+        let found = found.ok_or_else(|| not_found_status("agent", agent.as_str()))?;
         let counted = found.metrics.at(centre.now(), centre.settings()).today;
         let outbound =
             found.outgoing.as_ref().map(|it| it.at(centre.now(), centre.settings()).today);
@@ -197,7 +199,7 @@ impl<RT: AsyncRuntime> WorkspaceService<RT> {
         }
         let turn = self.stats_cache.refresh_permit.clone().acquire_owned().await;
         // The semaphore is never closed.
-        let turn = turn.map_err(|error| Status::internal(error.to_string()))?;
+        let turn = turn.map_err(errors::internal)?;
         let now = RT::Instant::now();
         if let Some(day) = self.stats_cache.fresh_at(now) {
             return Ok(day);
@@ -228,7 +230,7 @@ impl<RT: AsyncRuntime> WorkspaceService<RT> {
             drop(turn);
             Ok::<_, Status>(day)
         });
-        added.await.map_err(|error| Status::internal(error.to_string()))?
+        added.await.map_err(errors::internal)?
     }
 }
 

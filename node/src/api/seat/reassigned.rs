@@ -10,6 +10,7 @@ use acd::record::{ContactRecord, Record};
 use acd::text::Attributes;
 use acd::time::{LogTime, Millis};
 use bytes::Bytes;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use storage::StorageError;
@@ -71,8 +72,8 @@ impl<RT: AsyncRuntime> WorkspaceService<RT> {
         let (found, incomplete) = found.map_err(|error| unreadable_error(&error))?;
         let contact = request.contact;
         found.ok_or_else(|| {
-            let nothing = format!("{contact} was not requeued after losing its agent");
-            not_found(self.reads.node(), &nothing, incomplete)
+            let nothing = error_text!("contact-not-requeued", contact);
+            not_found(self.reads.node(), nothing, incomplete)
         })
     }
 }

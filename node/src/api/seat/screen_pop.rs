@@ -10,6 +10,7 @@ use acd::features::scripts::ScriptRevision;
 use acd::ids::{AgentId, ContactId, OfferToken};
 use acd::record::{Amended, ContactRecord, Record, customer};
 use acd::time::LogTime;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::card::{Past, Why};
@@ -20,6 +21,7 @@ use super::WorkspaceService;
 use crate::api::common::catch_up::ensure_erasures_applied;
 use crate::api::reads::service::pagination::{PageRequest, read_page};
 use crate::api::reads::service::{Viewer, malformed};
+use crate::errors;
 use crate::island::HostResources;
 use crate::replica::ReplicaState;
 
@@ -60,7 +62,7 @@ impl<RT: AsyncRuntime> WorkspaceService<RT> {
                 };
                 let slot = centre.contact_slot(&id).filter(|_| is_match || wraps_up());
                 let not_theirs =
-                    || Status::not_found(format!("contact {id} is not assigned to {agent}"));
+                    || errors::not_found(error_text!("contact-not-assigned", id, agent));
                 let slot = slot.ok_or_else(not_theirs)?;
                 // A consulted colleague sees the consulting agent's customer.
                 let asks_for = contact.and_then(|contact| contact.consult_of());

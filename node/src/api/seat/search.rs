@@ -9,6 +9,7 @@ use acd::ids::AgentId;
 use acd::limits::CUSTOMER_BYTES_MAX;
 use acd::record::{ContactRecord, Record};
 use acd::time::LogTime;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use storage::StorageError;
@@ -23,7 +24,9 @@ use crate::api::reads::records::access::audit_agent_search;
 use crate::api::reads::records::read_audit::audit_customer_read;
 use crate::api::reads::records::text_search::TextQuery;
 use crate::api::reads::service::Viewer;
+use crate::api::reads::service::not_found_status;
 use crate::api::reads::service::pagination::{PageRequest, read_page};
+use crate::errors;
 use crate::replica::ReplicaState;
 use crate::rpc::Caller;
 
@@ -41,7 +44,7 @@ fn parse_query(text: &str) -> Result<TextQuery, Status> {
     let request = api::ListRecordsRequest { text: Some(text.to_owned()), ..Default::default() };
     let is_specific = text.chars().filter(|c| c.is_alphanumeric()).count() >= TEXT_CHARS_MIN;
     TextQuery::parse(&request)?.filter(|_| is_specific).ok_or_else(|| {
-        Status::invalid_argument(format!("enter at least {TEXT_CHARS_MIN} letters or digits"))
+        errors::invalid_argument(error_text!("search-text-too-short", min = TEXT_CHARS_MIN))
     })
 }
 
@@ -66,8 +69,7 @@ impl<RT: AsyncRuntime> WorkspaceService<RT> {
             false,
             |centre, _| {
                 let slot = centre.agent_slot(&agent);
-                let slot =
-                    slot.ok_or_else(|| Status::not_found(format!("there is no agent {agent}")))?;
+                let slot = slot.ok_or_else(|| not_found_status("agent", agent.as_str()))?;
                 let retained_since = Expiry::at(centre.now(), centre.retention()).contacts;
                 Ok((slot, ErasedCustomers::by(centre), retained_since))
             },

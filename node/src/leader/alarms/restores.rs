@@ -15,6 +15,7 @@ use proto::peer::v1::MembersRequest;
 use tonic::{Code, Status};
 
 use super::rules::WantedAlarm;
+use crate::errors;
 use crate::identity::{HandshakeError, utc_date};
 use crate::leader::tasks::LeaderTasks;
 use crate::raft::stored::member_from_stored;
@@ -108,7 +109,7 @@ fn is_from_old_node(error: &Status, is_ca_replaced: bool) -> bool {
     }
     // TLS has proved the node's id. An old node rejects the probe of a non-member, whereas a current
     // member that has the same id and address under another name has another disk.
-    error.code() == Code::PermissionDenied && !error.message().contains("for a different disk")
+    error.code() == Code::PermissionDenied && errors::text_of(error).id != "peer-other-disk"
 }
 
 #[cfg(test)]

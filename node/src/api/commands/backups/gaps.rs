@@ -6,10 +6,11 @@
 use std::ops::RangeInclusive;
 
 use acd::limits::LABEL_BYTES_MAX;
+use i18n::error_text;
 use proto::record_gaps::RecordGaps;
 use tonic::Status;
 
-use crate::api::common::missing_records::{TRY_ANOTHER_NODE, may_be_on_peer, retry_later_error};
+use crate::api::common::missing_records::{may_be_on_peer, retry_later_error, still_replicating};
 
 /// Fails unless every gap of this node is `accepted`, and is also a gap of all its peers.
 pub(super) fn check<'a>(
@@ -18,13 +19,10 @@ pub(super) fn check<'a>(
     accepted: &RecordGaps,
 ) -> Result<(), Status> {
     if !gaps.is_empty() && may_be_on_peer(&gaps.ranges, peer_gaps) {
-        return Err(retry_later_error(TRY_ANOTHER_NODE));
+        return Err(retry_later_error(still_replicating()));
     }
     if !gaps.is_within(accepted) {
-        return Err(retry_later_error(&format!(
-            "some records are on no reachable node, so put their files back, or accept the loss \
-             with `quorumcall snapshot save --without-records {gaps}`"
-        )));
+        return Err(retry_later_error(error_text!("records-lost-on-all-nodes", ranges = gaps)));
     }
     Ok(())
 }
@@ -62,7 +60,7 @@ mod tests {
         };
         assert_eq!(error("", "0-9", ""), None);
         assert_eq!(error("0-9", "0-20", "0-9"), None);
-        assert_eq!(error("0-9", "0-5", "0-9").unwrap(), TRY_ANOTHER_NODE);
+        assert_eq!(error("0-9", "0-5", "0-9").unwrap(), still_replicating().message);
         for accepted in ["", "0-9"] {
             let message = error("0-9,20-29", "0-40", accepted).unwrap();
             assert!(message.contains("--without-records 0-9,20-29`"), "{message}");

@@ -17,6 +17,7 @@ use acd::rejection::Rejection;
 use acd::roles::Role::{Gateway, Ingress};
 use acd::scope::Scope;
 use dialler::list::{Eraser, validate};
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use prost::Message;
 use proto::api::v1 as api;
@@ -37,6 +38,7 @@ use crate::api::common::intake::{Intake, authenticated_caller, caller};
 use crate::api::common::missing_records::retry_later_error;
 use crate::api::context::ServiceContext;
 use crate::api::reads::service::{ReadsService, Viewer, malformed};
+use crate::errors;
 use crate::node::Node;
 use crate::rpc::Routes;
 use crate::streams::SessionSection;
@@ -270,7 +272,8 @@ impl<RT: AsyncRuntime> Campaigns for CampaignService<RT> {
         let (campaign, eraser, way) = {
             let view = self.node.state().view();
             let campaign = view.centre().campaign(&id).filter(|it| (part as usize) < it.list.len());
-            let campaign = campaign.ok_or_else(|| Status::not_found(unknown.to_string()))?;
+            let campaign =
+                campaign.ok_or_else(|| errors::not_found(errors::rejection(&unknown)))?;
             (
                 campaign.clone(),
                 Eraser::new(view.centre(), campaign),
@@ -284,8 +287,8 @@ impl<RT: AsyncRuntime> Campaigns for CampaignService<RT> {
         );
         match self.node.router().call(&Submission { way, ..export }).await {
             Answer::Committed { .. } => {}
-            Answer::Rejected { .. } => return Err(Status::not_found(unknown.to_string())),
-            _ => return Err(retry_later_error("no response before the timeout")),
+            Answer::Rejected { .. } => return Err(errors::not_found(errors::rejection(&unknown))),
+            _ => return Err(retry_later_error(error_text!("client-no-response"))),
         }
         let mut list = read_part(&self.node, campaign.list[part as usize].asset).await?;
         let respond = move || {

@@ -11,6 +11,7 @@ use acd::features::do_not_call::limits::{PART_NUMBERS_MAX, PARTS_MAX};
 use acd::rejection::Rejection;
 use acd::roles::Role::{Admin, Agent, Ingress, Supervisor};
 use dialler::do_not_call::{encode_part, is_part};
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::change_do_not_call_request::Change;
@@ -29,6 +30,7 @@ use crate::api::commands::administration::AdministrationService;
 use crate::api::common::intake::{authenticated_caller, caller};
 use crate::api::context::ServiceContext;
 use crate::api::reads::service::{ReadsService, Viewer};
+use crate::errors;
 use crate::node::Node;
 use crate::rpc::Routes;
 use crate::streams::SessionSection;
@@ -142,13 +144,13 @@ impl<RT: AsyncRuntime> DoNotCall for DoNotCallService<RT> {
         upkeep::refresh_index(&self.node).await?;
         let (index, view) = (self.node.state().do_not_call_index(), self.node.state().view());
         if !index.is_current(view.centre().do_not_call()) {
-            return Err(Failure::Unavailable(Rejection::DoNotCallStale.to_string()).into());
+            return Err(Failure::Unavailable(errors::rejection(&Rejection::DoNotCallStale)).into());
         }
         let verdict = index.check(&number, view.centre().recent_do_not_call());
         // The other sites may have listed the number since the partition.
         if !verdict.listed && view.centre().island().is_some() {
-            let why = "in island mode, the do-not-call list may lack recent entries";
-            return Err(Failure::Unavailable(why.into()).into());
+            let why = error_text!("dnc-check-island");
+            return Err(Failure::Unavailable(why).into());
         }
         Ok(Response::new(verdict))
     }

@@ -39,6 +39,7 @@ use crate::api::commands::administration::AdministrationService;
 use crate::api::common::intake::{MESSAGE_BYTES_MAX, authenticated_caller};
 use crate::api::context::ServiceContext;
 use crate::api::reads::service::{ReadsService, Viewer};
+use crate::errors;
 use crate::rpc::{Caller, Routes};
 use crate::streams::SessionSection;
 
@@ -107,7 +108,7 @@ impl<RT: AsyncRuntime> IncidentsService<RT> {
                 let (now, needs) = (centre.version(), level::INCIDENTS);
                 if now < needs {
                     let why = Rejection::NeedsUpgrade { now, needs };
-                    return Err(Status::failed_precondition(why.to_string()));
+                    return Err(errors::failed_precondition(errors::rejection(&why)));
                 }
                 let auditor = scope_of(centre, principal, AUDITOR_ROLES);
                 let provisional = observer::provisional(centre, &node.observations().all(), now_ms);
@@ -124,7 +125,7 @@ impl<RT: AsyncRuntime> IncidentsService<RT> {
             let _permit = permit;
             query(reader)
         });
-        let answer = answer.await.map_err(|error| Status::internal(error.to_string()))??;
+        let answer = answer.await.map_err(errors::internal)??;
         Ok((Some(freshness), answer))
     }
 }

@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use acd::features::incidents::is_outage;
 use acd::scope::Scope;
 use acd::time::LogTime;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::stored::v1::{Incident, IncidentAnalysis, IncidentEventKind};
@@ -16,6 +17,7 @@ use super::audit_entries::{AuditReader, CHANGES_LOOKBACK_MS};
 use crate::api::auth::visibility::has_queue;
 use crate::api::reads::service::pagination::refused;
 use crate::api::reads::service::{not_found_status, page_rows};
+use crate::errors;
 use crate::node::Node;
 
 /// Number of recorded incidents among which the latest start is sought. Incidents are recorded in
@@ -87,7 +89,7 @@ impl<RT: AsyncRuntime> IncidentReader<RT> {
         let request =
             api::ListIncidentsRequest { page_size: LATEST_CANDIDATES, ..Default::default() };
         let latest = self.list(request)?.incidents.first().map(|incident| incident.id);
-        latest.ok_or_else(|| Status::not_found("there are no incidents"))
+        latest.ok_or_else(|| errors::not_found(error_text!("incident-none-found")))
     }
 
     /// Returns an incident, with its analysis if it is recorded.

@@ -10,6 +10,7 @@ use acd::features::ivr::IvrKey;
 use acd::limits::STAMP_MAX;
 use acd::metrics::interval_start;
 use acd::time::{LogTime, Millis};
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use prost::Message;
 use proto::api::v1 as api;
@@ -25,6 +26,7 @@ use crate::api::auth::permissions::{ApiKeyUse, Method, READERS};
 use crate::api::common::intake::MESSAGE_BYTES_MAX;
 use crate::api::context::ServiceContext;
 use crate::api::reads::service::{ReadsService, Viewer};
+use crate::errors;
 use crate::rpc::Routes;
 use crate::streams::SessionSection;
 
@@ -94,7 +96,7 @@ impl<RT: AsyncRuntime> Ivr for IvrService<RT> {
             let _permit = permit;
             count_sessions(&inputs, message.into_inner())
         });
-        let report = report.await.map_err(|error| Status::internal(error.to_string()))??;
+        let report = report.await.map_err(errors::internal)??;
         Ok(Response::new(api::GetIvrReportResponse { freshness: Some(freshness), ..report }))
     }
 }
@@ -131,7 +133,7 @@ fn count_sessions(
         }
     })?;
     if totals.len() > COUNTS_MAX {
-        return Err(Status::invalid_argument("the IVR report is too large; shorten the period"));
+        return Err(errors::invalid_argument(error_text!("ivr-report-too-large")));
     }
     let counts = totals.into_iter().map(|(key, count)| key.with_count(count)).collect();
     Ok(api::GetIvrReportResponse { freshness: None, incomplete: inputs.is_incomplete(), counts })

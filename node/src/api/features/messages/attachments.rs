@@ -2,6 +2,7 @@
 
 use acd::channel::Channel;
 use acd::ids::{ContactId, InboxId, PrincipalId};
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::ATTACHMENT_BYTES_MAX;
 use proto::api::v1 as api;
@@ -11,6 +12,7 @@ use tonic::Status;
 use super::transcript::is_assigned;
 use super::{MessagesService, check_current, check_inbox_access};
 use crate::api::reads::service::{Viewer, malformed, not_found_status};
+use crate::errors;
 
 impl<RT: AsyncRuntime> MessagesService<RT> {
     pub(super) async fn store_attachment(
@@ -20,8 +22,10 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
     ) -> Result<stored::Asset, Status> {
         let id = ContactId::new(&request.contact).map_err(malformed)?;
         if !(1..=ATTACHMENT_BYTES_MAX).contains(&request.content.len()) {
-            let why = format!("an attachment must be 1 byte to {} MiB", ATTACHMENT_BYTES_MAX >> 20);
-            return Err(Status::invalid_argument(why));
+            return Err(errors::invalid_argument(error_text!(
+                "attachment-size",
+                max = ATTACHMENT_BYTES_MAX >> 20
+            )));
         }
         check_current(&self.node)?;
         let check = self.reads.read_state(Viewer::Unscoped, true, |centre, _| {
@@ -29,7 +33,7 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
             match centre.contact(&id).filter(|_| is_own).map(|contact| contact.channel) {
                 None => Err(not_found_status("contact", id.as_str())),
                 Some(Channel::Chat) => {
-                    Err(Status::invalid_argument("a web chat takes no attachments"))
+                    Err(errors::invalid_argument(error_text!("attachment-in-web-chat")))
                 }
                 Some(_) => Ok(()),
             }
@@ -48,7 +52,7 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
             check_inbox_access(centre, caller, &inbox)?;
             let mut assets = centre.outbox(&inbox).flat_map(|entry| entry.assets.iter().copied());
             let asset = assets.find(|asset| request.asset == Some((*asset).into()));
-            asset.ok_or_else(|| Status::not_found("no reply in the outbox has this attachment"))
+            asset.ok_or_else(|| errors::not_found(error_text!("attachment-not-in-outbox")))
         });
         let (_, asset) = find.await?;
         Ok(api::AttachmentContent { content: self.node.assets().read(asset).await? })

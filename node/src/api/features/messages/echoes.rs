@@ -14,8 +14,11 @@ use tonic::Status;
 
 use super::MessagesService;
 use super::records::MessageReader;
-use crate::api::common::missing_records::{TRY_ANOTHER_NODE, not_found_message, retry_later_error};
+use crate::api::common::missing_records::{
+    peer_may_have_more, retry_later_error, still_replicating,
+};
 use crate::api::reads::records::customers::CustomerLookup;
+use crate::errors;
 
 /// Replaces the thread, id and text of a dropped message.
 const PLACEHOLDER: &str = "quorumcall.erased";
@@ -35,7 +38,7 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
         if !is_reread && !content.is_echo {
             return Ok(());
         }
-        let invalid = |rejection: Rejection| Status::internal(rejection.to_string());
+        let invalid = |rejection: Rejection| errors::internal(rejection);
         if is_reread || self.is_still_erased(recipient).await? {
             tracing::info!(is_reread, "dropped a message from or about an erased customer");
             *thread = ThreadKey::new(PLACEHOLDER).map_err(invalid)?;
@@ -59,8 +62,8 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
             Ok((has_contact(reader, &ids)?, reader.is_incomplete_since(erased_at)))
         });
         match read.await? {
-            (false, true) if not_found_message(&self.node, "").is_none() => {
-                Err(retry_later_error(TRY_ANOTHER_NODE))
+            (false, true) if peer_may_have_more(&self.node) => {
+                Err(retry_later_error(still_replicating()))
             }
             (has_contact, _) => Ok(!has_contact),
         }

@@ -14,6 +14,7 @@ use super::{
     lagging_error,
 };
 use crate::api::reads::service::malformed;
+use crate::errors;
 use crate::node::Node;
 use crate::replica::ConversationChanges;
 
@@ -64,7 +65,7 @@ impl<RT: AsyncRuntime> ThreadFeed<RT> {
         check_current(&self.node)?;
         FOLLOW_THREADS
             .check_access(state.view().centre(), &self.caller)
-            .map_err(Status::permission_denied)?;
+            .map_err(|why| why.status(FOLLOW_THREADS.path))?;
         check_inbox_access(state.view().centre(), &self.caller, &self.inbox)
     }
 
@@ -114,7 +115,7 @@ impl<RT: AsyncRuntime> ThreadFeed<RT> {
         let statuses = match statuses.needs_scan() {
             true => RT::spawn_blocking(move || statuses.with_positions())
                 .await
-                .map_err(|error| Status::unavailable(error.to_string()))?,
+                .map_err(|error| errors::unavailable(errors::relayed(error)))?,
             false => statuses.with_positions(),
         };
         let mut updates = api::ThreadUpdates { index, ..Default::default() };

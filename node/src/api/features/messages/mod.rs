@@ -25,6 +25,7 @@ use acd::ids::{InboxId, PrincipalId};
 use acd::rejection::Rejection;
 use acd::roles::Role::{Admin, Agent, Gateway, Ingress, Operator, Supervisor, Viewer};
 use futures::stream::BoxStream;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use prost::Message;
 use proto::ATTACHMENT_BYTES_MAX;
@@ -48,6 +49,7 @@ use crate::api::common::missing_records::{retry_later_error, retry_later_respons
 use crate::api::context::ServiceContext;
 use crate::api::reads::ReadsService;
 use crate::api::reads::service::pagination;
+use crate::errors;
 use crate::node::{NORMAL_LAG_MAX, Node};
 use crate::rpc::Routes;
 use crate::streams::SessionSection;
@@ -61,7 +63,6 @@ const CONCURRENT_READS_MAX: usize = 8;
 const CONCURRENT_SEARCHES_MAX: usize = 2;
 /// Interval at which feeds and long polls check that this node is still current.
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
-const UNAVAILABLE_ON_ISLAND: &str = "messages are unavailable in island mode";
 const FOLLOW_THREADS: Method =
     Method::new("/quorumcall.api.v1.Messages/FollowThreads", AnyOf(&[Gateway]), Irrelevant)
         .read_only();
@@ -136,8 +137,9 @@ fn page_size(requested: u32, default: u32) -> Result<usize, Status> {
     match requested {
         0 => Ok(default as usize),
         1..=PAGE_MESSAGES_MAX => Ok(requested as usize),
-        _ => Err(Status::invalid_argument(format!(
-            "the limit must be at most {PAGE_MESSAGES_MAX} messages"
+        _ => Err(errors::invalid_argument(error_text!(
+            "messages-page-size",
+            max = PAGE_MESSAGES_MAX
         ))),
     }
 }
@@ -148,7 +150,7 @@ fn check_inbox_access(
     inbox: &InboxId,
 ) -> Result<(), Status> {
     let access = centre.check_inbox_access(caller, inbox);
-    access.map_err(|why| Status::permission_denied(why.to_string()))
+    access.map_err(|why| errors::permission_denied(errors::rejection(&why)))
 }
 
 fn is_island<RT: AsyncRuntime>(node: &Node<RT>) -> bool {
@@ -158,7 +160,7 @@ fn is_island<RT: AsyncRuntime>(node: &Node<RT>) -> bool {
 /// Fails if new messages may not reach this node promptly, so that a waiting client fails over.
 fn check_current<RT: AsyncRuntime>(node: &Node<RT>) -> Result<(), Status> {
     if is_island(node) {
-        return Err(retry_later_error(UNAVAILABLE_ON_ISLAND));
+        return Err(retry_later_error(error_text!("messages-island")));
     }
     let freshness = node.freshness();
     let is_current = node.is_quorum_recent(freshness.age)
@@ -169,7 +171,7 @@ fn check_current<RT: AsyncRuntime>(node: &Node<RT>) -> Result<(), Status> {
 }
 
 fn lagging_error() -> Status {
-    Status::unavailable("this node is lagging or has no quorum; try another node")
+    errors::unavailable(error_text!("messages-node-not-current"))
 }
 
 pub(super) struct MessagesService<RT: AsyncRuntime> {
@@ -196,7 +198,7 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
         read: impl FnOnce(&MessageReader) -> Result<T, StorageError> + Send + 'static,
     ) -> Result<T, Status> {
         if is_island(&self.node) {
-            return Err(retry_later_error(UNAVAILABLE_ON_ISLAND));
+            return Err(retry_later_error(error_text!("messages-island")));
         }
         ensure_erasures_applied(&self.node).await?;
         let permit = ReadsService::<RT>::acquire_permit(permits).await?;
@@ -205,7 +207,7 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
             let _permit = permit;
             read(&reader)
         });
-        let result = result.await.map_err(|error| Status::unavailable(error.to_string()))?;
+        let result = result.await.map_err(|error| errors::unavailable(errors::relayed(error)))?;
         result.map_err(pagination::refused)
     }
 }
@@ -233,7 +235,7 @@ impl<RT: AsyncRuntime> Messages for MessagesService<RT> {
             return Ok(rejection_response(&Rejection::WrongMethod { why }));
         }
         if is_island(&self.node) {
-            return Ok(retry_later_response(UNAVAILABLE_ON_ISLAND));
+            return Ok(retry_later_response(&error_text!("messages-island").message));
         }
         if let Command::Conversation(command) = &mut submission.command {
             if let Err(status) = self.filter_echo(command).await {

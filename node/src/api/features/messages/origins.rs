@@ -13,7 +13,9 @@ use tonic::Status;
 
 use super::MessagesService;
 use super::records::MessageReader;
-use crate::api::common::missing_records::{TRY_ANOTHER_NODE, not_found_message, retry_later_error};
+use crate::api::common::missing_records::{
+    peer_may_have_more, retry_later_error, still_replicating,
+};
 
 struct EarlierMessage {
     origin: MessageOrigin,
@@ -78,8 +80,8 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
             Ok((read_message(reader, &contact, seq)?, reader.is_incomplete_since(LogTime(0))))
         });
         match read.await? {
-            (None, true) if not_found_message(&self.node, "").is_none() => {
-                Err(retry_later_error(TRY_ANOTHER_NODE))
+            (None, true) if peer_may_have_more(&self.node) => {
+                Err(retry_later_error(still_replicating()))
             }
             (found, _) => Ok(found),
         }

@@ -8,6 +8,7 @@ use acd::command::Submission;
 use acd::features::conversations::{ConversationCommand, OutboxEntry};
 use acd::ids::InboxId;
 use acd::text::Label;
+use i18n::error_text;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::api::v1 as api;
 use tonic::Status;
@@ -15,8 +16,11 @@ use tonic::Status;
 use super::transcript::read_messages;
 use super::{HEARTBEAT_INTERVAL, MessagesService, check_current, check_inbox_access};
 use crate::api::auth::admission::check_admission;
-use crate::api::common::missing_records::{TRY_ANOTHER_NODE, not_found_message, retry_later_error};
+use crate::api::common::missing_records::{
+    peer_may_have_more, retry_later_error, still_replicating,
+};
 use crate::api::reads::service::malformed;
+use crate::errors;
 use crate::rpc::Caller;
 
 const WAIT_MS_MAX: u32 = 30_000;
@@ -51,8 +55,8 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
             Ok((replies, missing, is_incomplete))
         });
         let (replies, missing, is_incomplete) = read.await?;
-        if is_incomplete && not_found_message(&self.node, "").is_none() {
-            return Err(retry_later_error(TRY_ANOTHER_NODE));
+        if is_incomplete && peer_may_have_more(&self.node) {
+            return Err(retry_later_error(still_replicating()));
         }
         // A reply whose text has expired or was erased would block the outbox.
         for OutboxEntry { inbox, contact, seq, .. } in missing {
@@ -74,9 +78,10 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
         let api::GetOutboxRequest { inbox, wait_ms, skip_threads, holder } = request;
         let inbox = InboxId::new(&inbox).map_err(malformed)?;
         if wait_ms > WAIT_MS_MAX || skip_threads.len() > SKIPPED_THREADS_MAX {
-            return Err(Status::invalid_argument(format!(
-                "a poll can wait for at most {WAIT_MS_MAX} ms and skip at most \
-                 {SKIPPED_THREADS_MAX} threads"
+            return Err(errors::invalid_argument(error_text!(
+                "messages-poll-limits",
+                wait = WAIT_MS_MAX,
+                threads = SKIPPED_THREADS_MAX
             )));
         }
         let skipped = BTreeSet::from_iter(skip_threads);
@@ -90,7 +95,7 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
                 let view = self.node.state().view();
                 let centre = view.centre();
                 // The caller's key may be revoked during the wait.
-                check_admission(centre, caller, centre.now()).map_err(Status::permission_denied)?;
+                check_admission(centre, caller, centre.now()).map_err(errors::permission_denied)?;
                 check_inbox_access(centre, &caller.principal, &inbox)?;
                 let wanted =
                     centre.outbox(&inbox).filter(|it| !skipped.contains(it.thread.as_str()));

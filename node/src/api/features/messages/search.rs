@@ -10,6 +10,7 @@ use acd::features::conversations::{MessageAuthor, PostedMessage};
 use acd::ids::{AgentId, ContactId, QueueId};
 use acd::record::{MessageRecord, Outcome};
 use acd::time::LogTime;
+use i18n::error_text;
 use i18n::{SearchTerm, fold};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
@@ -24,6 +25,7 @@ use crate::api::auth::visibility::VisibleScope;
 use crate::api::reads::records::access::audit_message_search;
 use crate::api::reads::service::pagination::{PageRequest, read_page};
 use crate::api::reads::service::{Viewer, parse_optional_id, parse_search_text};
+use crate::errors;
 use crate::rpc::Caller;
 
 const DEFAULT_MATCHES: u32 = 50;
@@ -72,7 +74,7 @@ impl MessageQuery {
         let terms: Vec<_> = text.split_whitespace().map(SearchTerm::new).collect();
         let only = request.only();
         if terms.is_empty() && only == Only::Unspecified {
-            return Err(Status::invalid_argument("enter a text to search for"));
+            return Err(errors::invalid_argument(error_text!("messages-search-text-required")));
         }
         Ok(Self {
             terms,

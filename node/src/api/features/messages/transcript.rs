@@ -22,6 +22,7 @@ use crate::api::auth::visibility::{VisibleScope, is_live_contact_in_scope};
 use crate::api::common::missing_records::not_found;
 use crate::api::reads::audit_customer_read;
 use crate::api::reads::service::{Viewer, malformed, not_found_status};
+use crate::errors;
 use crate::replica::ReplicaState;
 use crate::rpc::Caller;
 
@@ -60,7 +61,7 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
         });
         let (page, incomplete) = read.await?;
         let (messages, more) =
-            page.ok_or_else(|| not_found(&self.node, unknown().message(), incomplete))?;
+            page.ok_or_else(|| not_found(&self.node, errors::text_of(&unknown()), incomplete))?;
         if !is_own && !messages.is_empty() {
             audit_customer_read(&self.node, caller, Some(&contact), None).await?;
         }

@@ -12,6 +12,7 @@ use acd::rejection::Rejection;
 use acd::roles::Role::{Admin, Gateway, Operator, Supervisor};
 use acd::roles::Roles;
 use futures::stream::BoxStream;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use prost::Message;
 use proto::api::v1 as api;
@@ -35,6 +36,7 @@ use crate::api::common::missing_records::{retry_later_error, retry_later_respons
 use crate::api::context::ServiceContext;
 use crate::api::reads::service::{ReadsService, Viewer};
 use crate::assets;
+use crate::errors;
 use crate::node::Node;
 use crate::rpc::Routes;
 use crate::streams::SessionSection;
@@ -96,25 +98,22 @@ struct PromptsService<RT: AsyncRuntime> {
 impl<RT: AsyncRuntime> PromptsService<RT> {
     /// Checks that the cluster could commit a command with audio from `principal` now.
     async fn check_uploader(&self, principal: &PrincipalId) -> Result<(), Status> {
-        let view = self.node.catch_up().await;
-        let view = view.map_err(|error| Status::unavailable(error.to_string()))?;
+        let view = self.node.catch_up().await?;
         let centre = view.centre();
         if centre.version() < level::PROMPTS {
             let rejection =
                 Rejection::NeedsUpgrade { now: centre.version(), needs: level::PROMPTS };
-            return Err(Status::failed_precondition(rejection.to_string()));
+            return Err(errors::failed_precondition(errors::rejection(&rejection)));
         }
         if centre.island().is_some() {
-            return Err(retry_later_error("prompts cannot be changed in island mode"));
+            return Err(retry_later_error(error_text!("prompt-island-read-only")));
         }
         let is_recording = |call: &PromptCall| {
             call.connector == *principal && call.records && call.status == PromptCallStatus::Started
         };
         let is_editor = centre.roles_of(principal).any_of(Roles::of(EDITORS));
         if !is_editor && !centre.prompt_calls().any(is_recording) {
-            return Err(Status::invalid_argument(
-                "a gateway may upload only a requested recording",
-            ));
+            return Err(errors::invalid_argument(error_text!("prompt-upload-not-requested")));
         }
         Ok(())
     }
@@ -218,18 +217,19 @@ impl<RT: AsyncRuntime> Prompts for PromptsService<RT> {
     ) -> Result<Response<stored::Asset>, Status> {
         let principal = caller(&message)?;
         self.check_uploader(&principal).await?;
-        let busy = |_| Status::unavailable("this node is receiving too many uploads");
+        let busy = |_| errors::unavailable(error_text!("prompt-uploads-busy"));
         let _permit = self.uploads.try_acquire().map_err(busy)?;
         let content = assets::receive::<RT>(message.into_inner(), ASSET_BYTES_MAX).await?;
         let duration = wav::duration(content.len() as u64);
         if !wav::is_valid(&content) || !(DURATION_MIN..=DURATION_MAX).contains(&duration) {
-            return Err(Status::invalid_argument(
-                "the audio must be 0.1 s to 10 min of 8 kHz mono 16-bit WAV with a 44-byte header",
-            ));
+            return Err(errors::invalid_argument(error_text!("prompt-upload-format")));
         }
         let assets = self.node.assets();
         let asset = assets.insert(content).await?;
-        assets.replicate(asset).await.map_err(|status| retry_later_error(status.message()))?;
+        assets
+            .replicate(asset)
+            .await
+            .map_err(|status| retry_later_error(errors::text_of(&status)))?;
         tracing::info!(%principal, asset = %asset.id, bytes = asset.bytes, "stored prompt audio");
         Ok(Response::new(asset.into()))
     }
@@ -239,7 +239,8 @@ impl<RT: AsyncRuntime> Prompts for PromptsService<RT> {
         message: Request<stored::Asset>,
     ) -> Result<Response<Self::DownloadStream>, Status> {
         let asset = Asset::try_from(message.into_inner());
-        let asset = asset.map_err(|rejection| Status::invalid_argument(rejection.to_string()))?;
+        let asset =
+            asset.map_err(|rejection| errors::invalid_argument(errors::rejection(&rejection)))?;
         // The assets of other features may need other permissions.
         let is_named = {
             let view = self.node.state().view();
@@ -247,12 +248,11 @@ impl<RT: AsyncRuntime> Prompts for PromptsService<RT> {
             audio.any(|audio| audio.asset == asset)
         };
         if !is_named {
-            return Err(Status::not_found(format!("no prompt has the audio {}", asset.id)));
+            return Err(errors::not_found(error_text!("prompt-asset-unused", id = asset.id)));
         }
         let content = self.node.assets().read_local(asset).await?;
-        let content = content.ok_or_else(|| {
-            retry_later_error("this node has not fetched the audio from its peers yet")
-        })?;
+        let content =
+            content.ok_or_else(|| retry_later_error(error_text!("prompt-audio-not-fetched")))?;
         Ok(Response::new(assets::send::<RT>(content, None)))
     }
 }

@@ -19,6 +19,7 @@ use super::reader::{ReviewReader, read_reviews};
 use super::sampler::commit;
 use super::targets::targets_of;
 use crate::api::context::ServiceContext;
+use crate::errors;
 use crate::node::Node;
 use crate::submit::Answer;
 
@@ -64,7 +65,7 @@ pub(in crate::api::features) async fn on_transcript<RT: AsyncRuntime>(
             Ok(())
         }
         Answer::Unavailable { message, .. } | Answer::Unknown { message } => {
-            Err(Status::unavailable(message))
+            Err(errors::unavailable(errors::relayed(message)))
         }
     }
 }

@@ -37,6 +37,7 @@ use crate::api::common::missing_records::{not_found, retry_later_response};
 use crate::api::context::ServiceContext;
 use crate::api::reads::audit_customer_read;
 use crate::api::reads::service::{ReadsService, Viewer, not_found_status};
+use crate::errors;
 use crate::rpc::Routes;
 use crate::streams::SessionSection;
 use crate::submit::answer_to_wire;
@@ -204,7 +205,8 @@ impl<RT: AsyncRuntime> Quality for QualityService<RT> {
         });
         let (freshness, (details, incomplete)) = read.await?;
         let (node, unknown) = (self.reads.node(), not_found_status("review", &id.to_string()));
-        let details = details.ok_or_else(|| not_found(node, unknown.message(), incomplete))?;
+        let details =
+            details.ok_or_else(|| not_found(node, errors::text_of(&unknown), incomplete))?;
         if details.contact_removed {
             targets::confirm_absence(node, incomplete)?;
         }

@@ -6,6 +6,7 @@ use std::ops::ControlFlow;
 use acd::features::quality::{Review, ReviewAction, ReviewKind, ScoreCard, ScoreCardId};
 use acd::ids::{AgentId, ContactId, QueueId, TeamId};
 use acd::record::ReviewKey;
+use i18n::error_text;
 use proto::api::v1::{self as api, ReviewFilter};
 use storage::StorageError;
 use tonic::Status;
@@ -13,6 +14,7 @@ use tonic::Status;
 use super::access::ReviewAccess;
 use super::reader::ReviewReader;
 use crate::api::reads::service::parse_optional_id;
+use crate::errors;
 
 const PAGE_REVIEWS: usize = 100;
 const PAGE_REVIEWS_MAX: u32 = 500;
@@ -21,9 +23,7 @@ pub(super) fn page_size(requested: u32) -> Result<usize, Status> {
     match requested {
         0 => Ok(PAGE_REVIEWS),
         1..=PAGE_REVIEWS_MAX => Ok(requested as usize),
-        _ => Err(Status::invalid_argument(format!(
-            "the page size must be at most {PAGE_REVIEWS_MAX} rows"
-        ))),
+        _ => Err(errors::invalid_argument(error_text!("read-page-size", max = PAGE_REVIEWS_MAX))),
     }
 }
 

@@ -18,6 +18,7 @@ use tonic::Status;
 use crate::api::common::contact_history::{CHUNK_EVENTS_MAX, HistoryReader};
 use crate::api::common::missing_records::unreadable_error;
 use crate::api::reads::live::contacts::latest_records;
+use crate::errors;
 use crate::node::Node;
 use crate::replica::ReplicaState;
 
@@ -45,9 +46,7 @@ pub(super) async fn read_reviews<RT: AsyncRuntime, T: Send + 'static>(
 ) -> Result<T, Status> {
     let (store, state) = (node.records().clone(), node.state().clone());
     let result = RT::spawn_blocking(move || read(&ReviewReader::new(store, state))).await;
-    result
-        .map_err(|error| Status::internal(error.to_string()))?
-        .map_err(|error| unreadable_error(&error))
+    result.map_err(errors::internal)?.map_err(|error| unreadable_error(&error))
 }
 
 impl ReviewReader {

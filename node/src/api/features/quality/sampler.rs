@@ -21,6 +21,7 @@ use tonic::Status;
 use super::flags::CsatScan;
 use super::reader::read_reviews;
 use super::targets::{confirm_absence, targets_of};
+use crate::errors;
 use crate::node::{NORMAL_LAG_MAX, Node, Role};
 use crate::submit::Answer;
 
@@ -80,7 +81,7 @@ pub(super) async fn commit<RT: AsyncRuntime>(
         Answer::Committed { .. } => Ok(()),
         Answer::Rejected { message, .. }
         | Answer::Unavailable { message, .. }
-        | Answer::Unknown { message } => Err(Status::unavailable(message)),
+        | Answer::Unknown { message } => Err(errors::unavailable(errors::relayed(message))),
     }
 }
 

@@ -7,7 +7,9 @@ use acd::record::ContactRecord;
 use openraft_rt::AsyncRuntime;
 use tonic::Status;
 
-use crate::api::common::missing_records::{TRY_ANOTHER_NODE, not_found_message, retry_later_error};
+use crate::api::common::missing_records::{
+    peer_may_have_more, retry_later_error, still_replicating,
+};
 use crate::node::Node;
 
 /// Returns one target for each agent who answered the contact, ordered by their last answers. An
@@ -48,8 +50,8 @@ pub(super) fn confirm_absence<RT: AsyncRuntime>(
     node: &Node<RT>,
     incomplete: bool,
 ) -> Result<(), Status> {
-    match incomplete && not_found_message(node, "").is_none() {
-        true => Err(retry_later_error(TRY_ANOTHER_NODE)),
+    match incomplete && peer_may_have_more(node) {
+        true => Err(retry_later_error(still_replicating())),
         false => Ok(()),
     }
 }

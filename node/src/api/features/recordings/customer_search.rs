@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use acd::customer_id::plain;
 use acd::limits::CUSTOMER_BYTES_MAX;
+use i18n::error_text;
 use i18n::numbers::customer_id_variants;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1::FindRecordingsResponse;
@@ -19,6 +20,7 @@ use super::service::RecordingService;
 use super::validation::{parse_part, require};
 use crate::api::auth::permissions::{READER_ROLES, scope_of};
 use crate::api::reads::records::access::audit_recording_search;
+use crate::errors;
 use crate::rpc::Caller;
 
 const PARTS_MAX: usize = 5_000;
@@ -50,8 +52,8 @@ impl<RT: AsyncRuntime> RecordingService<RT> {
         caller: &Caller,
         customer: String,
     ) -> Result<FindRecordingsResponse, Status> {
-        let limit = format!("a customer number or id must be 1 to {CUSTOMER_BYTES_MAX} bytes long");
-        require((1..=CUSTOMER_BYTES_MAX).contains(&customer.len()), &limit)?;
+        let limit = error_text!("recording-customer-id-length", max = CUSTOMER_BYTES_MAX);
+        require((1..=CUSTOMER_BYTES_MAX).contains(&customer.len()), limit)?;
         let (node, rules) = (&self.context.node, self.rules.current().await?);
         let (key, board, scope, is_recording) = {
             let view = node.state().view();
@@ -60,7 +62,8 @@ impl<RT: AsyncRuntime> RecordingService<RT> {
             let is_recording = centre.tables().queues().any(|queue| queue.recording.is_some());
             (centre.erasures().key(), centre.board(), scope, is_recording)
         };
-        let scope = scope.map_err(Status::permission_denied)?;
+        let scope =
+            scope.map_err(|why| why.action_status(&error_text!("permission-action-reading")))?;
         // In a centre that records nothing, an unreachable node does not make exports incomplete.
         let has_store = self.holders.is_enabled().unwrap_or(is_recording);
         let Some(key) = key.filter(|_| has_store && rules.stores_attributions()) else {
@@ -72,7 +75,7 @@ impl<RT: AsyncRuntime> RecordingService<RT> {
             ids.push(plain(&typed).into_owned());
             CustomerHashes { hashes: ids.iter().map(|id| hash_id(key, id)).collect() }
         });
-        let hashes = hashes.await.map_err(|error| Status::internal(error.to_string()))?;
+        let hashes = hashes.await.map_err(errors::internal)?;
         let (lists, unreachable) = call_all(self.holders.nearest_first(), |link| {
             within::<RT, _>(HOLDER_TIMEOUT, link.find_by_customer(hashes.clone()))
         })

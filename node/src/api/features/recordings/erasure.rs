@@ -7,6 +7,7 @@ use acd::ids::RequestId;
 use acd::level;
 use acd::rejection::Rejection;
 use acd::text::Label;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::erased::hashed;
@@ -71,7 +72,7 @@ impl<RT: AsyncRuntime> RecordingService<RT> {
         caller: Caller,
         api::EraseRecordingsRequest { request, reason, ids }: api::EraseRecordingsRequest,
     ) -> Result<Response<api::Answer>, Status> {
-        require(!ids.is_empty(), problems::INVALID_IDS)?;
+        require(!ids.is_empty(), error_text!("recording-store-invalid-ids"))?;
         let administration = &self.context.administration;
         if let Some(answer) = administration.check_still_admitted(&caller).await? {
             return Ok(Response::new(answer_to_wire(answer)));

@@ -11,6 +11,7 @@ use acd::time::Millis;
 use bytes::Bytes;
 use futures::StreamExt;
 use futures::stream::BoxStream;
+use i18n::error_text;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::api::v1::{self as api, TranscriptState, UploadOutcome};
 use proto::peer::v1 as peer;
@@ -29,6 +30,7 @@ use super::search::{ParsedSearch, format_page};
 use super::validation::{RANGE_BYTES_MAX, parse_key, parse_part, part_not_found, require};
 use crate::api::reads::service::malformed;
 use crate::environment::DiskSpace;
+use crate::errors;
 use crate::holder_status::HolderStatus;
 use crate::node::Node;
 
@@ -67,10 +69,10 @@ pub(super) struct Holder<RT: AsyncRuntime> {
 pub(super) fn storage_status(error: io::Error) -> Status {
     match error.kind() {
         io::ErrorKind::NotFound if error.raw_os_error().is_none() => part_not_found(),
-        io::ErrorKind::InvalidData => Status::data_loss(format!(
-            "the part is damaged ({error}); run `quorumcall recording check`"
-        )),
-        _ => Status::unavailable(format!("cannot access the recordings directory: {error}")),
+        io::ErrorKind::InvalidData => {
+            errors::data_loss(error_text!("recording-part-damaged", error))
+        }
+        _ => errors::unavailable(error_text!("recording-store-inaccessible", why = error)),
     }
 }
 
@@ -99,7 +101,7 @@ impl<RT: AsyncRuntime> Holder<RT> {
     }
 
     fn opened_store(&self) -> Result<&RecordingStore, Status> {
-        self.store.get().ok_or_else(|| Status::unavailable("the recordings directory is not open"))
+        self.store.get().ok_or_else(|| errors::unavailable(error_text!("recording-store-not-open")))
     }
 
     pub fn backlog(&self) -> MutexGuard<'_, TranscriptionBacklog> {
@@ -149,7 +151,7 @@ impl<RT: AsyncRuntime> Holder<RT> {
             } else if store.get(&entry.key).is_some_and(|existing| !existing.is_damaged) {
                 Ok(UploadOutcome::Stored)
             } else if holder.measure_space(store)? < entry.bytes {
-                Err(Status::unavailable("the recordings volume is full"))
+                Err(errors::unavailable(error_text!("recording-volume-full")))
             } else {
                 // Detects a read-only volume while the upload can still go to another holder.
                 store.create_audio().map(|_| UploadOutcome::Unspecified).map_err(storage_status)
@@ -174,7 +176,7 @@ impl<RT: AsyncRuntime> Holder<RT> {
         let mut writer = created.await?;
         while let Some(data) = audio.next().await.transpose()? {
             received += data.len() as u64;
-            require(received <= part.bytes, "the audio is longer than its declared size")?;
+            require(received <= part.bytes, error_text!("recording-upload-too-long"))?;
             let written = self.with_store(move |_, _, _| {
                 writer.write(&data).map(|()| writer).map_err(storage_status)
             });
@@ -182,7 +184,7 @@ impl<RT: AsyncRuntime> Holder<RT> {
         }
         if received < part.bytes {
             // A forwarded upload also ends early if its client disconnects.
-            return Err(Status::unavailable("the audio ended before its declared size"));
+            return Err(errors::unavailable(error_text!("recording-upload-too-short")));
         }
         self.with_store(move |holder, store, rules| {
             // If the records cannot be read, the inspection retries and reports the error.
@@ -306,7 +308,10 @@ impl<RT: AsyncRuntime> Holder<RT> {
         self: &Arc<Self>,
         request: api::ClaimTranscriptionRequest,
     ) -> Result<api::ClaimTranscriptionResponse, Status> {
-        require(request.lease_ms <= REQUESTED_LEASE_MAX.0, "a lease may last at most 1 hour")?;
+        require(
+            request.lease_ms <= REQUESTED_LEASE_MAX.0,
+            error_text!("recording-lease-too-long"),
+        )?;
         self.with_store(move |holder, store, rules| {
             let mut backlog = holder.backlog();
             while let Some(key) = backlog.most_urgent(rules.now) {

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use acd::level;
 use futures::future::join_all;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::peer::v1 as peer;
@@ -16,6 +17,7 @@ use tonic::{Code, Status};
 use super::holder::Holder;
 use super::validation::part_not_found;
 use crate::api::common::missing_records::retry_later_error;
+use crate::errors;
 use crate::node::Node;
 use crate::peers::Pacer;
 use crate::raft::NodeId;
@@ -46,7 +48,7 @@ pub(super) async fn within<RT: AsyncRuntime, T>(
     call: impl Future<Output = Result<T, Status>> + Send,
 ) -> Result<T, Status> {
     let result = RT::timeout(timeout, call).await;
-    result.map_err(|_| Status::unavailable("no response before the timeout"))?
+    result.map_err(|_| errors::unavailable(error_text!("client-no-response")))?
 }
 
 /// Defines the methods that `Holder` and its gRPC client have in common.
@@ -132,7 +134,7 @@ impl<RT: AsyncRuntime> Holders<RT> {
             || links.iter().any(|link| probes.holds_recordings(link.node).is_some());
         match is_known {
             true => Ok(!links.is_empty()),
-            false => Err(retry_later_error("an unreachable node may hold recordings")),
+            false => Err(retry_later_error(error_text!("recording-holder-unreachable"))),
         }
     }
 }
@@ -158,13 +160,13 @@ where
             Err(status) if status.code() == Code::DataLoss => {
                 // An unavailable holder may have an intact copy.
                 if failure.code() == Code::NotFound {
-                    failure = Status::data_loss("every copy of this recording part is damaged");
+                    failure = errors::data_loss(error_text!("recording-all-copies-damaged"));
                 }
             }
             Err(status) if status.code() != Code::InvalidArgument => {
-                let (site, why) = (&link.site, status.message());
-                let message = format!("the recordings at site {site} are unavailable: {why}");
-                failure = Status::unavailable(message);
+                let (site, why) = (&link.site, errors::text_of(&status));
+                failure =
+                    errors::unavailable(error_text!("recording-store-site-unavailable", site; why));
             }
             result => return result,
         }

@@ -19,6 +19,7 @@ use super::attribution::{self, CLOSING_WINDOW};
 use super::erasure::create_key;
 use super::holder::{Holder, storage_status};
 use super::rules::{PartRules, RetentionPeriods};
+use crate::errors;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// Interval between checks of quarantined parts, and of parts whose contacts are still live.
@@ -132,7 +133,7 @@ fn attribute<RT: AsyncRuntime>(
     part: &PartEntry,
 ) -> Result<(), Status> {
     let attribution = attribution::resolve(&holder.node, rules, part);
-    let attribution = attribution.map_err(|error| Status::unavailable(error.to_string()))?;
+    let attribution = attribution.map_err(|error| errors::unavailable(errors::relayed(error)))?;
     if attribution == part.attribution && !part.is_damaged {
         return Ok(());
     }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use futures::stream::BoxStream;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use prost::Message;
 use proto::api::v1 as api;
@@ -14,6 +15,7 @@ use tonic::{Request, Response, Status, Streaming};
 use super::holder::Holder;
 use super::upload::IncomingPart;
 use crate::assets;
+use crate::errors;
 use crate::node::Node;
 use crate::peers::Pacer;
 use crate::raft::NodeId;
@@ -34,14 +36,16 @@ impl<RT: AsyncRuntime> HolderService<RT> {
     /// Returns the holder, if the caller is a member.
     fn holder_for<T>(&self, request: &Request<T>) -> Result<&Arc<Holder<RT>>, Status> {
         self.authenticate(request)?;
-        self.local.as_ref().ok_or_else(|| Status::unimplemented("this node holds no recordings"))
+        self.local
+            .as_ref()
+            .ok_or_else(|| errors::unimplemented(error_text!("recording-not-a-holder")))
     }
 
     fn pacer_for<T>(&self, request: &Request<T>) -> Result<Pacer<RT>, Status> {
         let caller = self.authenticate(request)?;
         let member = self.node.directory().get(caller);
-        let member =
-            member.ok_or_else(|| Status::permission_denied("the caller is not a member"))?;
+        let member = member
+            .ok_or_else(|| errors::permission_denied(error_text!("peer-caller-not-member")))?;
         Ok(self.node.peers().pacer(caller, &member))
     }
 }

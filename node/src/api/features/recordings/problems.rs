@@ -7,6 +7,7 @@ use std::sync::atomic::Ordering;
 
 use acd::limits::ERASED_RECORDINGS_MAX;
 use acd::time::LogTime;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1::{
     ListRecordingProblemsRequest, ListRecordingProblemsResponse, RecordingProblem,
@@ -19,10 +20,10 @@ use super::holder::Holder;
 use super::holders::{Holders, call_all};
 use super::rules::{PartRules, PartVerdict};
 use super::validation::require;
+use crate::errors;
 
 /// One erasure can list a page of parts with their references.
 const PARTS_PER_PAGE: usize = ERASED_RECORDINGS_MAX / 2;
-pub(super) const INVALID_IDS: &str = "give 1 to 250 ids from `recording check`";
 
 struct ProblemFilter {
     before: Option<PartName>,
@@ -31,9 +32,11 @@ struct ProblemFilter {
 
 impl ProblemFilter {
     fn parse(request: &ListRecordingProblemsRequest) -> Result<Self, Status> {
-        require(request.ids.len() <= PARTS_PER_PAGE, INVALID_IDS)?;
-        let parse =
-            |id: &String| PartName::parse(id).ok_or_else(|| Status::invalid_argument(INVALID_IDS));
+        require(request.ids.len() <= PARTS_PER_PAGE, error_text!("recording-store-invalid-ids"))?;
+        let parse = |id: &String| {
+            PartName::parse(id)
+                .ok_or_else(|| errors::invalid_argument(error_text!("recording-store-invalid-ids")))
+        };
         Ok(Self {
             before: Some(&request.before).filter(|id| !id.is_empty()).map(parse).transpose()?,
             names: request.ids.iter().map(parse).collect::<Result<_, _>>()?,

@@ -6,6 +6,7 @@ use acd::ids::{AgentId, ContactId, QueueId, SiteId, TeamId};
 use acd::rejection::Rejection;
 use acd::scope::Scope;
 use data_encoding::HEXLOWER;
+use i18n::error_text;
 use proto::api::v1::{SearchTranscriptsRequest, SearchTranscriptsResponse};
 use proto::peer::v1::ScopedSearch;
 use storage::recordings::{PartEntry, PartKey, Phrase, TranscriptQuery};
@@ -14,6 +15,7 @@ use tonic::Status;
 use super::rules::PartRules;
 use super::validation::{parse_part, require};
 use crate::api::reads::service::malformed;
+use crate::errors;
 
 const TEXT_BYTES_MAX: usize = 200;
 const WORDS_MAX: usize = 8;
@@ -55,13 +57,13 @@ impl ParsedSearch {
         let search = scoped.search.clone().unwrap_or_default();
         let phrase = (search.text.len() <= TEXT_BYTES_MAX).then(|| Phrase::new(&search.text));
         let Some(phrase) = phrase.flatten().filter(|it| it.word_count() <= WORDS_MAX) else {
-            return Err(Status::invalid_argument("search for 1 to 8 words, in at most 200 bytes"));
+            return Err(errors::invalid_argument(error_text!("recording-store-search-words")));
         };
-        require(search.limit <= HITS_MAX, "a page may have at most 200 transcripts")?;
+        require(search.limit <= HITS_MAX, error_text!("recording-store-search-limit"))?;
         let before = parse_page(&search.page);
         require(
             before.is_some() || search.page.is_empty(),
-            "the cursor is not from a transcript search",
+            error_text!("recording-store-search-cursor"),
         )?;
         Ok(Self {
             query: TranscriptQuery {

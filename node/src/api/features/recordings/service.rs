@@ -7,6 +7,7 @@ use acd::command::AccessKind;
 use acd::ids::ContactId;
 use acd::roles::Role::Listener;
 use acd::scope::Scope;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::recordings_server::Recordings;
@@ -21,6 +22,7 @@ use super::rules::{PartRules, RulesSource};
 use super::search::{ParsedSearch, scoped_search};
 use super::upload::IncomingPart;
 use super::validation::{check_transcript, parse_part, part_not_found};
+use crate::api::auth::denial::Denial;
 use crate::api::auth::permissions::scope_of;
 use crate::api::common::intake::authenticated_caller;
 use crate::api::common::missing_records::retry_later_error;
@@ -28,6 +30,7 @@ use crate::api::context::ServiceContext;
 use crate::api::features::quality;
 use crate::api::reads::records::access::{audit_recording_read, audit_transcript_search};
 use crate::api::reads::service::malformed;
+use crate::errors;
 use crate::rpc::Caller;
 
 pub(super) struct RecordingService<RT: AsyncRuntime> {
@@ -40,7 +43,7 @@ impl<RT: AsyncRuntime> RecordingService<RT> {
     /// Returns the current rules. Fails on an island, which cannot know the cluster's holders.
     async fn cluster_rules(&self) -> Result<PartRules, Status> {
         if self.context.node.state().view().centre().island().is_some() {
-            return Err(retry_later_error("recordings are unavailable in island mode"));
+            return Err(retry_later_error(error_text!("recording-store-island")));
         }
         self.rules.current().await
     }
@@ -53,7 +56,7 @@ impl<RT: AsyncRuntime> RecordingService<RT> {
         if rules.is_contact_erased(&contact) { Err(part_not_found()) } else { Ok(rules) }
     }
 
-    fn listener_scope(&self, caller: &Caller) -> Result<Scope, String> {
+    fn listener_scope(&self, caller: &Caller) -> Result<Scope, Denial> {
         scope_of(self.context.node.state().view().centre(), &caller.principal, &[Listener])
     }
 
@@ -191,7 +194,7 @@ impl<RT: AsyncRuntime> Recordings for RecordingService<RT> {
         };
         let Some(transcript) = held.transcript else {
             return match self.can_listen(&caller, &rules, &parse_part(held.part.as_ref())?).await? {
-                true => Err(Status::not_found("this part of the recording has no transcript")),
+                true => Err(errors::not_found(error_text!("recording-store-no-transcript"))),
                 false => Err(part_not_found()),
             };
         };
@@ -206,7 +209,8 @@ impl<RT: AsyncRuntime> Recordings for RecordingService<RT> {
         let (caller, request) = (authenticated_caller(&message)?, message.into_inner());
         let rules = self.cluster_rules().await?;
         let scope = self.listener_scope(&caller);
-        let scope = scope.map_err(|why| Status::permission_denied(format!("listening {why}")))?;
+        let scope =
+            scope.map_err(|why| why.action_status(&error_text!("permission-action-listening")))?;
         let scoped = scoped_search(request.clone(), &scope);
         let search = ParsedSearch::new(&scoped)?;
         let (pages, unreachable_sites) =
@@ -270,7 +274,7 @@ impl<RT: AsyncRuntime> Recordings for RecordingService<RT> {
     ) -> Result<Response<api::PutTranscriptResponse>, Status> {
         let (request, done) = (message.into_inner(), api::PutTranscriptResponse {});
         let Some(transcript) = &request.transcript else {
-            return Err(Status::invalid_argument("the request has no transcript"));
+            return Err(errors::invalid_argument(error_text!("transcript-missing-in-request")));
         };
         check_transcript(transcript)?;
         let held = match self.claimed_part(&request.contact, request.started_ms).await {
@@ -285,7 +289,7 @@ impl<RT: AsyncRuntime> Recordings for RecordingService<RT> {
         let links = self.holders.nearest_first();
         let (stored, failed) = call_all(links, |link| link.put_transcript(request.clone())).await;
         match stored.is_empty() && !failed.is_empty() {
-            true => Err(Status::unavailable("no holder could store the transcript")),
+            true => Err(errors::unavailable(error_text!("transcript-not-stored"))),
             false => Ok(Response::new(done)),
         }
     }

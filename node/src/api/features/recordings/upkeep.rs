@@ -9,6 +9,7 @@ use std::time::Duration;
 use acd::limits::ERASED_RECORDINGS_MAX;
 use acd::text::Label;
 use acd::time::Millis;
+use i18n::error_text;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use storage::recordings::{EntrySource, PartKey, RecordingStore};
 use tonic::Status;
@@ -17,6 +18,7 @@ use super::erasure;
 use super::holder::{Holder, storage_status};
 use super::problems::problem_of;
 use super::rules::{PartRules, PartVerdict};
+use crate::errors;
 
 /// Interval between checks for changed rules, such as a new erasure.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
@@ -81,7 +83,7 @@ async fn sweep_and_report<RT: AsyncRuntime>(holder: &Arc<Holder<RT>>) -> Result<
     for batch in unreported.chunks(ERASED_RECORDINGS_MAX) {
         let (keys, references): (Vec<_>, BTreeSet<_>) = batch.iter().cloned().unzip();
         if !erasure::report(&holder.node, references).await {
-            return Err(Status::unavailable("cannot report erased recordings to the cluster"));
+            return Err(errors::unavailable(error_text!("recording-erasure-not-reported")));
         }
         let removed = holder.with_store(move |_, store, _| {
             keys.iter().try_for_each(|key| store.remove(key)).map_err(storage_status)

@@ -8,6 +8,7 @@ use std::time::Duration;
 use acd::time::LogTime;
 use futures::stream::{self, BoxStream};
 use futures::{FutureExt, StreamExt, TryStreamExt};
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1::{RecordingChunk, UploadOutcome, UploadRecordingResponse};
 use proto::stored::v1::RecordingPart;
@@ -18,6 +19,7 @@ use super::holder::{AudioStream, Holder};
 use super::holders::{HolderTransport, Holders, call_first, within};
 use super::validation::{check_customer_ids, check_upload, require};
 use crate::assets;
+use crate::errors;
 use crate::peers::Pacer;
 
 const CHUNK_TIMEOUT: Duration = Duration::from_secs(20);
@@ -37,14 +39,15 @@ impl IncomingPart {
     ) -> Result<Self, Status> {
         let first = within::<RT, _>(CHUNK_TIMEOUT, chunks.message()).await?;
         let Some(RecordingChunk { part: Some(part), data, customer_ids }) = first else {
-            return Err(Status::invalid_argument("the first chunk must describe the part"));
+            return Err(errors::invalid_argument(error_text!("recording-upload-no-header")));
         };
         check_upload(&part, &data, now)?;
         check_customer_ids(&customer_ids)?;
         let rest = stream::try_unfold(chunks, |mut chunks| async move {
             let next = within::<RT, _>(CHUNK_TIMEOUT, chunks.message()).await?;
             let Some(RecordingChunk { data, .. }) = next else { return Ok(None) };
-            require(!data.is_empty(), "a chunk is empty").map(|()| Some((data, chunks)))
+            require(!data.is_empty(), error_text!("upload-chunk-empty"))
+                .map(|()| Some((data, chunks)))
         });
         Ok(Self { part, customer_ids, audio: stream::once(ready(Ok(data))).chain(rest).boxed() })
     }

@@ -3,12 +3,15 @@
 use acd::ids::ContactId;
 use acd::limits::CUSTOMER_BYTES_MAX;
 use acd::time::{LogTime, Millis};
+use i18n::error_text;
 use prost::Message;
+use proto::error_text::ErrorText;
 use proto::stored::v1::{RecordingPart, RecordingTranscript};
 use storage::recordings::{PartEntry, PartKey};
 use tonic::Status;
 
 use crate::api::reads::service::malformed;
+use crate::errors;
 
 /// The largest range of audio in one response.
 pub(super) const RANGE_BYTES_MAX: u64 = 1 << 20;
@@ -24,13 +27,13 @@ const SEGMENT_BYTES_MAX: usize = 4_096;
 const LANGUAGE_BYTES_MAX: usize = 16;
 
 /// Fails with `InvalidArgument` unless `condition` holds.
-pub(super) fn require(condition: bool, message: &str) -> Result<(), Status> {
-    condition.then_some(()).ok_or_else(|| Status::invalid_argument(message))
+pub(super) fn require(condition: bool, message: ErrorText) -> Result<(), Status> {
+    condition.then_some(()).ok_or_else(|| errors::invalid_argument(message))
 }
 
 /// Returns the error for a part that is unknown, deleted or out of scope, which look alike.
 pub(super) fn part_not_found() -> Status {
-    Status::not_found("the recording does not exist, or you may not listen to it")
+    errors::not_found(error_text!("recording-store-not-found"))
 }
 
 pub(super) fn parse_key(contact: &str, started_ms: u64) -> Result<PartKey, Status> {
@@ -47,13 +50,13 @@ pub(super) fn check_upload(part: &RecordingPart, head: &[u8], now: LogTime) -> R
     let is_wav = head.starts_with(b"RIFF") && head.get(8..12) == Some(b"WAVE");
     require(
         is_wav && (WAV_HEADER_BYTES..=PART_BYTES_MAX).contains(&part.bytes),
-        "a recording part must be a WAV file of at most 256 MiB",
+        error_text!("recording-upload-format"),
     )?;
-    require(matches!(part.channels, 1 | 2), "a recording part must have 1 or 2 channels")?;
-    require(part.pauses.len() <= PAUSES_MAX, "a recording part may have at most 256 pauses")?;
+    require(matches!(part.channels, 1 | 2), error_text!("recording-upload-channels"))?;
+    require(part.pauses.len() <= PAUSES_MAX, error_text!("recording-upload-pauses"))?;
     require(
         part.started_ms <= now.plus(CLOCK_LEAD_MAX).0,
-        "the recording part starts in the future; check the connector's clock",
+        error_text!("recording-upload-in-future"),
     )
 }
 
@@ -61,7 +64,7 @@ pub(super) fn check_customer_ids(ids: &[String]) -> Result<(), Status> {
     let is_valid = |id: &String| (1..=CUSTOMER_BYTES_MAX).contains(&id.len()) && !id.contains('\0');
     require(
         ids.len() <= CUSTOMER_IDS_MAX && ids.iter().all(is_valid),
-        "a recording part may have at most 8 customer ids, of 1 to 128 bytes each",
+        error_text!("recording-upload-customer-ids"),
     )
 }
 
@@ -70,6 +73,6 @@ pub(super) fn check_transcript(transcript: &RecordingTranscript) -> Result<(), S
         transcript.encoded_len() <= TRANSCRIPT_BYTES_MAX
             && transcript.language.len() <= LANGUAGE_BYTES_MAX
             && transcript.segments.iter().all(|segment| segment.text.len() <= SEGMENT_BYTES_MAX),
-        "a transcript is limited to 1 MiB, a segment to 4,096 bytes, and the language to 16 bytes",
+        error_text!("transcript-too-large"),
     )
 }

@@ -23,6 +23,7 @@ use acd::password::Invitation;
 use acd::roles::Role::Gateway;
 use acd::ssh_key::PublicKey;
 use futures::stream::BoxStream;
+use i18n::error_text;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::api::v1 as api;
 use proto::api::v1::sign_in_server::{SignIn, SignInServer};
@@ -41,6 +42,7 @@ use crate::api::auth::permissions::ScopePolicy::Irrelevant;
 use crate::api::common::intake::MESSAGE_BYTES_MAX;
 use crate::api::common::intake::authenticated_caller;
 use crate::api::context::ServiceContext;
+use crate::errors;
 use crate::identity::sha256;
 use crate::node::Node;
 use crate::rpc::{Caller, CallerCredential, Routes, not_started};
@@ -100,7 +102,7 @@ impl<RT: AsyncRuntime> SignInService<RT> {
     async fn acquire_permit(&self) -> Result<OwnedSemaphorePermit, Status> {
         match RT::timeout(HASH_PERMIT_TIMEOUT, self.hash_permits.clone().acquire_owned()).await {
             Ok(Ok(turn)) => Ok(turn),
-            _ => Err(not_started("this node is handling too many sign-ins; try again")),
+            _ => Err(not_started(error_text!("sign-in-node-busy"))),
         }
     }
 
@@ -115,7 +117,7 @@ impl<RT: AsyncRuntime> SignInService<RT> {
             drop(permit);
             hashed
         });
-        hashed.await.map_err(|error| Status::internal(error.to_string()))
+        hashed.await.map_err(errors::internal)
     }
 
     /// Verifies a password. Takes the same time whether or not the user exists.
@@ -171,7 +173,7 @@ impl<RT: AsyncRuntime> SignInService<RT> {
         let turn = self.acquire_permit().await?;
         let salt: [u8; 16] = RT::thread_rng().random();
         let hash = Self::hash(turn, move || hashing::hash(&password, salt)).await?;
-        let password = Some(hash.map_err(Status::internal)?);
+        let password = Some(hash.map_err(errors::internal)?);
         let chooses = OperationsCommand::SetPassword { invitation, password }.into();
         let is_audited =
             self.recorder.node.state().view().centre().version() >= acd::audit_log::SINCE;
@@ -214,7 +216,7 @@ impl<RT: AsyncRuntime> SignIn for SignInService<RT> {
         let is_right = self.verify_password(&attempt, password).await?;
         match attempt.name.filter(|_| is_right) {
             Some(principal) => self.sign_in(principal, attempt.address).await,
-            None => Err(Status::unauthenticated("incorrect user name or password")),
+            None => Err(errors::unauthenticated(error_text!("sign-in-incorrect"))),
         }
     }
 
@@ -228,8 +230,7 @@ impl<RT: AsyncRuntime> SignIn for SignInService<RT> {
         self.check_rate_limit(&attempt)?;
         let key = PublicKey::of_invitation(sha256(&[invitation.as_bytes()]));
         self.recorder.catch_up().await?;
-        let not_good =
-            || Status::unauthenticated("this invitation has been used, has expired or was revoked");
+        let not_good = || errors::unauthenticated(error_text!("sign-in-invitation-invalid"));
         let Some((invited, Invitation { principal, used, .. })) = self.invitation(&key) else {
             // Count the attempt, since the invitation may be a guess.
             self.count_attempt(&attempt)?;
@@ -239,7 +240,7 @@ impl<RT: AsyncRuntime> SignIn for SignInService<RT> {
         // below.
         let attempt = SignInAttempt { name: Some(principal.clone()), ..attempt };
         if !used {
-            password_policy::check(&password, &invited).map_err(Status::invalid_argument)?;
+            password_policy::check(&password, &invited).map_err(errors::invalid_argument)?;
             let chosen =
                 self.set_password(&principal, key.clone(), password.clone(), attempt.address).await;
             match chosen {
@@ -287,7 +288,8 @@ impl<RT: AsyncRuntime> SignIn for SignInService<RT> {
         let centre = view.centre();
         let now = self.recorder.sessions.now(centre);
         let until = centre.owner_of(&session, now).and_then(|(_, until)| until);
-        let until = until.ok_or_else(|| Status::unauthenticated("this session has ended"))?;
+        let until =
+            until.ok_or_else(|| errors::unauthenticated(error_text!("sign-in-session-ended")))?;
         // IdP assertions are renewed, so report the session's expiry rather than the assertion's.
         let stored = centre.sign_in_session(&session).filter(|stored| stored.vouched);
         let until = stored.map_or(until, |stored| stored.expires);
@@ -315,20 +317,24 @@ fn session_of<T>(request: &Request<T>) -> Result<(PrincipalId, PublicKey), Statu
         Caller { principal, credential: CallerCredential::Key(key), .. } if key.is_session() => {
             Ok((principal, key))
         }
-        _ => Err(Status::unauthenticated("the request has no session")),
+        _ => Err(errors::unauthenticated(error_text!("sign-in-no-session"))),
     }
 }
 
 fn parse_address(address: &str) -> Result<IpAddr, Status> {
-    let no_address = |_| Status::invalid_argument(format!("{address:?} is not a valid IP address"));
+    let no_address = |_| {
+        errors::invalid_argument(error_text!(
+            "sign-in-address-invalid",
+            address = format!("{address:?}")
+        ))
+    };
     address.parse().map_err(no_address)
 }
 
 /// Builds the rate-limit error, with `wait` as the retry delay.
 fn rate_limit_error(wait: Duration) -> Status {
     let seconds = wait.as_millis().div_ceil(1_000);
-    let message = format!("too many failed sign-in attempts: try again in {seconds} s");
-    let mut status = Status::resource_exhausted(message);
+    let mut status = errors::resource_exhausted(error_text!("sign-in-rate-limited", seconds));
     if let Ok(seconds) = MetadataValue::try_from(seconds.to_string()) {
         status.metadata_mut().insert(proto::RETRY_AFTER, seconds);
     }

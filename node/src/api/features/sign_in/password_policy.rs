@@ -1,6 +1,8 @@
 //! The password policy.
 
+use i18n::error_text;
 use proto::api::v1 as api;
+use proto::error_text::ErrorText;
 use std::collections::BTreeSet;
 
 /// Minimum number of characters in a password, not counting any occurrences of the user's name.
@@ -14,7 +16,7 @@ const NAME_PART_MIN: usize = 3;
 pub(super) const BYTES_MAX: usize = 256;
 
 /// Rejects easily guessed passwords. The error is a human-readable message.
-pub(super) fn check(password: &str, person: &api::Person) -> Result<(), String> {
+pub(super) fn check(password: &str, person: &api::Person) -> Result<(), ErrorText> {
     let mut rest = password.to_lowercase();
     for name in [Some(&person.principal), person.agent_name.as_ref()].into_iter().flatten() {
         for part in name.to_lowercase().split(|c: char| !c.is_alphanumeric()) {
@@ -25,13 +27,14 @@ pub(super) fn check(password: &str, person: &api::Person) -> Result<(), String> 
     }
     let different: BTreeSet<_> = rest.chars().collect();
     if rest.chars().count() < CHARACTERS_MIN || different.len() < DISTINCT_CHARACTERS_MIN {
-        return Err(format!(
-            "the password must have at least {CHARACTERS_MIN} characters, not counting your \
-             name, and at least {DISTINCT_CHARACTERS_MIN} of them must be different"
+        return Err(error_text!(
+            "sign-in-password-weak",
+            min = CHARACTERS_MIN,
+            distinct = DISTINCT_CHARACTERS_MIN
         ));
     }
     if password.len() > BYTES_MAX {
-        return Err(format!("the password must be at most {BYTES_MAX} bytes long"));
+        return Err(error_text!("sign-in-password-too-long", max = BYTES_MAX));
     }
     Ok(())
 }

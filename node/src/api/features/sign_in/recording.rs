@@ -10,11 +10,13 @@ use acd::limits::SESSION_MAX;
 use acd::roles::{Role, Roles};
 use acd::text::Label;
 use acd::time::LogTime;
+use i18n::{error_text, rejection_error};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use tonic::Status;
 
 use crate::api::auth::permissions::READER_ROLES;
+use crate::errors;
 use crate::node::Node;
 use crate::rpc::not_started;
 use crate::sessions::{Sessions, hash_secret, new_secret};
@@ -41,7 +43,7 @@ impl<RT: AsyncRuntime> SignInRecorder<RT> {
     pub async fn catch_up(&self) -> Result<(), Status> {
         match RT::timeout(QUORUM_TIMEOUT, self.node.catch_up()).await {
             Ok(Ok(_)) => Ok(()),
-            _ => Err(not_started("cannot verify the sign-in: no quorum; try again")),
+            _ => Err(not_started(error_text!("sign-in-no-quorum"))),
         }
     }
 
@@ -49,9 +51,11 @@ impl<RT: AsyncRuntime> SignInRecorder<RT> {
     pub async fn submit(&self, submission: &Submission) -> Result<(), Status> {
         match self.node.router().call(submission).await {
             Answer::Committed { .. } => Ok(()),
-            Answer::Rejected { message, .. } => Err(Status::failed_precondition(message)),
-            Answer::Unavailable { message, .. } => Err(not_started(&message)),
-            Answer::Unknown { message } => Err(Status::unavailable(message)),
+            Answer::Rejected { code, message, values, .. } => {
+                Err(errors::failed_precondition(rejection_error(&code, message, values)))
+            }
+            Answer::Unavailable { message, .. } => Err(not_started(errors::relayed(message))),
+            Answer::Unknown { message } => Err(errors::unavailable(errors::relayed(message))),
         }
     }
 
@@ -63,7 +67,7 @@ impl<RT: AsyncRuntime> SignInRecorder<RT> {
         origin: &str,
         via_idp: bool,
     ) -> Result<api::SignedIn, Status> {
-        let origin = Label::new(origin).map_err(|why| Status::internal(why.to_string()))?;
+        let origin = Label::new(origin).map_err(errors::internal)?;
         let secret = new_secret::<RT>();
         let key = hash_secret(secret.as_bytes());
         let expires = self.sessions.now(self.node.state().view().centre()).plus(SESSION_MAX);

@@ -12,6 +12,7 @@ use acd::level;
 use acd::rejection::Rejection;
 use acd::roles::Role::{Agent, Ingress, Listener};
 use acd::text::Attributes;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::voicemails_server::{Voicemails, VoicemailsServer};
@@ -29,6 +30,7 @@ use crate::api::common::missing_records::{retry_later_error, retry_later_respons
 use crate::api::context::ServiceContext;
 use crate::api::reads::audit_customer_read;
 use crate::api::reads::service::malformed;
+use crate::errors;
 use crate::node::Node;
 use crate::rpc::Routes;
 use crate::streams::SessionSection;
@@ -96,9 +98,7 @@ impl<RT: AsyncRuntime> Voicemails for VoicemailService<RT> {
         let (principal, request) = (caller(&message)?, message.into_inner());
         let duration = wav::duration(request.wav.len() as u64);
         if !wav::is_valid(&request.wav) || !(DURATION_MIN..=DURATION_MAX).contains(&duration) {
-            return Err(Status::invalid_argument(
-                "the audio must be 1 s to 3 min of 8 kHz mono 16-bit WAV with a 44-byte header",
-            ));
+            return Err(errors::invalid_argument(error_text!("voicemail-upload-format")));
         }
         let audio = asset_of(&request.wav);
         let command = match self.node.catch_up().await {
@@ -127,10 +127,13 @@ impl<RT: AsyncRuntime> Voicemails for VoicemailService<RT> {
         ensure_erasures_applied(&self.node).await?;
         let audio = audio_for(self.node.state().view().centre(), &caller.principal, &id);
         let unknown = Rejection::Unknown { kind: "voicemail", id: id.to_string() };
-        let audio = audio.ok_or_else(|| Status::not_found(unknown.to_string()))?;
-        let wav = self.node.assets().read_local(audio).await?.ok_or_else(|| {
-            retry_later_error("this node has not fetched the audio from its peers yet")
-        })?;
+        let audio = audio.ok_or_else(|| errors::not_found(errors::rejection(&unknown)))?;
+        let wav = self
+            .node
+            .assets()
+            .read_local(audio)
+            .await?
+            .ok_or_else(|| retry_later_error(error_text!("prompt-audio-not-fetched")))?;
         audit_customer_read(&self.node, &caller, Some(id.as_str()), None).await?;
         Ok(Response::new(api::VoicemailAudio { wav }))
     }

@@ -3,8 +3,11 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use tonic::Status;
+
+use crate::errors;
 
 /// A flag that a long query polls.
 #[derive(Clone, Default)]
@@ -22,7 +25,7 @@ impl Cancellation {
     /// Fails if the query's result is no longer awaited.
     pub(super) fn check(&self) -> Result<(), Status> {
         match self.0.load(Ordering::Relaxed) {
-            true => Err(Status::cancelled("the request was cancelled")),
+            true => Err(errors::cancelled(error_text!("read-cancelled"))),
             false => Ok(()),
         }
     }
@@ -33,7 +36,7 @@ impl Cancellation {
         query: impl FnOnce() -> Result<T, Status> + Send + 'static,
     ) -> Result<T, Status> {
         let _guard = CancelOnDrop(self);
-        RT::spawn_blocking(query).await.map_err(|error| Status::internal(error.to_string()))?
+        RT::spawn_blocking(query).await.map_err(errors::internal)?
     }
 }
 

@@ -10,6 +10,7 @@ use acd::record::{AgentRecord, AgentState};
 use acd::report::Subject;
 use acd::time::{LogTime, Millis};
 use hours::LocalHours;
+use i18n::error_text;
 use jiff::civil::{Date, Time};
 use jiff::{Timestamp, ToSpan};
 use proto::api::v1::ShiftSource;
@@ -19,6 +20,7 @@ use workforce::rebalance::{LOOKBACK, Situation};
 use workforce::shift::{Adherence, Period, Shift};
 
 use super::inputs::Inputs;
+use crate::errors;
 
 const HALF_HOUR: Millis = Millis::minutes(30);
 /// The days of history that a forecast reads: its weeks, and one more in place of a holiday.
@@ -53,8 +55,7 @@ impl Inputs {
     pub(super) fn parse_date(&self, text: &str) -> Result<Date, Status> {
         let is_near = |date: &Date| (*date - self.today()).get_days().abs() <= DAYS_AWAY_MAX;
         text.parse().ok().filter(is_near).ok_or_else(|| {
-            let why = format!("the day must be YYYY-MM-DD, within {DAYS_AWAY_MAX} days of today");
-            Status::invalid_argument(why)
+            errors::invalid_argument(error_text!("workforce-day-invalid", days = DAYS_AWAY_MAX))
         })
     }
 

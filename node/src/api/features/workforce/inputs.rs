@@ -12,6 +12,7 @@ use acd::report::{IntervalStats, LATE_AFTER};
 use acd::time::Millis;
 use acd::timetable::Timetable;
 use hours::Zone;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::stored::v1::AutomaticMove;
 use storage::records::{PAGE_MAX, RecordStore, SearchKey};
@@ -23,6 +24,7 @@ use super::cancellation::Cancellation;
 use crate::api::common::missing_records::unreadable_error;
 use crate::api::reads::report::current_state_record;
 use crate::api::reads::service::pagination::{PageRequest, read_page};
+use crate::errors;
 use crate::leader::time_zone;
 use crate::node::Node;
 use crate::replica::ReplicaState;
@@ -159,7 +161,5 @@ impl Inputs {
 }
 
 pub(super) fn too_many_contacts() -> Status {
-    Status::out_of_range(format!(
-        "a simulation can have at most {CONTACTS_MAX} contacts; select fewer hours"
-    ))
+    errors::out_of_range(error_text!("workforce-too-many-contacts", max = CONTACTS_MAX))
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use acd::config::QueueConfig;
 use acd::ids::QueueId;
 use acd::time::Millis;
+use i18n::error_text;
 use jiff::ToSpan;
 use jiff::civil::Date;
 use proto::api::v1 as api;
@@ -19,6 +20,7 @@ use workforce::staffing::{Pools, QueueLoad, allocate, concurrency};
 use super::days::QueueHistory;
 use super::inputs::Inputs;
 use crate::api::reads::service::not_found_status;
+use crate::errors;
 
 const DAYS_MAX: u32 = 7;
 const HALF_HOUR: Millis = Millis::minutes(30);
@@ -29,10 +31,10 @@ pub(super) fn respond(
 ) -> Result<api::GetPlanResponse, Status> {
     let (first, model) = (inputs.parse_date(&request.date)?, Model::of(&inputs.board));
     if !(1..=DAYS_MAX).contains(&request.days) {
-        return Err(Status::invalid_argument(format!("a plan covers 1 to {DAYS_MAX} days")));
+        return Err(errors::invalid_argument(error_text!("workforce-plan-days", max = DAYS_MAX)));
     }
     if request.shrinkage.is_some_and(|share| !(0.0..1.0).contains(&share)) {
-        return Err(Status::invalid_argument("the shrinkage must be at least 0 and below 1"));
+        return Err(errors::invalid_argument(error_text!("workforce-shrinkage-range")));
     }
     if let Some(queue) =
         request.queue.as_ref().filter(|id| model.queues.iter().all(|it| it.id.as_str() != *id))

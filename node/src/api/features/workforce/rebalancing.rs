@@ -5,6 +5,7 @@ use acd::codec::command_to_stored;
 use acd::ids::{AgentId, QueueId, SiteId};
 use acd::rejection::Rejection;
 use acd::time::{LogTime, Millis};
+use i18n::error_text;
 use proto::api::v1 as api;
 use proto::api::v1::rebalancing_action::Kind;
 use proto::api::v1::rebalancing_option::Verdict as WireVerdict;
@@ -15,6 +16,7 @@ use workforce::rebalance::{
 
 use super::inputs::Inputs;
 use crate::api::reads::service::{malformed, not_found_status};
+use crate::errors;
 
 const DEFAULT_DURATION: Millis = Millis::hours(1);
 
@@ -70,8 +72,9 @@ fn rejected(why: Rejection) -> Status {
 
 fn parse_action(action: api::RebalancingAction) -> Result<Action, Status> {
     if action.agents.len() > AGENTS_MAX {
-        return Err(Status::invalid_argument(format!(
-            "an action moves at most {AGENTS_MAX} agents"
+        return Err(errors::invalid_argument(error_text!(
+            "workforce-too-many-agents",
+            max = AGENTS_MAX
         )));
     }
     let agents = action.agents.iter().map(|agent| AgentId::new(agent));
@@ -88,7 +91,9 @@ fn parse_action(action: api::RebalancingAction) -> Result<Action, Status> {
             helper: QueueId::new(&action.helper).map_err(malformed)?,
         },
         Kind::WithoutSite => Action::WithoutSite(SiteId::new(&action.site).map_err(malformed)?),
-        Kind::Unspecified => return Err(Status::invalid_argument("the action has no kind")),
+        Kind::Unspecified => {
+            return Err(errors::invalid_argument(error_text!("workforce-action-no-kind")));
+        }
     })
 }
 

@@ -5,6 +5,7 @@ use std::time::Duration;
 use acd::ids::{QueueId, SiteId};
 use acd::rejection::Rejection;
 use acd::time::{LogTime, Millis};
+use i18n::error_text;
 use jiff::civil::Date;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::api::v1 as api;
@@ -19,6 +20,7 @@ use workforce::what_if::{Change, Comparison, Day, DayForecast, Figures, Group, P
 use super::days::ready_shifts;
 use super::inputs::{CONTACTS_MAX, Inputs, too_many_contacts};
 use crate::api::reads::service::{malformed, not_found_status};
+use crate::errors;
 
 const CHANGES_MAX: usize = 16;
 const AGENTS_MAX: u32 = 10_000;
@@ -40,9 +42,9 @@ enum Aborted {
 impl From<Aborted> for Status {
     fn from(aborted: Aborted) -> Self {
         match aborted {
-            Aborted::TooSlow => Self::out_of_range(format!(
-                "the simulation would take more than {} s on this node; select a shorter period",
-                DURATION_MAX.as_secs()
+            Aborted::TooSlow => errors::out_of_range(error_text!(
+                "workforce-too-slow",
+                seconds = DURATION_MAX.as_secs()
             )),
             Aborted::Failed(status) => status,
         }
@@ -61,15 +63,16 @@ pub(super) fn respond<RT: AsyncRuntime>(
 ) -> Result<api::GetWhatIfResponse, Status> {
     let (date, model) = (inputs.parse_date(&request.date)?, Model::of(&inputs.board));
     if request.changes.len() > CHANGES_MAX {
-        return Err(Status::invalid_argument(format!(
-            "a what-if has at most {CHANGES_MAX} changes"
+        return Err(errors::invalid_argument(error_text!(
+            "workforce-too-many-changes",
+            max = CHANGES_MAX
         )));
     }
     let changes = request.changes.iter().map(|change| parse_change(inputs, date, &model, change));
     let changes = changes.collect::<Result<Vec<_>, _>>()?;
     let (from, to) = (request.from_minute, request.to_minute.unwrap_or(MINUTES_PER_DAY));
     if from >= to || to > MINUTES_PER_DAY {
-        return Err(Status::invalid_argument("the hours of the what-if are out of range"));
+        return Err(errors::invalid_argument(error_text!("workforce-hours-range")));
     }
     let period = inputs.instant(date, from)..inputs.instant(date, to);
     let (day, source) = load_day(inputs, date, period, model)?;
@@ -150,7 +153,7 @@ fn parse_change(
     change: &api::WhatIfChange,
 ) -> Result<Change, Status> {
     let api::WhatIfChange { agents, from_minute, to_minute, factor, .. } = *change;
-    let invalid = || Status::invalid_argument("a change of the what-if is out of range");
+    let invalid = || errors::invalid_argument(error_text!("workforce-change-range"));
     let is_valid = agents.unsigned_abs() <= AGENTS_MAX
         && (0.0..=FACTOR_MAX).contains(&factor)
         && from_minute <= to_minute

@@ -22,6 +22,7 @@ use tonic::Status;
 
 use super::agents::teams;
 use crate::api::reads::service::{ReadsService, Viewer};
+use crate::errors;
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
     /// Streams the configuration, encoding one object at a time. A slow client only keeps an old
@@ -34,7 +35,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             self.read_state(Viewer::Unscoped, !allow_stale, |centre, _| Ok(centre.configuration()));
         let (freshness, configuration) = taken.await?;
         let objects = RT::spawn_blocking(move || objects_to_wire(configuration, whole)).await;
-        let objects = objects.map_err(|error| Status::internal(error.to_string()))?;
+        let objects = objects.map_err(errors::internal)?;
         let first =
             api::ConfiguredObject { revision: 0, object: Some(Object::Freshness(freshness)) };
         Ok(Box::pin(stream::iter(std::iter::once(first).chain(objects).map(Ok))))

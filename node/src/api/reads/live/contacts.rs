@@ -34,6 +34,7 @@ use crate::api::reads::service::{
     PAGE_ROWS_MAX, ReadsService, Viewer, check_filter_targets, check_one_of, malformed,
     not_found_status, page, page_rows, parse_optional_id, parse_search_text,
 };
+use crate::errors;
 
 const STAGES: [&str; 8] =
     ["scheduled", "queued", "stranded", "offered", "accepted", "connected", "held", "wrap-up"];
@@ -154,7 +155,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             knows_erased?;
         } else if live.is_none() && closed.is_none() {
             let nothing = not_found_status("contact", &request.contact);
-            return Err(not_found(&self.node, nothing.message(), incomplete));
+            return Err(not_found(&self.node, errors::text_of(&nothing), incomplete));
         }
         let amendments = amendments.into_iter().map(|(_, amendment)| amendment).collect();
         let records = records.iter().map(contact_record_to_stored).collect();

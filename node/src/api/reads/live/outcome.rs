@@ -4,11 +4,13 @@ use acd::Centre;
 use acd::ids::RequestId;
 use acd::rejection::Rejection;
 use acd::reply::Reply;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use tonic::Status;
 
 use crate::api::reads::service::{ReadsService, Viewer};
+use crate::errors;
 use crate::submit::{self, Answer};
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
@@ -17,7 +19,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         request: api::GetOutcomeRequest,
     ) -> Result<api::GetOutcomeResponse, Status> {
         let id = <[u8; 16]>::try_from(&*request.id)
-            .map_err(|_| Status::invalid_argument("a request id must be 16 bytes long"))?;
+            .map_err(|_| errors::invalid_argument(error_text!("read-request-id-length")))?;
         let id = RequestId(u128::from_be_bytes(id));
         let taken = self.read_state(Viewer::Unscoped, request.linearizable, |centre, _| {
             // Knowing the random request id proves that the caller made the request.

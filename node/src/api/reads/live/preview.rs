@@ -20,6 +20,7 @@ use acd::rejection::Rejection;
 use acd::roles;
 use acd::text::Label;
 use acd::time::{LogTime, Millis};
+use i18n::error_text;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::api::v1 as api;
 use proto::api::v1::preview_response as wire;
@@ -31,6 +32,7 @@ use super::cluster::agent_counts;
 use super::outcome::answer_to_wire;
 use crate::api::auth::visibility::{ScopedEventFilter, VisibleScope, has_queue};
 use crate::api::reads::service::{ReadsService, Viewer, malformed, parse_optional_id};
+use crate::errors;
 use crate::rpc::Caller;
 
 /// Maximum size of a preview request in bytes: a full log entry of commands at 800 bytes each.
@@ -64,9 +66,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
     ) -> Result<api::PreviewResponse, Status> {
         let Caller { principal, credential, .. } = caller;
         if credential.is_api_key() {
-            let message =
-                "API keys cannot run management commands, so they cannot request a preview";
-            return Err(Status::permission_denied(message));
+            return Err(errors::permission_denied(error_text!("preview-api-key")));
         }
         let linearizable = request.linearizable;
         let plan = PreviewPlan::of(&principal, request)?;
@@ -82,13 +82,13 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             });
             let (answer, held) = previewed
                 .await
-                .unwrap_or_else(|error| (Err(Status::internal(error.to_string())), Duration::ZERO));
+                .unwrap_or_else(|error| (Err(errors::internal(error)), Duration::ZERO));
             // The caller may have disconnected.
             let _ = sender.send(answer);
             RT::sleep(held * PAUSE_FACTOR).await;
             drop(turn);
         }));
-        response.await.map_err(|error| Status::internal(error.to_string()))?
+        response.await.map_err(errors::internal)?
     }
 
     fn preview_now(
@@ -125,11 +125,10 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             submissions.into_iter().take_while(|_| started.elapsed() < PREVIEW_TIME_BUDGET);
         let preview = copy.preview(LogTime(freshness.now_ms), in_time);
         if preview.answers.len() < commands {
-            let message = format!(
-                "the preview exceeded its time limit of {} s: send fewer commands",
-                PREVIEW_TIME_BUDGET.as_secs()
-            );
-            return Err(Status::out_of_range(message));
+            return Err(errors::out_of_range(error_text!(
+                "preview-time-limit",
+                seconds = PREVIEW_TIME_BUDGET.as_secs()
+            )));
         }
         let mut preview = preview.after(after);
         let mut choice = ScopedEventFilter::new(
@@ -156,19 +155,23 @@ impl PreviewPlan {
     fn of(principal: &PrincipalId, request: api::PreviewRequest) -> Result<Self, Status> {
         let api::PreviewRequest { linearizable: _, commands, reason, after_ms } = request;
         if !(1..=COMMANDS_PER_ENTRY_MAX).contains(&commands.len()) {
-            let message = format!("a preview must have 1 to {COMMANDS_PER_ENTRY_MAX} commands");
-            return Err(Status::invalid_argument(message));
+            return Err(errors::invalid_argument(error_text!(
+                "preview-command-count",
+                max = COMMANDS_PER_ENTRY_MAX
+            )));
         }
         let after = Millis(after_ms);
         if after > SIMULATED_TIME_MAX {
-            let message = format!("a preview can simulate at most {} ms", SIMULATED_TIME_MAX.0);
-            return Err(Status::invalid_argument(message));
+            return Err(errors::invalid_argument(error_text!(
+                "preview-period-limit",
+                max = SIMULATED_TIME_MAX.0
+            )));
         }
         let reason = parse_optional_id(reason, Label::new)?;
         let submission = |command: stored::AnyCommand| {
             let command = command_from_stored(command).map_err(malformed)?;
             match command.metadata().preview_rejection() {
-                Some(message) => Err(Status::invalid_argument(message)),
+                Some(why) => Err(errors::invalid_argument(errors::relayed(why))),
                 None => {
                     let submission = Submission::new(principal.clone(), command);
                     Ok(Submission { reason: reason.clone(), ..submission })

@@ -19,6 +19,7 @@ use storage::recordings::PartKey;
 use tonic::{Request, Status};
 
 use super::read_audit::{audit_customer_read, audit_write_error};
+use crate::errors;
 use crate::node::Node;
 use crate::rpc::Caller;
 use crate::submit::describe_auth_origin;
@@ -127,10 +128,7 @@ impl CustomerDataRead {
             Some(read) => traces.add(&entry, read, now_ms),
             None => traces.add_without_dedup(&entry, now_ms),
         });
-        stored
-            .await
-            .map_err(|error| Status::internal(error.to_string()))?
-            .map_err(audit_write_error)?;
+        stored.await.map_err(errors::internal)?.map_err(audit_write_error)?;
         if proposed.is_some() {
             wait_for_key(node).await;
         }

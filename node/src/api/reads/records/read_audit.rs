@@ -8,6 +8,7 @@ use acd::ids::ContactId;
 use acd::record::Record;
 use acd::roles::OF_MACHINES;
 use acd::time::LogTime;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use storage::StorageError;
 use storage::records::{LoggedRecord, RecordStore, SearchKey};
@@ -15,6 +16,7 @@ use tonic::Status;
 
 use crate::api::reads::service::pagination::{PageRequest, read_page};
 use crate::api::reads::service::{PAGE_ROWS_MAX, malformed};
+use crate::errors;
 use crate::node::Node;
 use crate::read_index::ReadError;
 use crate::rpc::{Caller, not_started};
@@ -66,14 +68,14 @@ pub(in crate::api) async fn audit_customer_read<RT: AsyncRuntime>(
     let read = OperationsCommand::Read { contact, customer, at }.into();
     let read = Submission { way: Some(origin), ..Submission::new(caller.principal.clone(), read) };
     let stored = RT::spawn_blocking(move || traces.add(&read, what, now_ms)).await;
-    let stored = stored.map_err(|error| Status::internal(error.to_string()))?;
+    let stored = stored.map_err(errors::internal)?;
     stored.map_err(audit_write_error)
 }
 
 /// Builds the error for a read whose audit entry cannot be stored.
 pub(crate) fn audit_write_error(error: StorageError) -> Status {
     tracing::error!(%error, "customer data read denied: audit write failed");
-    not_started("this node cannot record reads in the audit log; try another node")
+    not_started(error_text!("read-audit-unavailable"))
 }
 
 /// Submits pending read audit entries to the log, starting with those left from before a restart.

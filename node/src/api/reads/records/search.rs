@@ -11,6 +11,7 @@ use acd::limits::CUSTOMER_BYTES_MAX;
 use acd::record::{ContactRecord, Outcome};
 use acd::report::{Counter, ReportFigure, Sums};
 use acd::time::{LogTime, Millis};
+use i18n::error_text;
 use proto::api::v1 as api;
 use storage::records::{ContactFlag, FlagScope, SearchKey};
 use tonic::Status;
@@ -18,6 +19,7 @@ use tonic::Status;
 use super::repeats::RepeatKind;
 use crate::api::reads::report::{expand_to_quarters, repeat_window};
 use crate::api::reads::service::{malformed, parse_optional_id};
+use crate::errors;
 
 /// The report figure to drill down into.
 #[derive(Clone, Copy)]
@@ -30,7 +32,7 @@ enum DrillDownFigure {
 impl DrillDownFigure {
     fn parse(counted_as: i32, repeat_days: Option<u32>) -> Result<Self, Status> {
         use api::CountedAs as As;
-        let unknown = || Status::invalid_argument("`counted_as` does not name a report counter");
+        let unknown = || errors::invalid_argument(error_text!("search-counter-unknown"));
         let repeats = |kind| {
             let within = repeat_window(repeat_days.unwrap_or(0))?;
             Ok(Self::Repeats(kind, within))
@@ -148,9 +150,10 @@ impl SearchPlan {
     pub fn parse(request: &api::ListRecordsRequest) -> Result<Self, Status> {
         let customer = request.customer.as_deref().map(|name| canonical(name).into_owned());
         if customer.as_ref().is_some_and(|customer| customer.len() > CUSTOMER_BYTES_MAX) {
-            let why =
-                format!("a customer number or id must be at most {CUSTOMER_BYTES_MAX} bytes long");
-            return Err(Status::invalid_argument(why));
+            return Err(errors::invalid_argument(error_text!(
+                "search-customer-id-length",
+                max = CUSTOMER_BYTES_MAX
+            )));
         }
         let queue = parse_optional_id(request.queue.clone(), QueueId::new)?;
         let agent = parse_optional_id(request.agent.clone(), AgentId::new)?;
@@ -161,8 +164,7 @@ impl SearchPlan {
         let counted = request.counted_as.map(|it| DrillDownFigure::parse(it, request.repeat_days));
         let counted = counted.transpose()?;
         if request.repeat_days.is_some() && !matches!(counted, Some(DrillDownFigure::Repeats(..))) {
-            let why = "the repeat contact window applies only to repeat contact counters";
-            return Err(Status::invalid_argument(why));
+            return Err(errors::invalid_argument(error_text!("search-repeat-window-unused")));
         }
         let mut time = LogTime(request.from_ms)..LogTime(request.to_ms.unwrap_or(u64::MAX));
         if counted.is_some() {
@@ -217,7 +219,7 @@ impl SearchPlan {
             _ => None,
         };
         if repeats.is_some() && (agent.is_some() || site.is_some()) {
-            return Err(Status::invalid_argument("repeat contacts are reported for queues only"));
+            return Err(errors::invalid_argument(error_text!("report-repeats-queues-only")));
         }
         let (queue, agent, site, figure) = match counted {
             Some(DrillDownFigure::In(counter)) => {

@@ -8,11 +8,14 @@ use acd::customer_id::without_fillers;
 use acd::ids::ContactId;
 use acd::record::{Amended, ContactRecord, Record};
 use acd::text::{Attributes, Notes};
+use i18n::error_text;
 use i18n::{SearchTerm, fold};
 use proto::api::v1 as api;
 use storage::StorageError;
 use storage::records::{LoggedRecord, RecordStore};
 use tonic::Status;
+
+use crate::errors;
 
 /// Maximum length of a search text, in bytes.
 const TEXT_BYTES_MAX: usize = 200;
@@ -32,8 +35,10 @@ impl TextQuery {
     pub fn parse(request: &api::ListRecordsRequest) -> Result<Option<Self>, Status> {
         let text = request.text.as_deref().unwrap_or_default();
         if text.len() > TEXT_BYTES_MAX {
-            let why = format!("the search text must be at most {TEXT_BYTES_MAX} bytes long");
-            return Err(Status::invalid_argument(why));
+            return Err(errors::invalid_argument(error_text!(
+                "search-text-too-long",
+                max = TEXT_BYTES_MAX
+            )));
         }
         let mut terms: Vec<String> =
             text.split_whitespace().map(|word| normalise_for_search(&fold(word))).collect();

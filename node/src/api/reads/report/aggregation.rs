@@ -12,7 +12,6 @@ use std::ops::{ControlFlow, Range};
 use std::sync::Arc;
 
 use acd::ids::AgentId;
-use acd::limits::REPEAT_CUSTOMERS_MAX;
 use acd::record::Record;
 use acd::report::{
     AgentTime, IntervalStats, LATE_AFTER, QueueVisit, Repeats, Report, ReportSpec, Subject,
@@ -23,7 +22,6 @@ use storage::StorageError;
 use storage::records::{ErasedCustomers, LoggedRecord, RecordQuery, RecordStore, SearchKey};
 
 use super::DAY;
-use super::dispositions::CONTACTS_MAX;
 
 /// Number of records read into memory at once. With 2,500 agents, one interval statistics record
 /// takes about 0.5 MB.
@@ -55,9 +53,9 @@ pub(super) struct RepeatsQuery {
 pub(super) enum AggregationError {
     #[error(transparent)]
     Unreadable(#[from] StorageError),
-    #[error("the period covers more than {REPEAT_CUSTOMERS_MAX} customers: request fewer days")]
+    #[error("too many customers")]
     TooManyCustomers,
-    #[error("the period covers more than {CONTACTS_MAX} handled contacts: request fewer days")]
+    #[error("too many contacts")]
     TooManyContacts,
 }
 

@@ -20,6 +20,7 @@ use acd::record::Record;
 use acd::report::{AgentTime, RepeatCounters, ReportSpec, Row, Subject};
 use acd::time::{LogTime, Millis};
 use hours::{TimeOutOfRange, Zone, day_starts, daypart_starts, week_starts};
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use storage::records::{ErasedCustomers, Expiry, LoggedRecord, RecordStore};
@@ -34,6 +35,7 @@ use self::surveys::SurveyQuery;
 use super::service::{PERMIT_TIMEOUT, ReadsService, Viewer, malformed};
 use crate::api::auth::visibility::{VisibleScope, has_queue};
 use crate::api::common::missing_records::unreadable_error;
+use crate::errors;
 use crate::leader::time_zone;
 pub(in crate::api) use state_history::current_state_record;
 
@@ -56,9 +58,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             api::ReportSubject::Agents => Subject::Agent,
             api::ReportSubject::Sites => Subject::Site,
             api::ReportSubject::Unspecified => {
-                return Err(Status::invalid_argument(
-                    "a report must be grouped by queue, agent or site",
-                ));
+                return Err(errors::invalid_argument(error_text!("report-grouping-required")));
             }
         };
         let every = request.interval_ms.map(Millis);
@@ -67,24 +67,24 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             every == WEEK || every >= INTERVAL && divides_days
         };
         if every.is_some_and(|every| !fits(every)) {
-            let why = "the interval must be a week, or a multiple of 15 minutes that divides 24 \
-                       hours evenly";
-            return Err(Status::invalid_argument(why));
+            return Err(errors::invalid_argument(error_text!("report-invalid-interval")));
         }
         let channel = request.channel.map(channel_from_stored).transpose().map_err(malformed)?;
         let earlier_days = request.earlier_days;
         if earlier_days.is_some_and(|days| days == 0 || u64::from(days) > DAYS_MAX) {
-            let why = format!("the comparison period must be 1 to {DAYS_MAX} days earlier");
-            return Err(Status::invalid_argument(why));
+            return Err(errors::invalid_argument(error_text!(
+                "report-comparison-range",
+                days = DAYS_MAX
+            )));
         }
         let within = request.repeat_days.map(repeat_window).transpose()?;
         if within.is_some() && subject != Subject::Queue {
-            return Err(Status::invalid_argument("repeat contacts are reported for queues only"));
+            return Err(errors::invalid_argument(error_text!("report-repeats-queues-only")));
         }
         // Run one report at a time, since each occupies a CPU for seconds. Dashboards use separate
         // permits.
         let turn = RT::timeout(PERMIT_TIMEOUT, self.report_permits.clone().acquire_owned()).await;
-        let busy = || Status::unavailable("this node is busy generating another report; try again");
+        let busy = || errors::unavailable(error_text!("report-node-busy"));
         let turn = turn.map_err(|_| busy())?.map_err(|_| busy())?;
         let (from, to) = (LogTime(request.from_ms), request.to_ms.map(LogTime));
         // Reports cover whole quarters of an hour, and repeat contacts depend on later contacts.
@@ -96,8 +96,10 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 let now = centre.now().plus(Millis(1));
                 let time = expand_to_quarters(&(from..to.unwrap_or(now).min(now)));
                 if time.end.since(time.start).0 > DAYS_MAX * DAY.0 {
-                    let why = format!("a report can cover at most {DAYS_MAX} days");
-                    return Err(Status::invalid_argument(why));
+                    return Err(errors::invalid_argument(error_text!(
+                        "report-period-too-long",
+                        days = DAYS_MAX
+                    )));
                 }
                 let scale = ReportSpec { every, channel, ..ReportSpec::default() };
                 let earlier = earlier_days
@@ -136,7 +138,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             drop(turn);
             Ok((added, counted.transpose()?, surveys.transpose()?))
         });
-        let added = added.await.map_err(|error| Status::internal(error.to_string()))?;
+        let added = added.await.map_err(errors::internal)?;
         drop(call);
         let ((report, mut incomplete), counted, surveys) = added.map_err(aggregation_status)?;
         let dispositions = counted.map(|(mut counts, lacks_some)| {
@@ -150,10 +152,10 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             api::SurveyReport { rows }
         });
         if report.has_too_many_rows() {
-            let why = format!(
-                "the report would have more than {REPORT_ROWS_MAX} rows: use a longer interval"
-            );
-            return Err(Status::invalid_argument(why));
+            return Err(errors::invalid_argument(error_text!(
+                "report-too-many-rows",
+                rows = REPORT_ROWS_MAX
+            )));
         }
         let rows = report.into_rows().into_iter();
         let rows = rows.filter(|((_, id), _)| is_in_scope(&visible_scope, subject, id));
@@ -206,17 +208,24 @@ impl AgentsToday {
 fn aggregation_status(why: AggregationError) -> Status {
     match why {
         AggregationError::Unreadable(error) => unreadable_error(&error),
-        AggregationError::TooManyCustomers | AggregationError::TooManyContacts => {
-            Status::invalid_argument(why.to_string())
-        }
+        AggregationError::TooManyCustomers => errors::invalid_argument(error_text!(
+            "report-too-many-customers",
+            rows = acd::limits::REPEAT_CUSTOMERS_MAX
+        )),
+        AggregationError::TooManyContacts => errors::invalid_argument(error_text!(
+            "report-too-many-contacts",
+            max = dispositions::CONTACTS_MAX
+        )),
     }
 }
 
 /// Validates a repeat-contact window given in days.
 pub(super) fn repeat_window(days: u32) -> Result<Millis, Status> {
     if days == 0 || days > REPEAT_DAYS_MAX {
-        let why = format!("the repeat contact window must be 1 to {REPEAT_DAYS_MAX} days");
-        return Err(Status::invalid_argument(why));
+        return Err(errors::invalid_argument(error_text!(
+            "report-repeat-window-range",
+            days = REPEAT_DAYS_MAX
+        )));
     }
     Ok(Millis::days(days.into()))
 }
@@ -228,11 +237,7 @@ fn repeats_query(centre: &Centre, window: Millis, start: LogTime) -> Result<Repe
         && now.since(start).0.saturating_add(window.0) > retention.0
     {
         let days = retention.0 / DAY.0;
-        let why = format!(
-            "repeat contacts are computed from contact records, which are retained for {days} \
-             days: request a more recent period"
-        );
-        return Err(Status::invalid_argument(why));
+        return Err(errors::invalid_argument(error_text!("report-repeats-beyond-retention", days)));
     }
     Ok(RepeatsQuery { window, now, forgotten: ErasedCustomers::by(centre) })
 }
@@ -255,8 +260,7 @@ fn comparison_period(
 /// Returns the time zone of the reporting days, or `None` if none is configured.
 fn reporting_zone(centre: &Centre) -> Result<Option<Zone>, Status> {
     time_zone(centre).map_err(|error| {
-        let why = format!("cannot load the reporting time zone: {error}");
-        Status::failed_precondition(why)
+        errors::failed_precondition(error_text!("report-time-zone-unreadable", error))
     })
 }
 
@@ -278,7 +282,7 @@ fn with_reporting_days(
         }
         None => Ok(spec),
     };
-    dated.map_err(|error| Status::invalid_argument(error.to_string()))
+    dated.map_err(|error| errors::invalid_argument(errors::relayed(error)))
 }
 
 /// Computes the interval boundaries of `spec` in the local time of `zone`.

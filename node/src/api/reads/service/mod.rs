@@ -18,6 +18,7 @@ use acd::limits::LABEL_BYTES_MAX;
 use acd::rejection::Rejection;
 use acd::scope::Scope;
 use acd::time::LogTime;
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use storage::records::RecordStore;
@@ -25,6 +26,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::Status;
 
 use crate::api::auth::permissions::{READER_ROLES, STATS_READER_ROLES, scope_of};
+use crate::errors;
 use crate::island::Islands;
 use crate::node::Node;
 
@@ -59,7 +61,7 @@ impl Viewer<'_> {
                 .or_else(|_| scope_of(centre, principal, STATS_READER_ROLES)),
             Self::Unscoped => Ok(Scope::default()),
         };
-        scope.map_err(|why| Status::permission_denied(format!("reading {why}")))
+        scope.map_err(|why| why.action_status(&error_text!("permission-action-reading")))
     }
 }
 
@@ -109,8 +111,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
     /// call.
     pub(crate) async fn read_barrier(&self, linearizable: bool) -> Result<(), Status> {
         if linearizable {
-            let caught_up = self.node.catch_up().await;
-            drop(caught_up.map_err(|why| Status::unavailable(why.to_string()))?);
+            drop(self.node.catch_up().await?);
         }
         Ok(())
     }
@@ -142,7 +143,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         turns: &Arc<Semaphore>,
     ) -> Result<OwnedSemaphorePermit, Status> {
         let turn = RT::timeout(PERMIT_TIMEOUT, turns.clone().acquire_owned()).await;
-        let busy = || Status::unavailable("this node is busy with other queries; try again");
+        let busy = || errors::unavailable(error_text!("api-too-many-reads"));
         // The semaphore is never closed.
         turn.map_err(|_| busy())?.map_err(|_| busy())
     }
@@ -174,8 +175,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             drop(turn);
             build_response
         });
-        let build_response =
-            build_response.await.map_err(|error| Status::internal(error.to_string()))?;
+        let build_response = build_response.await.map_err(errors::internal)?;
         Ok((freshness, build_response))
     }
 }
@@ -184,11 +184,11 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
 
 /// Builds the error for an invalid request field.
 pub(crate) fn malformed(why: Rejection) -> Status {
-    Status::invalid_argument(why.to_string())
+    errors::invalid_argument(errors::rejection(&why))
 }
 
-pub(crate) fn not_found_status(what: &str, id: &str) -> Status {
-    Status::not_found(format!("there is no {what} {id}"))
+pub(crate) fn not_found_status(kind: &'static str, id: &str) -> Status {
+    errors::not_found(errors::rejection(&Rejection::Unknown { kind, id: id.to_owned() }))
 }
 
 /// Checks that the queue and site in a filter exist.
@@ -216,17 +216,17 @@ pub(crate) fn page_rows(requested: u32) -> Result<usize, Status> {
     match requested {
         0 => Ok(PAGE_ROWS as usize),
         1..=PAGE_ROWS_MAX => Ok(requested as usize),
-        _ => Err(Status::invalid_argument(format!(
-            "the page size must be at most {PAGE_ROWS_MAX} rows"
-        ))),
+        _ => Err(errors::invalid_argument(error_text!("read-page-size", max = PAGE_ROWS_MAX))),
     }
 }
 
 /// Validates a search text and [folds](i18n::fold) it for comparison.
 pub(crate) fn parse_search_text(text: &str) -> Result<String, Status> {
     if text.len() > LABEL_BYTES_MAX {
-        let message = format!("the search text must be at most {LABEL_BYTES_MAX} bytes long");
-        return Err(Status::invalid_argument(message));
+        return Err(errors::invalid_argument(error_text!(
+            "search-text-too-long",
+            max = LABEL_BYTES_MAX
+        )));
     }
     Ok(i18n::fold(text))
 }
@@ -240,7 +240,7 @@ pub(crate) fn check_one_of(
     match value {
         Some(value) if !allowed.contains(&value) => {
             let allowed = allowed.join(", ");
-            Err(Status::invalid_argument(format!("{field} must be one of: {allowed}")))
+            Err(errors::invalid_argument(error_text!("read-value-not-allowed", field, allowed)))
         }
         _ => Ok(()),
     }

@@ -9,6 +9,7 @@ use storage::records::{LoggedRecord, RecordQuery, RecordStore, SearchKey, cursor
 use tonic::Status;
 
 use crate::api::common::missing_records::unreadable_error;
+use crate::errors;
 
 /// Maximum number of pages of on-disk records scanned per response, since few records may match.
 const PAGES_MAX: usize = 10;
@@ -167,7 +168,7 @@ pub(crate) fn drill_down_page<T>(
 /// Converts a storage error into a gRPC status.
 pub(crate) fn refused(error: StorageError) -> Status {
     match error {
-        StorageError::BadCursor { .. } => Status::invalid_argument(error.to_string()),
+        StorageError::BadCursor { .. } => errors::invalid_argument(errors::relayed(error)),
         error => unreadable_error(&error),
     }
 }

@@ -1,9 +1,12 @@
 //! Free-text filters for list rows.
 
 use acd::limits::LABEL_BYTES_MAX;
+use i18n::error_text;
 use i18n::{SearchTerm, fold};
 use proto::api::v1::follow_request::Word;
 use tonic::Status;
+
+use crate::errors;
 
 /// Maximum number of words in a text filter, and of the states and kinds that each word can denote.
 const WORDS_MAX: usize = 32;
@@ -18,11 +21,11 @@ impl TextFilter {
         let fits =
             |word: &Word| word.text.len() <= LABEL_BYTES_MAX && word.means.len() <= WORDS_MAX;
         if words.len() > WORDS_MAX || !words.iter().all(fits) {
-            let why = format!(
-                "a filter can have at most {WORDS_MAX} words of up to {LABEL_BYTES_MAX} bytes; \
-                 the same count limit applies to each word's alternatives"
-            );
-            return Err(Status::invalid_argument(why));
+            return Err(errors::invalid_argument(error_text!(
+                "read-filter-too-large",
+                words = WORDS_MAX,
+                bytes = LABEL_BYTES_MAX
+            )));
         }
         Ok(Self(words.into_iter().map(|word| (SearchTerm::new(&word.text), word.means)).collect()))
     }

@@ -10,6 +10,8 @@ use acd::roles::Roles;
 use acd::scope::RoleLimit;
 use data_encoding::BASE64URL_NOPAD;
 use hyper::StatusCode;
+use i18n::error_text;
+use proto::error_text::ErrorText;
 use serde_json::Value;
 
 use super::GOOGLE_ISSUER;
@@ -36,13 +38,13 @@ impl Claims {
         provider: &Provider,
         nonce: Option<&str>,
         now_ms: u64,
-    ) -> Result<Self, String> {
-        let claims = decode(id_token).ok_or("the ID token cannot be parsed")?;
+    ) -> Result<Self, ErrorText> {
+        let claims = decode(id_token).ok_or_else(|| error_text!("sso-token-malformed"))?;
         let text = |name: &str| claims.get(name).and_then(Value::as_str);
         if text("iss") != Some(provider.issuer.as_str()) {
-            return Err(format!(
-                "the ID token has an unexpected issuer: {:?}",
-                text("iss").unwrap_or_default()
+            return Err(error_text!(
+                "sso-token-issuer",
+                issuer = format!("{:?}", text("iss").unwrap_or_default())
             ));
         }
         let client = provider.client.as_str();
@@ -53,19 +55,14 @@ impl Claims {
             None => audience.len() == 1,
         };
         if !is_ours || !audience.contains(&client) {
-            return Err(format!(
-                "the ID token has an unexpected audience: {}",
-                audience.join(", ")
-            ));
+            return Err(error_text!("sso-token-audience", audience = audience.join(", ")));
         }
         let ends = claims.get("exp").and_then(Value::as_f64);
         if ends.is_none_or(|ends| ends + CLOCK_SKEW_S < now_ms as f64 / 1_000.0) {
-            return Err("the ID token has expired: check the system clocks".to_owned());
+            return Err(error_text!("sso-token-expired"));
         }
         if nonce.is_some_and(|nonce| text("nonce") != Some(nonce)) {
-            return Err(
-                "the ID token was issued for another browser session (nonce mismatch)".to_owned()
-            );
+            return Err(error_text!("sso-token-nonce"));
         }
         // An unmanaged Google account may use an address that its holder no longer owns. Google
         // sets `hd` for accounts managed by an organisation.
@@ -73,7 +70,7 @@ impl Claims {
         let is_by_address =
             text("iss") == Some(GOOGLE_ISSUER) && provider.person.as_str() == "email";
         if nonce.is_some() && is_by_address && !is_managed {
-            return Err("this Google account is not managed by an organisation".to_owned());
+            return Err(error_text!("sso-google-account-unmanaged"));
         }
         let person = Self::of(&claims, provider)?;
         if nonce.is_some() && has_group_overage(&claims, provider.groups.as_str()) {
@@ -92,23 +89,23 @@ impl Claims {
         status: StatusCode,
         body: &[u8],
         provider: &Provider,
-    ) -> Result<(Self, bool), String> {
+    ) -> Result<(Self, bool), ErrorText> {
         if status != StatusCode::OK {
-            return Err(format!("the UserInfo endpoint returned {status}"));
+            return Err(error_text!("sso-user-info-status", status));
         }
         let claims: Value = serde_json::from_slice(body)
-            .map_err(|error| format!("cannot parse the UserInfo response: {error}"))?;
+            .map_err(|error| error_text!("sso-user-info-malformed", error))?;
         let has_groups = claims.get(provider.groups.as_str()).is_some();
         Ok((Self::of(&claims, provider)?, has_groups))
     }
 
-    fn of(claims: &Value, provider: &Provider) -> Result<Self, String> {
+    fn of(claims: &Value, provider: &Provider) -> Result<Self, ErrorText> {
         let person = provider.person.as_str();
         let name = claims.get(person).and_then(Value::as_str);
         let name =
-            name.ok_or_else(|| format!("the provider did not return the claim {person:?}"))?;
+            name.ok_or_else(|| error_text!("sso-claim-missing", claim = format!("{person:?}")))?;
         if person == "email" && claims.get("email_verified") == Some(&Value::Bool(false)) {
-            return Err(format!("the provider has not verified the address {name}"));
+            return Err(error_text!("sso-address-unverified", address = name));
         }
         let groups = claim_strings(claims.get(provider.groups.as_str()));
         Ok(Self {
@@ -150,15 +147,15 @@ fn claim_strings(claim: Option<&Value>) -> Vec<&str> {
 }
 
 /// Maps the OpenID provider's name for a user to a principal.
-fn principal(name: &str, provider: &Provider) -> Result<PrincipalId, String> {
+fn principal(name: &str, provider: &Provider) -> Result<PrincipalId, ErrorText> {
     let lower = name.trim().to_lowercase();
     let domain =
         provider.domain.as_ref().map(|domain| format!("@{}", domain.as_str().to_lowercase()));
     let short = domain.as_deref().and_then(|domain| lower.strip_suffix(domain));
     let short = short.unwrap_or(&lower);
-    PrincipalId::new(short).map_err(|_| {
-        let hint = if short.contains('@') { ": set `domain` to the part after the @" } else { "" };
-        format!("the provider returned {name:?}, which is not a valid user name{hint}")
+    PrincipalId::new(short).map_err(|_| match short.contains('@') {
+        true => error_text!("sso-name-has-domain", name = format!("{name:?}")),
+        false => error_text!("sso-name-invalid", name = format!("{name:?}")),
     })
 }
 
@@ -202,7 +199,7 @@ pub(super) mod tests {
     }
 
     /// Parses an ID token in which `overrides` replaces the default claims.
-    fn parse_with(overrides: &Value) -> Result<Claims, String> {
+    fn parse_with(overrides: &Value) -> Result<Claims, ErrorText> {
         let mut claims = json!({
             "iss": "https://id.example", "aud": "desk", "exp": NOW_MS / 1_000 + 60, "nonce": "n",
             "preferred_username": "Olena@Example.com", "groups": ["leads", "canteen"],
@@ -249,12 +246,12 @@ pub(super) mod tests {
             (json!({ "preferred_username": "Олена" }), "not a valid user name"),
         ] {
             let refused = parse_with(&other).expect_err("refused");
-            assert!(refused.contains(message), "{other}: {refused}");
+            assert!(refused.message.contains(message), "{other}: {refused}");
         }
         for token in ["", "a.b", "a.b.c", "e30.e30.c2ln.x.y"] {
             let refused =
                 Claims::parse_id_token(token, &provider(), None, NOW_MS).expect_err("refused");
-            assert!(refused.contains("cannot be parsed"), "{refused}");
+            assert!(refused.message.contains("cannot be parsed"), "{refused}");
         }
     }
 

@@ -1,7 +1,9 @@
 //! Provider metadata (OpenID Connect Discovery 1.0) and URL helpers.
 
 use hyper::StatusCode;
+use i18n::error_text;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+use proto::error_text::ErrorText;
 use serde::Deserialize;
 
 /// Characters that are percent-encoded in queries and forms.
@@ -30,16 +32,22 @@ impl Endpoints {
     }
 
     /// Parses and validates a discovery document. The error is a human-readable message.
-    pub fn parse_discovery(issuer: &str, status: StatusCode, body: &[u8]) -> Result<Self, String> {
+    pub fn parse_discovery(
+        issuer: &str,
+        status: StatusCode,
+        body: &[u8],
+    ) -> Result<Self, ErrorText> {
         if status != StatusCode::OK {
-            return Err(format!("{} returned {status}", Self::address(issuer)));
+            return Err(error_text!("sso-discovery-status", url = Self::address(issuer), status));
         }
-        let read: Self = serde_json::from_slice(body)
-            .map_err(|error| format!("cannot parse {}: {error}", Self::address(issuer)))?;
+        let read: Self = serde_json::from_slice(body).map_err(|error| {
+            error_text!("sso-discovery-malformed", url = Self::address(issuer), error)
+        })?;
         if read.issuer != issuer {
-            return Err(format!(
-                "the discovery document names the issuer {:?}, expected {issuer:?}",
-                read.issuer
+            return Err(error_text!(
+                "sso-discovery-issuer",
+                issuer = format!("{:?}", read.issuer),
+                expected = format!("{issuer:?}")
             ));
         }
         let all = [
@@ -49,7 +57,7 @@ impl Endpoints {
         ];
         let is_open = |address: &&String| !address.starts_with("https://");
         if let Some(open) = all.into_iter().flatten().find(is_open) {
-            return Err(format!("{open:?} is not an HTTPS URL"));
+            return Err(error_text!("sso-endpoint-insecure", url = format!("{open:?}")));
         }
         Ok(read)
     }
@@ -78,7 +86,7 @@ mod tests {
 
     const ISSUER: &str = "https://id.example/realms/main";
 
-    fn read(body: &str) -> Result<Endpoints, String> {
+    fn read(body: &str) -> Result<Endpoints, ErrorText> {
         Endpoints::parse_discovery(ISSUER, StatusCode::OK, body.as_bytes())
     }
 
@@ -94,11 +102,14 @@ mod tests {
         assert_eq!(valid.token_endpoint, "https://id.example/tokens");
         assert_eq!(valid.end_session_endpoint, None);
         let other = read(&of("https://id.example", "https://id.example/tokens")).unwrap_err();
-        assert!(other.contains("names the issuer"), "{other}");
+        assert!(other.message.contains("names the issuer"), "{other}");
         let open = read(&of(ISSUER, "http://id.example/tokens")).unwrap_err();
-        assert!(open.contains("HTTPS"), "{open}");
+        assert!(open.message.contains("HTTPS"), "{open}");
         let missing = Endpoints::parse_discovery(ISSUER, StatusCode::NOT_FOUND, b"").unwrap_err();
-        assert!(missing.contains("/realms/main/.well-known/openid-configuration"), "{missing}");
+        assert!(
+            missing.message.contains("/realms/main/.well-known/openid-configuration"),
+            "{missing}"
+        );
     }
 
     #[test]

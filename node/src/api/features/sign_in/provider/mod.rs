@@ -46,10 +46,12 @@ use data_encoding::BASE64URL_NOPAD;
 use futures::StreamExt;
 use futures::stream::{self, BoxStream};
 use hyper::StatusCode;
+use i18n::error_text;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::api::v1::with_provider_request::{Begin, Finish, Leave, Message as Wanted, Renew};
 use proto::api::v1::with_provider_response::{Admitted, Message as Said};
 use proto::api::v1::{SignedIn, WithProviderRequest, WithProviderResponse};
+use proto::error_text::ErrorText;
 use rustls::ClientConfig;
 use tokio::sync::mpsc;
 use tonic::{Code, Status, Streaming};
@@ -61,6 +63,7 @@ use self::tokens::{TokenError, Tokens};
 use self::tunnel::{GatewaySender, Tunnel};
 use super::parse_address;
 use super::recording::{SignInRecorder, user_profile};
+use crate::errors;
 use crate::identity::{external_tls_config, node_principal, sha256};
 use crate::sessions::hash_secret;
 
@@ -121,7 +124,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
             let answer = self.dispatch(gateway, incoming, sender.clone());
             let answer = match RT::timeout(CALL_TIMEOUT, answer).await {
                 Ok(answer) => answer,
-                Err(_) => Err(Status::unavailable("the request to the OpenID provider timed out")),
+                Err(_) => Err(errors::unavailable(error_text!("sso-request-timed-out"))),
             };
             // The gateway may have disconnected.
             let _ = sender.send(answer.map(|last| WithProviderResponse { message: Some(last) }));
@@ -141,16 +144,15 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
     ) -> Result<Said, Status> {
         let wanted = incoming.message().await?.and_then(|first| first.message);
         let provider = self.recorder.node.state().view().centre().provider().cloned();
-        let provider = provider.ok_or_else(|| {
-            Status::failed_precondition("no OpenID provider is configured for this contact centre")
-        })?;
+        let provider = provider
+            .ok_or_else(|| errors::failed_precondition(error_text!("sso-not-configured")))?;
         let mut context = CallContext { provider, gateway, tunnel: Tunnel::new(incoming, sender) };
         match wanted {
             Some(Wanted::Begin(begin)) => self.begin_sign_in(&mut context, &begin).await,
             Some(Wanted::Finish(finish)) => self.finish_sign_in(&mut context, &finish).await,
             Some(Wanted::Renew(renew)) => self.renew_session(&mut context, renew).await,
             Some(Wanted::Leave(leave)) => self.sign_out(&mut context, &leave).await,
-            _ => Err(Status::invalid_argument("the first message must specify the operation")),
+            _ => Err(errors::invalid_argument(error_text!("sso-operation-missing"))),
         }
     }
 
@@ -182,13 +184,9 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
             self.request_tokens(context, secret, &grant).await?;
         let nonce = pkce_challenge(&finish.verifier);
         let claims = self.claims(&context.provider, id_token.as_deref(), Some(&nonce));
-        let Claims { principal, roles, limits } = claims.map_err(Status::failed_precondition)?;
-        let refresh_token = refresh_token.ok_or_else(|| {
-            Status::failed_precondition(
-                "the provider returned no refresh token: enable refresh tokens for this client, \
-                 or add the offline_access scope",
-            )
-        })?;
+        let Claims { principal, roles, limits } = claims.map_err(errors::failed_precondition)?;
+        let refresh_token = refresh_token
+            .ok_or_else(|| errors::failed_precondition(error_text!("sso-no-refresh-token")))?;
         let origin = describe_origin(&context.provider, Some(address), roles, &limits);
         self.record_assertion(&principal, roles, limits, queried_at).await?;
         let signed_in = Some(self.recorder.sign_in(principal, &origin, true).await?);
@@ -206,8 +204,8 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
             let is_active =
                 |cached: &&SignInSession| queried_at < centre.end_of(cached, queried_at);
             let session = cached.filter(|cached| cached.vouched).filter(is_active);
-            let session =
-                session.ok_or_else(|| Status::unauthenticated("this session has ended"))?;
+            let session = session
+                .ok_or_else(|| errors::unauthenticated(error_text!("sign-in-session-ended")))?;
             let assertion = centre.assertion(&session.principal, queried_at);
             (
                 session.clone(),
@@ -220,7 +218,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
             false => match self.refresh(context, secret_of_client, &refresh_token).await {
                 Ok(tokens) => Some(tokens),
                 Err(TokenError::Denied(why)) => {
-                    return Err(self.end_denied_session(&session, &why).await);
+                    return Err(self.end_denied_session(&session, errors::relayed(why)).await);
                 }
                 Err(failure) => {
                     if self.probe_provider(context, secret_of_client).await {
@@ -238,19 +236,19 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
                     None => self.user_info(context, access_token.as_deref()).await?,
                     id_token => {
                         let claims = self.claims(&context.provider, id_token, None);
-                        (claims.map_err(Status::unavailable)?, true)
+                        (claims.map_err(errors::unavailable)?, true)
                     }
                 };
                 let Claims { principal, roles, limits } = claims;
                 if principal != session.principal {
-                    let why = format!("the provider now identifies the user as {principal}");
-                    return Err(self.end_denied_session(&session, &why).await);
+                    let why = error_text!("sso-user-changed", principal);
+                    return Err(self.end_denied_session(&session, why).await);
                 }
                 let retained = before.clone().filter(|_| !has_groups);
                 (retained.unwrap_or((roles, limits)), refresh_token)
             }
             None => {
-                let down = || Status::unavailable("the OpenID provider is unavailable");
+                let down = || errors::unavailable(error_text!("sso-provider-unavailable"));
                 (before.clone().ok_or_else(down)?, None)
             }
         };
@@ -259,13 +257,13 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         let origin = describe_origin(&context.provider, None, roles, &limits);
         match self.record_assertion(&session.principal, roles, limits, queried_at).await {
             Err(refused) if refused.code() == Code::FailedPrecondition => {
-                return Err(self.end_denied_session(&session, refused.message()).await);
+                return Err(self.end_denied_session(&session, errors::text_of(&refused)).await);
             }
             vouched => vouched?,
         }
         if has_changed {
             // Record the change, so that the audit log shows who had which roles when.
-            let origin = Label::new(&origin).map_err(|why| Status::internal(why.to_string()))?;
+            let origin = Label::new(&origin).map_err(errors::internal)?;
             let signs_in = OperationsCommand::SignIn { way: origin, session: None }.into();
             self.recorder.submit(&Submission::new(session.principal.clone(), signs_in)).await?;
         }
@@ -303,8 +301,8 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         provider: &Provider,
         id_token: Option<&str>,
         nonce: Option<&str>,
-    ) -> Result<Claims, String> {
-        let id_token = id_token.ok_or("the provider returned no ID token")?;
+    ) -> Result<Claims, ErrorText> {
+        let id_token = id_token.ok_or_else(|| error_text!("sso-no-id-token"))?;
         Claims::parse_id_token(id_token, provider, nonce, self.recorder.sessions.wall().now_ms())
     }
 
@@ -324,16 +322,16 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
     }
 
     /// Ends a sign-in session because the OpenID provider has denied the user access.
-    async fn end_denied_session(&self, session: &SignInSession, why: &str) -> Status {
+    async fn end_denied_session(&self, session: &SignInSession, why: ErrorText) -> Status {
         let SignInSession { principal, key, .. } = session;
-        tracing::info!(%principal, why, "the OpenID provider rejected a session refresh");
+        tracing::info!(%principal, %why, "the OpenID provider rejected a session refresh");
         let signs_out = OperationsCommand::SignOut { session: key.clone() }.into();
         let reason = Label::new("access revoked by the OpenID provider").ok();
         let signs_out = Submission { reason, ..Submission::new(principal.clone(), signs_out) };
         if let Err(status) = self.recorder.submit(&signs_out).await {
             tracing::info!(%principal, why = status.message(), "failed to end the session; it will expire instead");
         }
-        Status::unauthenticated(format!("the OpenID provider no longer grants you access: {why}"))
+        errors::unauthenticated(error_text!("sso-access-withdrawn"; why))
     }
 
     // -- Requests to the provider -----------------------------------------------------------------
@@ -393,9 +391,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
     ) -> Result<(Claims, bool), TokenError> {
         let CachedProvider { tls, endpoints, .. } = self.discover(context).await?;
         let (Some(to), Some(access_token)) = (&endpoints.userinfo_endpoint, access_token) else {
-            return Err(TokenError::Inconclusive(
-                "the provider returned no user identity on refresh".to_owned(),
-            ));
+            return Err(TokenError::Inconclusive(error_text!("sso-no-identity")));
         };
         let authorization = Some(format!("Bearer {access_token}"));
         let request = ProviderRequest { to, form: None, authorization };
@@ -414,8 +410,9 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         }
         let wall = self.recorder.sessions.wall().clone();
         let tls = RT::spawn_blocking(move || external_tls_config(wall)).await;
-        let tls =
-            tls.unwrap_or_else(|error| Err(error.to_string())).map_err(TokenError::Inconclusive)?;
+        let tls = tls
+            .unwrap_or_else(|error| Err(error.to_string()))
+            .map_err(|why| TokenError::Inconclusive(errors::relayed(why)))?;
         let to = Endpoints::address(issuer.as_str());
         let request = ProviderRequest { to: &to, form: None, authorization: None };
         let (status, body) =
@@ -441,8 +438,11 @@ async fn request_with_timeout<RT: AsyncRuntime>(
     request: ProviderRequest<'_>,
 ) -> Result<(StatusCode, Bytes), TokenError> {
     match RT::timeout(REQUEST_TIMEOUT, http::send_request(tunnel, tls, request)).await {
-        Ok(answer) => answer.map_err(|error| TokenError::Inconclusive(error.to_string())),
-        Err(_) => Err(TokenError::Inconclusive(format!("no response within {REQUEST_TIMEOUT:?}"))),
+        Ok(answer) => answer.map_err(|error| TokenError::Inconclusive(errors::relayed(error))),
+        Err(_) => Err(TokenError::Inconclusive(error_text!(
+            "sso-no-response",
+            within = format!("{REQUEST_TIMEOUT:?}")
+        ))),
     }
 }
 
@@ -450,10 +450,10 @@ impl From<TokenError> for Status {
     fn from(failure: TokenError) -> Self {
         match failure {
             TokenError::Denied(why) => {
-                Self::unauthenticated(format!("the OpenID provider denied access: {why}"))
+                errors::unauthenticated(error_text!("sso-access-denied", why))
             }
             TokenError::Inconclusive(why) => {
-                Self::unavailable(format!("the OpenID provider is unavailable: {why}"))
+                errors::unavailable(error_text!("sso-provider-failed"; why))
             }
         }
     }

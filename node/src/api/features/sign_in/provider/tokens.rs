@@ -2,10 +2,13 @@
 
 use data_encoding::BASE64;
 use hyper::StatusCode;
+use i18n::error_text;
+use proto::error_text::ErrorText;
 use serde::Deserialize;
 
 use super::endpoints::{Endpoints, encode_form, percent_encode};
 use super::http::ProviderRequest;
+use crate::errors;
 
 /// The OAuth error codes that deny the user access. Other codes concern the client or the
 /// provider's own state.
@@ -32,7 +35,7 @@ pub(super) enum TokenError {
     /// The provider denies the user access.
     Denied(String),
     /// The provider neither granted nor denied access, for example because it is down.
-    Inconclusive(String),
+    Inconclusive(ErrorText),
 }
 
 /// A successful token response.
@@ -84,12 +87,12 @@ impl Tokens {
     pub fn parse_response(status: StatusCode, body: &[u8]) -> Result<Self, TokenError> {
         if status == StatusCode::OK {
             return serde_json::from_slice(body).map_err(|error| {
-                TokenError::Inconclusive(format!("cannot parse the token response: {error}"))
+                TokenError::Inconclusive(error_text!("sso-token-response-malformed", error))
             });
         }
         let Ok(TokenErrorResponse { error, error_description }) = serde_json::from_slice(body)
         else {
-            return Err(TokenError::Inconclusive(format!("the token endpoint returned {status}")));
+            return Err(TokenError::Inconclusive(error_text!("sso-token-status", status)));
         };
         let is_throttled = error_description.as_deref().is_some_and(|description| {
             description.split(|c: char| !c.is_alphanumeric()).any(|word| word == ENTRA_THROTTLED)
@@ -98,7 +101,11 @@ impl Tokens {
             && DENIAL_ERROR_CODES.contains(&error.as_str())
             && !is_throttled;
         let why = error_description.map_or(error.clone(), |more| format!("{error}: {more}"));
-        Err(if is_no { TokenError::Denied(why) } else { TokenError::Inconclusive(why) })
+        Err(if is_no {
+            TokenError::Denied(why)
+        } else {
+            TokenError::Inconclusive(errors::relayed(why))
+        })
     }
 }
 

@@ -1,11 +1,12 @@
-//! Translates text that arrives only as formatted English.
+//! Translates text that arrives only as formatted English. The matching rules are frozen: new
+//! errors use [`error_text!`](crate::error_text).
 //!
 //! Such text includes:
 //!
 //! - Stored text: alarms, records and the audit log.
-//! - Error statuses from nodes. gRPC carries only a code and a message, and nodes of the previous
-//!   release send nothing more.
-//! - A node's storage errors, which appear in those statuses, in logs and in reports.
+//! - Error statuses from nodes up to 0.1.5, which have no id.
+//! - The reasons why a command was not started, or has an unknown outcome.
+//! - A node's storage errors, which appear in statuses, in logs and in reports.
 //! - Client errors, most of which embed such a status, and errors from libraries and the OS.
 //!
 //! Command rejections carry their values instead ([`refusal`](crate::refusal())), and locally
@@ -26,7 +27,7 @@ use crate::{Language, Message, text_key};
 pub(super) const TEXT_BYTES_MAX: usize = 4_096;
 /// Maximum recursion depth when translating messages nested in placeholder values: the outer
 /// message plus three levels.
-const NESTING_DEPTH_MAX: usize = 4;
+pub(super) const NESTING_DEPTH_MAX: usize = 4;
 /// Maximum number of semicolon-separated clauses that are matched together as one message.
 const CLAUSES_MAX: usize = 3;
 /// Placeholders whose values are themselves translatable texts.
@@ -145,8 +146,19 @@ pub(super) fn format_with_values(message: Message, values: &[(&'static str, &str
 /// Formats a message in the current language, also translating messages nested in `values`, up to
 /// `max_depth` levels deep.
 fn format_nested(message: Message, values: &[(&'static str, &str)], max_depth: usize) -> String {
+    let values: Vec<_> = values
+        .iter()
+        .map(|(name, value)| (*name, translate_value(name, value, max_depth)))
+        .collect();
+    let arguments: Vec<_> =
+        values.iter().map(|(name, value)| (*name, value as &dyn Display)).collect();
+    message.format(&arguments)
+}
+
+/// Translates the value of the placeholder `name`, if that placeholder stands for English text.
+pub(super) fn translate_value(name: &str, value: &str, max_depth: usize) -> String {
     let is_english = Language::current() == Language::English;
-    let translate = |name: &str, value: &str| match name {
+    match name {
         // Translations use this as a selector: `[SSH-key]`.
         "kind" if !is_english => text_key(value),
         "within" if !is_english => localise_duration(value),
@@ -156,12 +168,7 @@ fn format_nested(message: Message, values: &[(&'static str, &str)], max_depth: u
         }
         _ if NESTED_PLACEHOLDERS.contains(&name) => translate_list(value, max_depth),
         _ => value.to_owned(),
-    };
-    let values: Vec<_> =
-        values.iter().map(|(name, value)| (*name, translate(name, value))).collect();
-    let arguments: Vec<_> =
-        values.iter().map(|(name, value)| (*name, value as &dyn Display)).collect();
-    message.format(&arguments)
+    }
 }
 
 /// Matches `text` against a template with `{name}` placeholders. Returns each placeholder's name

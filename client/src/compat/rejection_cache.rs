@@ -1,4 +1,5 @@
-//! A side table for the template values of rejections.
+//! A side table for the template values of rejections. Frozen: other errors are translated from
+//! their id before they become text.
 //!
 //! [`ClientError`] was released with only a rejection's code and message, and callers construct and
 //! match it by those fields. The values that a node sends in addition are therefore cached here for
@@ -9,7 +10,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use proto::api::v1::answer::Refused;
 
-use super::error::ClientError;
+use crate::connection::error::ClientError;
 
 /// Maximum number of cached rejections; more than a client formats at one time.
 const CACHED_REJECTIONS_MAX: usize = 256;
