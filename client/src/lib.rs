@@ -67,6 +67,7 @@ pub use calls::administration::administer_at;
 pub use calls::dashboard::Boards;
 pub use calls::export::Export;
 pub use calls::features::messages::ThreadFeed;
+pub use calls::features::recording_problems::has_unattributed_parts;
 pub use calls::query::Question;
 pub use calls::replicas::Comparison;
 pub use calls::{commands, webhook};

@@ -18,6 +18,7 @@ mod message_search;
 pub(crate) mod messages;
 mod prompts;
 mod quality;
+pub(crate) mod recording_problems;
 mod recordings;
 mod restores;
 mod scripts;

@@ -145,11 +145,14 @@ pub(super) fn run(
     let incomplete_note = records.incomplete.then(|| tr!("customer-erase-damaged-records"));
     consequences.extend(incomplete_note.map(str::to_owned));
     consequences.extend(stored.incomplete.then(|| tr!("customer-erase-holder-down").to_owned()));
-    let store_warning = match has_unattributed_parts(|request| conversation.read(request)) {
+    let unattributed = conversation.request(|client| async move {
+        client::has_unattributed_parts(|request| client.ask(request)).await
+    });
+    let store_warning = match unattributed {
         // The only rejection is `needs-upgrade`, from a node that attributes no parts.
-        Ok(false) | Err(Failure { code: ErrorCode::Refused, .. }) => None,
-        Ok(true) => Some(tr!("customer-erase-unattributed")),
-        Err(_) => Some(tr!("customer-erase-store-unchecked")),
+        Ok(Some(false)) | Err(Failure { code: ErrorCode::Refused, .. }) => None,
+        Ok(Some(true)) => Some(tr!("customer-erase-unattributed")),
+        Ok(None) | Err(_) => Some(tr!("customer-erase-store-unchecked")),
     };
     consequences.extend(store_warning.map(str::to_owned));
     consequences.extend(restore_warning(&conversation)?);
@@ -219,26 +222,6 @@ fn restore_warning(connection: &ClusterConnection) -> Result<Option<String>, Fai
     Ok(restored_ms.map(|ms| tr!("customer-erase-after-restore", time = time(ms))))
 }
 
-/// Returns whether the recording store has parts that no erasure by customer can find.
-fn has_unattributed_parts(
-    read: impl Fn(
-        api::ListRecordingProblemsRequest,
-    ) -> Result<api::ListRecordingProblemsResponse, Failure>,
-) -> Result<bool, Failure> {
-    let is_unattributed = |part: &api::RecordingProblem| {
-        part.contact.is_none() || part.kind() == api::RecordingProblemKind::NoCustomer
-    };
-    let mut before = String::new();
-    loop {
-        let page = read(api::ListRecordingProblemsRequest { before, ids: Vec::new() })?;
-        let is_found = page.problems.iter().any(is_unattributed);
-        if is_found || page.next.is_empty() {
-            return Ok(is_found);
-        }
-        before = page.next;
-    }
-}
-
 /// Returns whether the contact is a callback that has not reached the customer yet.
 fn is_pending_callback(live: &api::ContactStatus) -> bool {
     let is_reached = ["connected", "held", "wrap-up"].contains(&live.stage.as_str());
@@ -270,20 +253,6 @@ mod tests {
     use crate::commands::customer::tests::caller;
     use crate::commands::tests::assert_documented;
     use crate::testing::RunCli;
-
-    #[test]
-    fn part_without_a_contact_is_found_on_a_later_page() {
-        let check = |oldest: Option<&str>| {
-            super::has_unattributed_parts(|request| {
-                let is_first = request.before.is_empty();
-                let (contact, next) = if is_first { (Some("c-2"), "2") } else { (oldest, "") };
-                let (contact, next) = (contact.map(str::to_owned), next.to_owned());
-                let problems = vec![api::RecordingProblem { contact, ..Default::default() }];
-                Ok(api::ListRecordingProblemsResponse { problems, next, ..Default::default() })
-            })
-        };
-        assert_eq!([check(None).ok(), check(Some("c-1")).ok()], [Some(true), Some(false)]);
-    }
 
     #[test]
     fn erased_customer_is_listed_by_hash() {

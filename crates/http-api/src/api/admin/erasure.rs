@@ -175,11 +175,13 @@ async fn preview(
     }))
 }
 
-/// Returns whether some recordings may have no link to their customer, or `None` if a query fails.
+/// Returns whether some recordings may have no link to their customer, or `None` if unknown.
 async fn may_hide_recordings(context: &RequestContext) -> Option<bool> {
     let held = context.query(api::ListHeldRequest { linearizable: false }).await.ok()?;
-    let store = context.query(api::ListRecordingProblemsRequest::default()).await.ok()?;
-    Some(held.restored_ms.is_some() || !store.problems.is_empty())
+    if held.restored_ms.is_some() {
+        return Some(true);
+    }
+    client::has_unattributed_parts(|request| context.query(request)).await.ok()?
 }
 
 async fn erase(
