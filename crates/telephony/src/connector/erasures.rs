@@ -29,7 +29,10 @@ async fn read_erased_recordings(directory: &Directory, site: &str) -> Option<Era
         sleep(RETRY_INTERVAL).await;
     }
     // A cluster that has not been upgraded has no erasures. Otherwise, the next review retries.
-    directory.erased_recordings(site, false).await.ok()
+    let erased = directory.erased_recordings(site, false).await;
+    erased
+        .inspect_err(|error| tracing::warn!(%error, "cannot read erasures; erased recordings stay on the PBX until a node responds"))
+        .ok()
 }
 
 impl Connector {
