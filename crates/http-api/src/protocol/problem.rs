@@ -8,11 +8,12 @@ use axum::response::IntoResponse;
 use client::ClientError;
 use hyper::header::{ALLOW, CONTENT_TYPE, HeaderValue, RETRY_AFTER, WWW_AUTHENTICATE};
 use hyper::{Response, StatusCode};
-use i18n::{Language, localise_received, refusal};
+use i18n::{Language, localise_error, localise_received, refusal};
 use proto::api::v1::answer::Refused;
+use proto::error_text::ErrorText;
 use schemars::JsonSchema;
 use serde::Serialize;
-use tonic::Code;
+use tonic::{Code, Status};
 
 use super::responses::{Body, json_with_status};
 
@@ -30,11 +31,13 @@ pub(crate) struct Problem {
     /// The cluster's rejection behind this HTTP error, if any. It keeps the original error code and
     /// the message's parameters.
     rejection: Option<Box<Refused>>,
+    /// The node's error behind `detail`, if the `client` crate has not translated it.
+    node_error: Option<Box<ErrorText>>,
     /// The `Retry-After` header: the number of seconds until a retry may succeed.
     retry_after: Option<u64>,
     /// The value of the `Allow` header, which lists the methods that the path supports. Set only
     /// for 405 Method Not Allowed.
-    allow: Option<String>,
+    allow: Option<Box<str>>,
     errors: Box<[InputError]>,
 }
 
@@ -79,6 +82,7 @@ impl Problem {
             code,
             detail,
             rejection: None,
+            node_error: None,
             retry_after,
             allow: None,
             errors: Box::default(),
@@ -88,6 +92,11 @@ impl Problem {
     /// Names the invalid parts of the request.
     pub fn with_errors(self, errors: Vec<InputError>) -> Self {
         Self { errors: errors.into(), ..self }
+    }
+
+    /// Marks `detail` as the message of a node's `status`, so that it is translated by its id.
+    pub fn caused_by(self, status: &Status) -> Self {
+        Self { node_error: ErrorText::from_status(status).map(Box::new), ..self }
     }
 
     pub fn detail(&self) -> &str {
@@ -152,7 +161,7 @@ impl Problem {
     pub fn method_not_allowed(allow: String) -> Self {
         let detail = format!("allowed methods for this path: {allow}");
         let problem = Self::new(StatusCode::METHOD_NOT_ALLOWED, "method-not-allowed", detail);
-        Self { allow: Some(allow), ..problem }
+        Self { allow: Some(allow.into()), ..problem }
     }
 
     /// Creates the 401 error for a missing or expired sign-in session.
@@ -176,7 +185,8 @@ impl Problem {
             Some(Refused { code, message, values, .. }) => {
                 refusal(code, message, values).into_owned()
             }
-            None => localise_received(&self.detail).into_owned(),
+            None => (self.node_error.as_deref().and_then(localise_error))
+                .unwrap_or_else(|| localise_received(&self.detail).into_owned()),
         });
         Self { detail, ..self }
     }
@@ -213,7 +223,7 @@ impl Problem {
 
     /// Renders the final response, which middleware does not translate or otherwise revise.
     pub fn response(self) -> Response<Body> {
-        let Self { status, code, detail, rejection, retry_after, allow, errors } = self;
+        let Self { status, code, detail, rejection, retry_after, allow, errors, .. } = self;
         let page = format!("/v1/errors/{code}");
         let values = rejection.map(|refused| refused.values).unwrap_or_default();
         let details = ProblemDetails {
@@ -230,7 +240,7 @@ impl Problem {
         if let Some(seconds) = retry_after {
             headers.insert(RETRY_AFTER, HeaderValue::from(seconds));
         }
-        if let Some(Ok(allow)) = allow.map(HeaderValue::try_from) {
+        if let Some(Ok(allow)) = allow.as_deref().map(HeaderValue::try_from) {
             headers.insert(ALLOW, allow);
         }
         if status == StatusCode::UNAUTHORIZED {

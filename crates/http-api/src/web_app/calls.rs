@@ -110,11 +110,12 @@ fn refused(status: &Status, code: &str, message: &str) -> Problem {
             let wait = status.metadata().get("retry-after").and_then(|wait| wait.to_str().ok());
             let wait = wait.and_then(|wait| wait.parse::<u64>().ok()).map(Duration::from_secs);
             Problem::too_many_requests(status.message(), wait.unwrap_or(DEFAULT_LOCKOUT))
+                .caused_by(status)
         }
-        Code::InvalidArgument => Problem::bad_request(status.message()),
+        Code::InvalidArgument => Problem::bad_request(status.message()).caused_by(status),
         // The password is correct, but the user no longer has access.
         Code::FailedPrecondition => {
-            Problem::new(StatusCode::FORBIDDEN, "not-permitted", status.message())
+            Problem::new(StatusCode::FORBIDDEN, "not-permitted", status.message()).caused_by(status)
         }
         Code::Unavailable => Problem::unavailable(),
         // For example, this gateway's principal lacks its role.
@@ -243,6 +244,15 @@ mod tests {
                 })
             });
             assert_eq!((answer.await.is_ok(), attempts.get()), expected);
+        }
+    }
+
+    #[test]
+    fn sign_in_errors_are_translated() {
+        for code in [Code::ResourceExhausted, Code::InvalidArgument, Code::FailedPrecondition] {
+            let status = i18n::error_text!("sign-in-password-too-long", max = 9).into_status(code);
+            let problem = refused(&status, "", "").translate(i18n::Language::Ukrainian);
+            assert_eq!(problem.detail(), "довжина пароля не може перевищувати 9 Б");
         }
     }
 }
