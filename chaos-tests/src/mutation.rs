@@ -27,8 +27,6 @@ pub enum Mutation {
     GapNotAnnounced,
     /// The log is purged although the records derived from it were never written.
     RecordsNotWritten,
-    /// A follower applies a later leader's commit index to a former leader's entries.
-    LaterCommitTaken,
     /// A learner is promoted to voter before it has caught up.
     VoteTooEarly,
     /// An unreachable voter is demoted without an operator's request.
@@ -77,9 +75,7 @@ impl Mutation {
     pub fn symptoms(self) -> &'static [Symptom] {
         use Invariant::{I4, I5, I6, I8, I9, I11, I12, J2, J3, J4, J7};
         match self {
-            Self::RecordsNotWritten | Self::ReplyBeforeFsync | Self::LaterCommitTaken => {
-                &[Symptom::Violation(I5)]
-            }
+            Self::RecordsNotWritten | Self::ReplyBeforeFsync => &[Symptom::Violation(I5)],
             // A restarted node has a vote older than its log, and Raft halts as soon as the node
             // leads or follows with that vote. Two leaders in one term would require a restart
             // between two candidates' requests, with no entry of that term in the node's log; no
@@ -87,7 +83,7 @@ impl Mutation {
             Self::VoteNotPersisted => &[
                 // Raft reports this when debug assertions are enabled; otherwise a later step
                 // fails.
-                Symptom::Halt("must GE last_leader_log_ids"),
+                Symptom::Halt("must be greater than the leader id of last_log_id"),
                 Symptom::Halt("no data to send"),
                 Symptom::Halt("can not be owned by the installing leader"),
             ],

@@ -8,11 +8,11 @@
 //!       isolated throughout, carrying the old entries and the current commit index
 //! ```
 //!
-//! openraft 0.10.0-alpha.37 can send such a request
+//! openraft 0.10.0-alpha.37, which releases up to 0.1.5 use, can send such a request
 //! (<https://github.com/databendlabs/openraft/issues/2245>). Its replication task first checks
 //! whether the leader has changed and then reads the commit index (`replication/stream_state.rs`),
 //! and its thread may stall in between. The single-threaded simulation cannot stall there, so this
-//! module builds the request as that task would.
+//! module builds the request as that task would. The follower must not apply the old entries.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -103,11 +103,6 @@ impl Observer for ReplicaObserver {
     }
 
     #[cfg(any(debug_assertions, feature = "mutations"))]
-    fn takes_later_commits(&self) -> bool {
-        self.has_mutation(Mutation::LaterCommitTaken)
-    }
-
-    #[cfg(any(debug_assertions, feature = "mutations"))]
     fn voter_mutation(&self) -> Option<node::replica::VoterMutation> {
         self.mutation.and_then(|(mutation, _)| mutation.voter_mutation())
     }

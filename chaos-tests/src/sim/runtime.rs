@@ -16,7 +16,6 @@ use std::task::{Poll, Waker};
 use std::time::Duration;
 
 use openraft_rt::AsyncRuntime;
-use openraft_rt_sim::{SimInstant, SimRuntime, SimSleep};
 use rand::SeedableRng;
 use rand::rngs::SmallRng;
 use xxhash_rust::xxh3::xxh3_64_with_seed;
@@ -24,12 +23,16 @@ use xxhash_rust::xxh3::xxh3_64_with_seed;
 use super::{derive_seed, lock, system};
 
 mod async_runtime;
+mod executor;
 mod host;
 mod task;
+mod watch;
 
 pub use async_runtime::{
     Elapsed, NodeInstant, NodeJoinError, NodeJoinHandle, NodeRuntime, NodeSleep, NodeTimeout,
 };
+use executor::Executor;
+pub use executor::SimSleep;
 pub use host::{Host, UnknownHost};
 use task::{BoxedTask, Task, TaskWrapper};
 
@@ -158,10 +161,8 @@ impl Drop for EnterGuard {
 }
 
 fn virtual_nanos() -> u64 {
-    SimInstant::try_now().map_or(0, |now| {
-        // A `u64` of nanoseconds holds 584 years.
-        now.elapsed_since_start().as_nanos() as u64
-    })
+    // A `u64` of nanoseconds holds 584 years.
+    Executor::now().as_nanos() as u64
 }
 
 impl World {
@@ -224,7 +225,7 @@ impl World {
 
     /// Sleeps in virtual time, independently of the running host's clock.
     pub fn sleep(&self, duration: Duration) -> SimSleep {
-        SimRuntime::sleep(duration)
+        Executor::sleep(duration)
     }
 
     /// Returns the current incarnation of `host`.

@@ -87,7 +87,6 @@ gate! {
     a_replica_with_another_order_is_caught: Centre(OtherOrder) in StaticMembership, 1;
     #[ignore = "slow: `chaos-tests/soak` runs it"]
     records_that_are_not_written_are_caught: RecordsNotWritten in StaticMembership, 0;
-    a_commit_of_a_later_leader_that_is_taken_is_caught: LaterCommitTaken in StaticMembership, 3;
     #[ignore = "slow: `chaos-tests/soak` runs it"]
     a_vote_that_comes_too_early_is_caught: VoteTooEarly in DynamicMembership, 1;
     #[ignore = "slow: `chaos-tests/soak` runs it"]

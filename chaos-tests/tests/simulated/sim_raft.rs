@@ -18,7 +18,7 @@ use openraft::alias::SnapshotOf;
 use openraft::errors::{RPCError, ReplicationClosed, StreamingError, Unreachable};
 use openraft::network::RPCOption;
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, TransferLeaderRequest,
+    AppendEntriesRequest, AppendResult, SnapshotResponse, TransferLeaderRequest,
     TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 use openraft::storage::{EntryResponder, RaftStateMachine};
@@ -142,7 +142,7 @@ struct Cluster {
     logs: BTreeMap<u64, SimLog>,
     machines: BTreeMap<u64, StateMachine>,
     running: Running,
-    /// Whether a restarted leader resumes its old term.
+    /// Whether a restarted leader campaigns at once.
     leader_restore: bool,
 }
 
@@ -294,7 +294,7 @@ impl RaftNetworkV2<SimTypes> for Peer {
         &mut self,
         rpc: AppendEntriesRequest<SimTypes>,
         option: RPCOption,
-    ) -> Result<AppendEntriesResponse<SimTypes>, RPCError<SimTypes>> {
+    ) -> Result<AppendResult<SimTypes>, RPCError<SimTypes>> {
         self.call(option.hard_ttl(), |raft| async move { raft.append_entries(rpc).await }).await
     }
 
@@ -391,19 +391,17 @@ fn loses_data_on_power_cuts(seed: u64, leader_restore: bool) -> bool {
     !ended.unwrap_or(false)
 }
 
-/// Shows why a restarted leader must be re-elected instead of resuming its old term.
+/// Checks that a restarted leader is re-elected instead of resuming its old term.
 ///
 /// A leader replicates entries while it is still writing them, so followers may have an entry that
 /// the leader loses in a power cut. If the leader resumes its old term, it writes a different entry
 /// with the same log ID, and no node can distinguish the two.
 #[test]
-fn resuming_old_term_after_power_cut_forks_log() {
-    // Seed 1 shows the fork. The others are fallbacks in case a code change alters its execution.
-    assert!(
-        (1..40)
-            .any(|seed| loses_data_on_power_cuts(seed, true)
-                && !loses_data_on_power_cuts(seed, false))
-    );
+fn power_cuts_do_not_fork_the_log() {
+    // With openraft 0.10.0-alpha.37, `leader_restore` forked the log.
+    for leader_restore in [false, true] {
+        assert!(!loses_data_on_power_cuts(1, leader_restore), "{leader_restore}");
+    }
 }
 
 struct Stores {

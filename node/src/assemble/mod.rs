@@ -116,9 +116,6 @@ impl<RT: AsyncRuntime> Node<RT> {
         #[cfg(any(debug_assertions, feature = "mutations"))]
         let hides_gaps = observer.as_ref().is_some_and(|observer| observer.hides_gaps());
         #[cfg(any(debug_assertions, feature = "mutations"))]
-        let takes_later_commits =
-            observer.as_ref().is_some_and(|observer| observer.takes_later_commits());
-        #[cfg(any(debug_assertions, feature = "mutations"))]
         let voter_mutation = observer.as_ref().and_then(|observer| observer.voter_mutation());
 
         let clock = LogClock::<RT>::new(wall_clock.clone(), last_timestamp);
@@ -143,7 +140,7 @@ impl<RT: AsyncRuntime> Node<RT> {
         clock.advance_to(state.view().centre().now());
 
         let lease = Duration::from_millis(config.timing.election_ms.1);
-        let network = Network::new(peers.clone(), state.clone(), clock.clone(), lease);
+        let network = Network::new(peers.clone(), clock.clone(), lease);
         let raft = Raft::<RT>::new(node, Arc::new(raft_config), network, log, machine)
             .await
             // Raft replays committed entries at startup, which can halt the node.
@@ -151,8 +148,6 @@ impl<RT: AsyncRuntime> Node<RT> {
                 Some(halt) => StartError::Halted(halt.clone()),
                 None => StartError::Raft(fatal.to_string()),
             })?;
-        // After a disk rollback the node may have forgotten its votes; see `RollbackTracker`.
-        raft.runtime_config().elect(false);
         if bootstrap.is_some() {
             initialize(&raft, members).await?;
         }
@@ -188,8 +183,6 @@ impl<RT: AsyncRuntime> Node<RT> {
             shutdown: Shutdown::default(),
             #[cfg(any(debug_assertions, feature = "mutations"))]
             hides_gaps,
-            #[cfg(any(debug_assertions, feature = "mutations"))]
-            takes_later_commits,
             #[cfg(any(debug_assertions, feature = "mutations"))]
             voter_mutation,
         };
@@ -261,8 +254,6 @@ struct Assembly<RT: AsyncRuntime> {
     shutdown: Shutdown,
     #[cfg(any(debug_assertions, feature = "mutations"))]
     hides_gaps: bool,
-    #[cfg(any(debug_assertions, feature = "mutations"))]
-    takes_later_commits: bool,
     #[cfg(any(debug_assertions, feature = "mutations"))]
     voter_mutation: Option<VoterMutation>,
 }

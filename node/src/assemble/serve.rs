@@ -80,8 +80,6 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             ca_key_presence: ca_key_presence.clone(),
             vitals: self.vitals.clone(),
             rollback: self.rollback.clone(),
-            #[cfg(any(debug_assertions, feature = "mutations"))]
-            takes_later_commits: self.takes_later_commits,
         })
     }
 

@@ -218,15 +218,19 @@ impl NodeConfig {
             heartbeat_interval: heartbeat_ms,
             election_timeout_min: shortest,
             election_timeout_max: longest,
+            // `leader::pulse` triggers the heartbeats.
+            enable_tick: false,
+            // `RollbackTracker` enables elections: after a disk rollback, the node may have
+            // forgotten its votes.
+            enable_elect: false,
+            // The default grows to a second, which delays a returning member.
+            backoff: Some("50ms 100ms ...200ms".to_owned()),
             // A rejoining node must not disrupt a healthy leader by raising the term.
             enable_pre_vote: Some(true),
             // A leader that can send but not receive is replaced after the lease and one election.
             // This is the lowest value that openraft accepts.
             quorum_loss_probe_interval: Some(2 * longest),
-            // A restarted leader must stand for election like any other node. Leaders replicate
-            // entries before syncing them, so after a power failure a leader's disk may lack
-            // entries that its followers have. Resuming its old term would write different entries
-            // under the same log ids and silently fork the log. `chaos-tests` reproduces this.
+            // A restarted leader must not campaign before the disk rollback and clock checks.
             enable_leader_restore: Some(false),
             // Resend the entries that a follower lost in a disk rollback. Otherwise the leader
             // would assume forever that the follower still has them.

@@ -18,7 +18,7 @@ use acd::time::LogTime;
 use futures::StreamExt;
 use futures::stream::{self, BoxStream};
 use i18n::error_text;
-use openraft::raft::{AppendEntriesRequest, ReadPolicy, VoteRequest};
+use openraft::raft::{ReadPolicy, VoteRequest};
 use openraft_rt::watch::WatchReceiver;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::api::v1::{Answer, TransferLeaderResponse};
@@ -80,10 +80,6 @@ pub struct PeerService<RT: AsyncRuntime> {
     pub vitals: OwnVitals,
     /// Disk rollback detection. Raft requests wait until the check has completed.
     pub rollback: RollbackTracker,
-    /// Injected bug for mutation tests: makes this node accept a commit index that is newer than
-    /// the term of the leader sending it.
-    #[cfg(any(debug_assertions, feature = "mutations"))]
-    pub takes_later_commits: bool,
 }
 
 fn refused(error: impl std::fmt::Display) -> Status {
@@ -128,7 +124,9 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         {
             return Err(errors::failed_precondition(error_text!("peer-candidate-cloned")));
         }
-        let request = convert::vote_request_from_wire(request.into_inner()).map_err(refused)?;
+        let own_vote = self.raft.server_metrics().borrow_watched().vote;
+        let request =
+            convert::vote_request_from_wire(request.into_inner(), own_vote).map_err(refused)?;
         if !self.rollback.can_vote_for(request.last_log_id) {
             return Err(errors::failed_precondition(error_text!("peer-candidate-behind")));
         }
@@ -140,21 +138,6 @@ impl<RT: AsyncRuntime> PeerService<RT> {
 fn last_timestamp(request: &v1::AppendRequest) -> Option<LogTime> {
     let stamp_of = |payload| timestamp(&payload_from_bytes(payload).ok()?);
     request.entries.iter().rev().find_map(|entry| stamp_of(entry.payload.clone()))
-}
-
-/// Drops `leader_commit` if it was committed by a later leader than the request's sender.
-///
-/// openraft 0.10.0-alpha.37 can send such a request if its node lost and regained leadership while
-/// building it (<https://github.com/databendlabs/openraft/issues/2245>). The request carries
-/// entries of the earlier term, which may since have been overwritten, and Raft would apply them
-/// here. openraft 0.10.2 is not affected, so this workaround can be removed once no member can run
-/// an older version, even during an upgrade.
-fn without_later_commit<RT: AsyncRuntime>(
-    mut request: AppendEntriesRequest<Types<RT>>,
-) -> AppendEntriesRequest<Types<RT>> {
-    let leader = request.vote.leader_id;
-    request.leader_commit.take_if(|committed| *committed.committed_leader_id() > leader);
-    request
 }
 
 #[service_macro::grpc_service]
@@ -174,10 +157,6 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         if let Some(reminder) = Reminder::read(request.metadata()) {
             self.rollback.check_reminder(&self.raft, reminder).await;
         }
-        #[cfg(any(debug_assertions, feature = "mutations"))]
-        let takes_later_commits = self.takes_later_commits;
-        #[cfg(not(any(debug_assertions, feature = "mutations")))]
-        let takes_later_commits = false;
         // A transport error or an invalid request ends the stream, and the leader opens a new one.
         let (quorum, clock) = (self.quorum.clone(), self.clock.clone());
         let request_count = request.into_inner().inspect(move |request| {
@@ -189,10 +168,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             let request = request_count.next().await?.ok()?;
             let (arrived_at, stamp) = (RT::Instant::now(), last_timestamp(&request));
             match convert::append_from_wire::<RT>(request) {
-                Ok(mut request) => {
-                    if !takes_later_commits {
-                        request = without_later_commit(request);
-                    }
+                Ok(request) => {
                     Some((Append { request, arrived_at, stamp, request_count: 1 }, request_count))
                 }
                 Err(error) => {

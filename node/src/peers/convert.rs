@@ -7,8 +7,8 @@ use acd::codec::{decode_record, encode_record};
 use acd::rejection::Rejection;
 use acd::time::LogTime;
 use openraft::raft::{
-    AppendEntriesRequest, StreamAppendError, StreamAppendResult, TransferLeaderError,
-    TransferLeaderRequest, TransferLeaderResponse, VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendError, AppendResult, TransferLeaderError, TransferLeaderRequest,
+    TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 use openraft_rt::AsyncRuntime;
 use proto::peer::v1;
@@ -63,25 +63,27 @@ pub(crate) fn append_from_wire<RT: AsyncRuntime>(
 }
 
 pub(crate) fn append_response_to_wire<RT: AsyncRuntime>(
-    result: StreamAppendResult<Types<RT>>,
+    result: AppendResult<Types<RT>>,
 ) -> v1::AppendResponse {
     use v1::append_response::{Matched, Result as Wire};
     let result = match result {
         Ok(log_id) => Wire::Matched(Matched { log_id: log_id.as_ref().map(log_id_to_stored) }),
-        Err(StreamAppendError::Conflict(log_id)) => Wire::Conflict(log_id_to_stored(&log_id)),
-        Err(StreamAppendError::HigherVote(vote)) => Wire::HigherVote(vote_to_stored(&vote)),
+        Err(AppendError::Conflict { log_id, hint: _ }) => Wire::Conflict(log_id_to_stored(&log_id)),
+        Err(AppendError::HigherVote(vote)) => Wire::HigherVote(vote_to_stored(&vote)),
     };
     v1::AppendResponse { result: Some(result) }
 }
 
 pub(crate) fn append_response_from_wire<RT: AsyncRuntime>(
     response: v1::AppendResponse,
-) -> Result<StreamAppendResult<Types<RT>>, DecodeError> {
+) -> Result<AppendResult<Types<RT>>, DecodeError> {
     use v1::append_response::Result as Wire;
     Ok(match response.result.ok_or(DecodeError { what: "append response" })? {
         Wire::Matched(matched) => Ok(matched.log_id.map(log_id_from_stored)),
-        Wire::Conflict(log_id) => Err(StreamAppendError::Conflict(log_id_from_stored(log_id))),
-        Wire::HigherVote(vote) => Err(StreamAppendError::HigherVote(vote_from_stored(vote))),
+        Wire::Conflict(log_id) => {
+            Err(AppendError::Conflict { log_id: log_id_from_stored(log_id), hint: None })
+        }
+        Wire::HigherVote(vote) => Err(AppendError::HigherVote(vote_from_stored(vote))),
     })
 }
 
@@ -91,17 +93,23 @@ pub(crate) fn vote_request_to_wire<RT: AsyncRuntime>(
     v1::VoteRequest {
         vote: Some(vote_to_stored(&request.vote)),
         last: request.last_log_id.as_ref().map(log_id_to_stored),
-        leadership_transfer: request.leadership_transfer,
+        leadership_transfer: request.leadership_transfer_from.is_some(),
     }
 }
 
+/// Decodes a vote request. The wire format does not name the leader that authorised a leadership
+/// transfer. Its target campaigns in the next term, so that leader is taken to be the one in
+/// `own_vote` if the terms are consecutive. A delayed transfer thus cannot depose a later term's leader.
 pub(crate) fn vote_request_from_wire<RT: AsyncRuntime>(
     request: v1::VoteRequest,
+    own_vote: Vote,
 ) -> Result<VoteRequest<Types<RT>>, DecodeError> {
+    let vote = vote(request.vote)?;
+    let is_next_term = vote.leader_id.term.checked_sub(1) == Some(own_vote.leader_id.term);
     Ok(VoteRequest {
-        vote: vote(request.vote)?,
+        vote,
         last_log_id: request.last.map(log_id_from_stored),
-        leadership_transfer: request.leadership_transfer,
+        leadership_transfer_from: (request.leadership_transfer && is_next_term).then_some(own_vote),
     })
 }
 
@@ -221,4 +229,25 @@ pub(crate) fn links_from_wire(wire: &[v1::Line]) -> NodeLinks {
         None => (line.node, LinkState::Down),
     };
     wire.iter().map(from_wire).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use openraft_rt_tokio::TokioRuntime;
+
+    use super::*;
+
+    #[test]
+    fn transfer_overrides_only_the_lease_of_the_previous_term() {
+        let own_vote = Vote::new_committed(4, 1);
+        let authoriser = |term, leadership_transfer| {
+            let vote = Some(vote_to_stored(&Vote::new(term, 2)));
+            let request = v1::VoteRequest { vote, last: None, leadership_transfer };
+            vote_request_from_wire::<TokioRuntime>(request, own_vote)
+                .unwrap()
+                .leadership_transfer_from
+        };
+        assert_eq!(authoriser(5, true), Some(own_vote));
+        assert_eq!([authoriser(5, false), authoriser(4, true), authoriser(0, true)], [None; 3]);
+    }
 }

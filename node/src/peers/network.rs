@@ -15,8 +15,8 @@ use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError
 use openraft::network::RPCOption;
 use openraft::network::v2::RaftNetworkV2;
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendError,
-    StreamAppendResult, TransferLeaderRequest, TransferLeaderResponse, VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendResult, SnapshotResponse, TransferLeaderRequest,
+    TransferLeaderResponse, VoteRequest, VoteResponse,
 };
 use openraft::{OptionalSend, RaftNetworkFactory};
 use openraft_rt::{AsyncRuntime, Select2};
@@ -42,15 +42,11 @@ use crate::identity::{self, ClusterId, Credentials};
 use crate::log_time::LogClock;
 use crate::raft::stored::{vote_from_stored, vote_to_stored};
 use crate::raft::{LogId, Member, NodeId, Types, Vote};
-use crate::replica::ReplicaState;
 use crate::rpc::{Channel, ClientTls, DialConfig, Timer};
 
 /// Maximum peer message size in bytes. Requests are split at 1 MiB of entries, but a single entry
 /// may be larger.
 const MESSAGE_BYTES_MAX: usize = 32 << 20;
-/// Delay after failing to open an append stream. openraft backs off only inside its request stream,
-/// which is not polled if the call fails, so it would otherwise retry hundreds of times a second.
-const APPEND_BACK_OFF: Duration = Duration::from_millis(50);
 
 /// Minimum keep-alive for the bulk connection, applied both before and after the ping. Snapshots
 /// and records are not urgent, and travel in large chunks over possibly slow links.
@@ -96,7 +92,7 @@ struct Channels<RT: AsyncRuntime> {
     /// Throttles catch-up entries, snapshots and records.
     pacer: Pacer<RT>,
     /// Remembers the end of the peer's log from its vote response.
-    log_matcher: LogMatcher,
+    log_matcher: LogMatcher<RT::Instant>,
     /// Detects responses that predate the peer's latest restart.
     boots: BootTracker,
     acknowledged: AckedPositions,
@@ -154,7 +150,7 @@ impl<RT: AsyncRuntime> Peers<RT> {
             urgent: channel(dial.clone()),
             bulk: channel(DialConfig { keep_alive, ..dial }),
             pacer: Pacer::new(timeouts.heartbeat),
-            log_matcher: LogMatcher::default(),
+            log_matcher: LogMatcher::new(),
             boots,
             acknowledged,
         };
@@ -282,7 +278,6 @@ fn grpc<RT: AsyncRuntime>(channel: Channel<RT>) -> Grpc<Channel<RT>> {
 
 pub struct Network<RT: AsyncRuntime> {
     peers: Peers<RT>,
-    state: ReplicaState,
     clock: LogClock<RT>,
     lease: Duration,
 }
@@ -290,22 +285,16 @@ pub struct Network<RT: AsyncRuntime> {
 impl<RT: AsyncRuntime> Network<RT> {
     /// Creates a Raft network over `peers`.
     ///
-    /// `state` identifies the former leaders that have entries in the log. Each append reports
-    /// whether `clock` has recorded a quorum within `lease`.
-    pub fn new(
-        peers: Peers<RT>,
-        state: ReplicaState,
-        clock: LogClock<RT>,
-        lease: Duration,
-    ) -> Self {
-        Self { peers, state, clock, lease }
+    /// Each append reports whether `clock` has recorded a quorum within `lease`.
+    pub fn new(peers: Peers<RT>, clock: LogClock<RT>, lease: Duration) -> Self {
+        Self { peers, clock, lease }
     }
 
     fn client(&self, node: NodeId, member: &Member, stream: Lane) -> PeerClient<RT> {
-        let (peers, state) = (self.peers.clone(), self.state.clone());
+        let peers = self.peers.clone();
         let channels = peers.channels(node, member);
         let (clock, lease) = (self.clock.clone(), self.lease);
-        PeerClient { peers, node, member: member.clone(), channels, stream, state, clock, lease }
+        PeerClient { peers, node, member: member.clone(), channels, stream, clock, lease }
     }
 }
 
@@ -336,7 +325,6 @@ pub struct PeerClient<RT: AsyncRuntime> {
     member: Member,
     channels: Channels<RT>,
     stream: Lane,
-    state: ReplicaState,
     clock: LogClock<RT>,
     lease: Duration,
 }
@@ -411,7 +399,7 @@ async fn send_snapshot<RT: AsyncRuntime>(
 }
 
 type AppendResponseStream<'s, RT> =
-    BoxStream<'s, Result<StreamAppendResult<Types<RT>>, RPCError<Types<RT>>>>;
+    BoxStream<'s, Result<AppendResult<Types<RT>>, RPCError<Types<RT>>>>;
 
 impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
     type SnapshotData = Snapshot;
@@ -422,22 +410,11 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
         &mut self,
         request: AppendEntriesRequest<Types<RT>>,
         option: RPCOption,
-    ) -> Result<AppendEntriesResponse<Types<RT>>, RPCError<Types<RT>>> {
-        let last = request.entries.last().map(|e| e.log_id).or(request.prev_log_id);
-        let once = Box::pin(stream::once(async { request }));
-        let mut answers = self.stream_append(once, option).await?;
-        match answers.next().await {
-            Some(Ok(Ok(matched))) if matched == last => Ok(AppendEntriesResponse::Success),
-            Some(Ok(Ok(matched))) => Ok(AppendEntriesResponse::PartialSuccess(matched)),
-            Some(Ok(Err(StreamAppendError::Conflict(_)))) => Ok(AppendEntriesResponse::Conflict),
-            Some(Ok(Err(StreamAppendError::HigherVote(vote)))) => {
-                Ok(AppendEntriesResponse::HigherVote(vote))
-            }
-            Some(Err(error)) => Err(error),
-            None => {
-                Err(RPCError::Network(NetworkError::from_string("no response to append request")))
-            }
-        }
+    ) -> Result<AppendResult<Types<RT>>, RPCError<Types<RT>>> {
+        let mut responses = self.stream_append(stream::iter([request]), option).await?;
+        let missing =
+            || RPCError::Network(NetworkError::from_string("no response to append request"));
+        responses.next().await.ok_or_else(missing)?
     }
 
     fn stream_append<'s, S>(
@@ -450,6 +427,9 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
     {
         Box::pin(async move {
             self.refresh_address();
+            if self.stream == Lane::Log {
+                self.channels.log_matcher.wait_for_vote().await;
+            }
             // openraft's stream must not be polled after it ends.
             let mut input = input.fuse();
             let Some(first) = input.next().await else { return Ok(stream::empty().boxed()) };
@@ -491,13 +471,7 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
                     }
                 }
             };
-            let responses = match opened {
-                Ok(responses) => responses,
-                Err(status) => {
-                    RT::sleep(APPEND_BACK_OFF).await;
-                    return Err(rpc_error(&status));
-                }
-            };
+            let responses = opened.map_err(|status| rpc_error(&status))?;
             let starts = self.channels.boots.clone();
             let answering = starts.record::<RT>(responses.metadata()).await;
             let answers = responses.into_inner().map(move |response| match response {
@@ -524,15 +498,14 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
     ) -> Result<VoteResponse<Types<RT>>, RPCError<Types<RT>>> {
         let timeout = option.soft_ttl();
         let mut peer = grpc(self.channels.urgent.clone());
-        self.channels.log_matcher.on_vote_request(request.vote.leader_id);
-        let call = peer.vote(convert::vote_request_to_wire(request.clone()));
+        let _pending = self.channels.log_matcher.on_vote_request();
+        let call = peer.vote(convert::vote_request_to_wire(request));
         let response = RT::timeout(timeout, call).await;
         let response = response.map_err(|_| timeout_error("a vote", timeout))?;
         let response = response.map_err(|status| rpc_error(&status))?.into_inner();
         let response =
             convert::vote_response_from_wire(response).map_err(|error| malformed(&error))?;
-        let has_followed = |leader| self.state.has_entry_from(leader);
-        self.channels.log_matcher.on_vote_response(&request, &response, has_followed);
+        self.channels.log_matcher.on_vote_response(&response);
         Ok(response)
     }
 

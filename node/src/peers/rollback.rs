@@ -181,7 +181,8 @@ impl RollbackTracker {
             let last_log_id =
                 reports.iter().filter_map(|reports| reports.last).max().max(own.last_log_id);
             // The peers already know of this vote, so it is safe to bypass the leader lease.
-            let request = VoteRequest { vote, last_log_id, leadership_transfer: true };
+            let request =
+                VoteRequest { vote, last_log_id, leadership_transfer_from: Some(own.vote) };
             let _ = raft.vote(request).await;
         }
         *self.loss() = loss;
@@ -356,7 +357,7 @@ async fn own_vote_and_end<RT: AsyncRuntime>(
     raft: &Raft<RT>,
 ) -> Result<VoteResponse<Types<RT>>, openraft::errors::RaftError<Types<RT>>> {
     let vote = Vote { leader_id: LeaderId { term: 0, node_id: 0 }, committed: false };
-    raft.pre_vote(VoteRequest { vote, last_log_id: None, leadership_transfer: false }).await
+    raft.pre_vote(VoteRequest::new(vote, None)).await
 }
 
 /// Returns what this node knows about the state that the newly started `peer` may have lost.

@@ -121,7 +121,6 @@ impl StateMachine {
         if log_id.index != expected {
             return Err(HaltReason::OutOfOrder { index: log_id.index, expected });
         }
-        self.state.record_leader(log_id.leader_id);
         match payload {
             Payload::Normal(bytes) => self.apply_commands(log_id, bytes),
             Payload::Blank => {
@@ -400,9 +399,6 @@ impl<RT: AsyncRuntime> RaftStateMachine<Types<RT>> for StateMachine {
         self.log_bytes = 0;
         if let Some(news) = DrillTransition::latest_in(&inner.centre, inner.applied) {
             (self.parts.on_drill_transition)(news);
-        }
-        if let Some(last) = inner.applied {
-            self.state.record_leader(last.leader_id);
         }
         let applied = index(inner.applied);
         let mut present = self.state.write();

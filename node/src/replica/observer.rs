@@ -28,12 +28,6 @@ pub trait Observer: Send + Sync + 'static {
     fn hides_gaps(&self) -> bool {
         false
     }
-    /// Returns whether to inject this bug: accept a commit index that is newer than the term of the
-    /// leader sending it.
-    #[cfg(any(debug_assertions, feature = "mutations"))]
-    fn takes_later_commits(&self) -> bool {
-        false
-    }
     /// Returns the voter selection bug to inject while this node is the leader, if any.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     fn voter_mutation(&self) -> Option<VoterMutation> {

@@ -1,6 +1,6 @@
 //! Read access to the replicated state.
 
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
 use acd::Centre;
@@ -15,13 +15,10 @@ use tokio::sync::{Notify, broadcast};
 use super::recent::RecentRecords;
 use super::rolling::CounterSamples;
 use super::watch::{EventRing, Watch, WatchEnd, WatchToken};
-use crate::raft::{LeaderId, LogId, StoredMembership};
+use crate::raft::{LogId, StoredMembership};
 #[cfg(test)]
 use storage::events::EntryEvents;
 use storage::records::{Expiry, LoggedRecord, UnrecordedContacts};
-
-/// Number of recent leaders that a replica remembers as having entries in its log.
-const RECENT_LEADERS_MAX: usize = 32;
 
 /// Number of log entries whose conversation changes are buffered for a slow subscriber.
 const CONVERSATION_BACKLOG: usize = 1_024;
@@ -92,7 +89,6 @@ struct Shared {
     records: RecentRecords,
     samples: CounterSamples,
     do_not_call: Mutex<Arc<DoNotCallIndex>>,
-    leaders: Mutex<VecDeque<LeaderId>>,
 }
 
 pub(super) struct Inner {
@@ -132,7 +128,6 @@ impl ReplicaState {
     /// Creates a state that buffers up to `events_max` events for watches.
     pub(super) fn new(inner: Inner, events_max: usize) -> Self {
         let ring = Arc::new(EventRing::new(events_max, index(inner.applied)));
-        let leaders = inner.applied.iter().map(|last| last.leader_id).collect();
         let shared = Shared {
             inner: RwLock::new(inner),
             ring,
@@ -145,7 +140,6 @@ impl ReplicaState {
             records: RecentRecords::default(),
             samples: CounterSamples::default(),
             do_not_call: Mutex::default(),
-            leaders: Mutex::new(leaders),
         };
         Self { shared: Arc::new(shared) }
     }
@@ -161,23 +155,6 @@ impl ReplicaState {
     /// Returns this node's counter samples, from which rolling windows are computed.
     pub fn samples(&self) -> &CounterSamples {
         &self.shared.samples
-    }
-
-    /// Records that a committed entry from `leader` is about to be applied.
-    pub(super) fn record_leader(&self, leader: LeaderId) {
-        let mut leaders = self.shared.leaders.lock().unwrap_or_else(PoisonError::into_inner);
-        if leaders.back() != Some(&leader) {
-            leaders.push_back(leader);
-            let surplus = leaders.len().saturating_sub(RECENT_LEADERS_MAX);
-            leaders.drain(..surplus);
-        }
-    }
-
-    /// Returns whether the log is known to have an entry from `leader`. Only the most recent
-    /// leaders since startup, and the author of the last entry before startup, are remembered.
-    pub fn has_entry_from(&self, leader: LeaderId) -> bool {
-        let leaders = self.shared.leaders.lock().unwrap_or_else(PoisonError::into_inner);
-        leaders.contains(&leader)
     }
 
     /// Caches new records for readers. See [`RecentRecords::extend`].

@@ -8,13 +8,13 @@ use std::time::Duration;
 
 use futures::future::BoxFuture;
 use node::environment::{BoxByteStream, Connector, IncomingConnection, Listener};
-use openraft_rt_sim::SimSleep;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
 use super::{
     BACKLOG, CONNECT_RETRY, CloseReason, Connection, ConnectionEnd, LATE_THRESHOLD, LateSegment,
     Network, PendingConnection, Pipe, RETRANSMIT_MAX, WINDOW_BYTES, wake,
 };
+use crate::sim::runtime::SimSleep;
 use crate::sim::{Host, HostLifetime, World};
 
 /// Opens simulated TCP connections from one host.

@@ -10,26 +10,28 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use openraft_rt::{AsyncRuntime, Instant, OptionalSend};
-use openraft_rt_sim::{SimRuntime, SimSleep};
+use openraft_rt_tokio::TokioRuntime;
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 use tokio::sync::oneshot;
 
+use super::watch::OrderedWatch;
 use super::{
-    BLOCKING_DELAY_MAX, BoxedTask, EnterGuard, Host, Task, TaskWrapper, World, virtual_nanos,
+    BLOCKING_DELAY_MAX, BoxedTask, EnterGuard, Executor, Host, SimSleep, Task, TaskWrapper, World,
+    virtual_nanos,
 };
 use crate::sim::{derive_seed, lock};
 
 /// A single-threaded runtime that runs many hosts in virtual time.
 pub struct NodeRuntime {
-    inner: SimRuntime,
+    inner: Executor,
     world: World,
 }
 
 impl NodeRuntime {
     /// Creates a runtime whose randomness derives from `seed`.
     pub fn with_seed(seed: u64) -> Self {
-        Self { inner: SimRuntime::with_seed(seed), world: World::new(seed) }
+        Self { inner: Executor::default(), world: World::new(seed) }
     }
 
     pub fn world(&self) -> World {
@@ -170,6 +172,14 @@ impl Sub for NodeInstant {
 }
 
 impl Instant for NodeInstant {
+    fn checked_add(&self, duration: Duration) -> Option<Self> {
+        self.0.checked_add(nanos(duration)).map(Self)
+    }
+
+    fn checked_sub(&self, duration: Duration) -> Option<Self> {
+        self.0.checked_sub(nanos(duration)).map(Self)
+    }
+
     #[track_caller]
     fn now() -> Self {
         let host = World::current_lifetime().host;
@@ -202,7 +212,7 @@ impl Future for NodeSleep {
             }
             if this.timer.as_ref().is_none_or(|(set_at, _)| *set_at != version) {
                 let wait = due.saturating_sub(now).clamp(1, u64::MAX / 4);
-                this.timer = Some((version, SimRuntime::sleep(Duration::from_nanos(wait))));
+                this.timer = Some((version, Executor::sleep(Duration::from_nanos(wait))));
             }
             if let Some((_, timer)) = &mut this.timer {
                 match Pin::new(timer).poll(cx) {
@@ -283,7 +293,7 @@ impl AsyncRuntime for NodeRuntime {
             }
         });
         // The underlying runtime sees only the shell complete; the result goes through the channel.
-        drop(SimRuntime::spawn(TaskWrapper { world, task: task.clone() }));
+        Executor::spawn(Box::pin(TaskWrapper { world, task: task.clone() }));
         NodeJoinHandle { receiver, task }
     }
 
@@ -331,12 +341,11 @@ impl AsyncRuntime for NodeRuntime {
         SmallRng::seed_from_u64(derive_seed(derive_seed(world.seed(), host.stream()), draw))
     }
 
-    // The channels and mutex are reused unchanged: they wake waiters in FIFO order and need no
-    // runtime.
-    type Mpsc = <SimRuntime as AsyncRuntime>::Mpsc;
-    type Watch = <SimRuntime as AsyncRuntime>::Watch;
-    type Oneshot = <SimRuntime as AsyncRuntime>::Oneshot;
-    type Mutex<T: OptionalSend + 'static> = <SimRuntime as AsyncRuntime>::Mutex<T>;
+    // These channels and the mutex wake waiters in FIFO order, and need no runtime.
+    type Mpsc = <TokioRuntime as AsyncRuntime>::Mpsc;
+    type Watch = OrderedWatch;
+    type Oneshot = <TokioRuntime as AsyncRuntime>::Oneshot;
+    type Mutex<T: OptionalSend + 'static> = <TokioRuntime as AsyncRuntime>::Mutex<T>;
 
     /// Creates a runtime with seed 0. The thread count is ignored, since there is always one
     /// thread.

@@ -18,11 +18,11 @@ use chaos_tests::history::{
 };
 #[cfg(any(debug_assertions, feature = "mutations"))]
 use chaos_tests::mutation::Mutation;
+use chaos_tests::sim::NodeRuntime;
 use chaos_tests::workload::{Transport, Watch, WatchUpdate};
 use futures::StreamExt;
 use futures::channel::{mpsc, oneshot};
 use openraft_rt::AsyncRuntime;
-use openraft_rt_sim::SimRuntime;
 pub use runner::{run_seed, verdicts};
 use test_support::MORNING_MS;
 
@@ -221,7 +221,7 @@ impl OneCentre {
         let node = NodeId(1);
         loop {
             let wait = self.state().roll(12);
-            SimRuntime::sleep(Duration::from_millis(wait)).await;
+            NodeRuntime::sleep(Duration::from_millis(wait)).await;
             if self.state().is_over {
                 return;
             }
@@ -229,7 +229,7 @@ impl OneCentre {
                 // Simulate a leaderless period.
                 let silence = 800 + self.state().roll(3_000);
                 let from = self.recorder.now();
-                SimRuntime::sleep(Duration::from_millis(silence)).await;
+                NodeRuntime::sleep(Duration::from_millis(silence)).await;
                 self.recorder.record_leaderless(from, self.recorder.now());
                 let gap = Millis(silence);
                 let started = ClusterCommand::TermStarted { leader: node, gap };

@@ -12,9 +12,9 @@ use acd::text::Label;
 use acd::time::LogTime;
 use chaos_tests::checks::{Bounds, Invariant, Verdict, check_all};
 use chaos_tests::history::{FinalNode, History, Recorder, contacts_of};
+use chaos_tests::sim::{NodeRuntime, run};
 use chaos_tests::workload::{Plan, Workload};
 use openraft_rt::AsyncRuntime;
-use openraft_rt_sim::SimRuntime;
 
 use super::{InjectedBug, MORNING_MS, OneCentre, Replica, SITES, State};
 
@@ -40,9 +40,8 @@ fn bootstrap_commands() -> Vec<Submission> {
 }
 
 pub fn run_seed(seed: u64, broken: InjectedBug) -> History {
-    let mut runtime = SimRuntime::with_seed(seed);
-    runtime.block_on(async move {
-        let recorder = Recorder::with_runtime_clock::<SimRuntime>(LogTime(MORNING_MS));
+    run(seed, move |_| async move {
+        let recorder = Recorder::with_runtime_clock::<NodeRuntime>(LogTime(MORNING_MS));
         let replicas = (1..=2)
             .map(|node| Replica {
                 centre: Centre::new(),
@@ -75,29 +74,29 @@ pub fn run_seed(seed: u64, broken: InjectedBug) -> History {
         let updates_contacts = matches!(broken, InjectedBug::Nothing) && seed.is_multiple_of(2);
         let plan = Plan { updates_contacts, ..Plan::new(seed, nodes.collect(), admin) };
         let floor = Workload::open(plan, transport.clone(), recorder.clone());
-        SimRuntime::spawn(transport.clone().run(false));
-        floor.set_up::<SimRuntime>().await.expect("the configuration is accepted");
+        NodeRuntime::spawn(transport.clone().run(false));
+        floor.set_up::<NodeRuntime>().await.expect("the configuration is accepted");
         transport.state().is_over = true;
-        SimRuntime::sleep(Duration::from_millis(50)).await;
+        NodeRuntime::sleep(Duration::from_millis(50)).await;
         {
             let mut state = transport.state();
             (state.is_over, state.bug) = (false, broken);
             state.replicas.iter_mut().for_each(|replica| broken.inject_into(replica));
         }
-        SimRuntime::spawn(transport.clone().run(true));
-        floor.run_busy_phase::<SimRuntime>().await;
+        NodeRuntime::spawn(transport.clone().run(true));
+        floor.run_busy_phase::<NodeRuntime>().await;
         transport.state().is_over = true;
-        SimRuntime::sleep(Duration::from_secs(5)).await;
+        NodeRuntime::sleep(Duration::from_secs(5)).await;
         {
             let mut state = transport.state();
             state.is_over = false;
             state.down.clear();
         }
-        SimRuntime::spawn(transport.clone().run(false));
+        NodeRuntime::spawn(transport.clone().run(false));
         recorder.record_healed();
-        floor.finish::<SimRuntime>(Duration::from_secs(50)).await;
+        floor.finish::<NodeRuntime>(Duration::from_secs(50)).await;
         // Let in-flight commands complete.
-        SimRuntime::sleep(Duration::from_secs(3)).await;
+        NodeRuntime::sleep(Duration::from_secs(3)).await;
         let mut state = transport.state();
         state.is_over = true;
         let ending = state.replicas.iter().map(|replica| FinalNode {

@@ -22,11 +22,11 @@ pub type Vote = openraft::impls::Vote<LeaderId>;
 /// The Raft membership: the cluster's voters and learners.
 pub type Membership = openraft::Membership<NodeId, Member>;
 /// A membership and the entry that set it.
-pub type StoredMembership = openraft::StoredMembership<LeaderId, NodeId, Member>;
-pub type Payload = openraft::EntryPayload<EntryBytes, NodeId, Member>;
+pub type StoredMembership = openraft::StoredMembership<LeaderId, Membership>;
+pub type Payload = openraft::EntryPayload<EntryBytes, Membership>;
 pub type Entry = openraft::impls::Entry<LeaderId, Payload>;
 /// A snapshot's last entry and the membership at that point.
-pub type SnapshotMeta = openraft::storage::SnapshotMeta<LeaderId, NodeId, Member>;
+pub type SnapshotMeta = openraft::storage::SnapshotMeta<LeaderId, Membership>;
 
 /// A node's address, site and disk incarnation, as known to its peers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -71,6 +71,8 @@ impl<RT: AsyncRuntime> RaftTypeConfig for Types<RT> {
     type Term = u64;
     type LeaderId = LeaderId;
     type Vote = Vote;
+    type Membership = Membership;
+    type MembershipEdit = openraft::ChangeMembers<NodeId, Member>;
     type Payload = Payload;
     type Entry = Entry;
     type AsyncRuntime = RT;

@@ -11,7 +11,7 @@ use crate::replica::Raft;
 /// Transfers leadership to `to`. Returns whether this node's leadership ended within `timeout`.
 ///
 /// Once triggered, Raft on this node stops proposing and sending heartbeats until the term changes.
-/// If the transfer message is lost, another node therefore starts an election after its timeout.
+/// If the transfer message is lost, an ordinary election therefore follows.
 pub async fn transfer_leadership<RT: AsyncRuntime>(
     raft: &Raft<RT>,
     to: NodeId,

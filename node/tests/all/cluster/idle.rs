@@ -11,10 +11,9 @@ use crate::common::*;
 /// How long a node is observed while idle: longer than several heartbeats.
 const IDLE_PERIOD: Duration = Duration::from_secs(1);
 
-/// Returns whether Raft's loop ran fewer times during an idle period than it would on ticks alone.
+/// Returns whether Raft's loop ran fewer than about five times per heartbeat during an idle period.
 /// Each iteration updates Raft's metrics.
 async fn stays_idle(daemon: &Daemon, profile: Profile) -> bool {
-    // openraft ticks 64 times per 13 heartbeats.
     let tick = Duration::from_millis(profile.timing().heartbeat_ms) * 13 / 64;
     let mut metrics = daemon.node().raft().metrics();
     let (started_at, mut turns) = (Instant::now(), 0);
