@@ -42,7 +42,7 @@ pub fn browse_history(dir: &Path, address: &str, sample_page: &str) {
     wait_with_retries(&reports, &["demo history", "Offered to an agent"]);
     drop(reports);
     let floor = open("floor", &["Support", "Busiest interval:", "Forecast"]);
-    floor.wait_for_all(&["traffic is accelerated"]);
+    floor.wait_for_all(&["accelerated about 30×"]);
     floor.select_option("Site", "Lviv");
     wait_with_retries(&floor, &["Lviv · Today", "Busiest interval:"]);
     floor.resize(390, 844, 2);
