@@ -18,7 +18,7 @@ use fluent_syntax::unicode::unescape_unicode_to_string;
 const DIRECTORY: &str = "texts/en";
 /// The Fluent files whose messages arrive at run time as formatted English, and are identified by
 /// matching that text against their templates.
-const TEMPLATE_FILES: [&str; 4] = ["alarms", "received", "rejections", "system"];
+const TEMPLATE_FILES: [&str; 5] = ["alarms", "api-usage", "received", "rejections", "system"];
 /// The Fluent files of labels and command-line help, whose messages are looked up by their English
 /// text rather than by id.
 const LABEL_FILES: [&str; 2] = ["help", "labels"];

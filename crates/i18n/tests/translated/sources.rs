@@ -336,6 +336,20 @@ fn rejections_and_errors_are_translated_on_receipt() {
 }
 
 #[test]
+fn wrong_method_reasons_are_translated() {
+    let functions = ["node_only_metadata", "nodes_only", "via_dedicated_method"];
+    for (path, tokens) in translated_on_receipt_sources(&workspace_root()) {
+        for (at, token) in tokens.iter().enumerate() {
+            if matches!(token, Token::Word(word) if functions.contains(&word.as_str())) {
+                for text in parenthesised_literals(&tokens[at + 1..]) {
+                    assert!(Message::with_text(text).is_some(), "{path}: {text:?} has no message");
+                }
+            }
+        }
+    }
+}
+
+#[test]
 fn daemon_errors_are_translated_when_printed() {
     let is_seen = |path: &str| {
         (path.contains("node/src/") || path.contains("crates/storage/src/"))
