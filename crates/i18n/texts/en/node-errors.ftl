@@ -51,6 +51,7 @@ permission-action-history = history
 permission-action-listening = listening
 permission-action-reading = reading
 permission-roles-held = { $roles }
+permission-role-missing = { $path } requires { $needed }; { $principal } has { $held }
 preview-api-key = API keys cannot run management commands, so they cannot request a preview
 preview-command-count = a preview must have 1 to { $max } commands
 preview-period-limit = a preview can simulate at most { $max } ms

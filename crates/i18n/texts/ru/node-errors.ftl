@@ -49,6 +49,7 @@ permission-action-history = просмотра истории
 permission-action-listening = прослушивания
 permission-action-reading = чтения
 permission-roles-held = { $roles }
+permission-role-missing = для { $path } нужна { $needed }; у { $principal }: { $held }
 preview-api-key = ключи API не выполняют команды управления, поэтому предпросмотр им недоступен
 preview-command-count = число команд в предпросмотре должно быть от 1 до { $max }
 preview-period-limit = предпросмотр моделирует не больше { $max } мс

@@ -49,6 +49,7 @@ permission-action-history = перегляду історії
 permission-action-listening = прослуховування
 permission-action-reading = читання
 permission-roles-held = { $roles }
+permission-role-missing = для { $path } потрібна { $needed }; у { $principal }: { $held }
 preview-api-key = ключі API не виконують команд керування, тому попередній перегляд їм недоступний
 preview-command-count = кількість команд у попередньому перегляді має бути від 1 до { $max }
 preview-period-limit = попередній перегляд моделює не більше { $max } мс

@@ -39,8 +39,8 @@ impl Denial {
                 error_text!("permission-whole-centre", path, principal)
             }
             Self::MissingRole { principal, needed, held } => {
-                let (roles, what) = (describe_needed(*needed), describe_held(*held));
-                error_text!("permission-role-required", path, principal; roles, what)
+                let (needed, held) = (describe_needed(*needed), describe_held(*held));
+                error_text!("permission-role-missing", path, principal; needed, held)
             }
         };
         error.with_message(format!("{path} {self}"))
