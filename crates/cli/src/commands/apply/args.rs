@@ -16,8 +16,8 @@ pub struct ApplyArgs {
     /// Contact centre configuration file (see docs/centre-file.md); `-` is standard input.
     #[arg(short, long, value_name = "FILE")]
     pub file: PathBuf,
-    /// Also remove agents, principals, queues, calendars, skills and sites that are not in the
-    /// file. Objects in use are kept and listed.
+    /// Also remove objects that are not in the file, such as agents, queues, flows and scripts.
+    /// Objects in use are kept and listed.
     #[arg(long)]
     pub prune: bool,
     /// Apply without confirmation. Not sufficient if --prune would remove more than half of the
