@@ -115,6 +115,7 @@ impl<I: Instant> LogMatcher<I> {
 
 #[cfg(test)]
 mod tests {
+    use futures::FutureExt;
     use openraft_rt_tokio::{TokioInstant, TokioRuntime};
 
     use super::*;
@@ -186,6 +187,24 @@ mod tests {
         let matcher = vote(Matcher::new(), id(4, 80), true);
         matcher.inner().latest_grant.as_mut().unwrap().received_at -= 2 * VOTE_AGE_MAX;
         assert_eq!(probe(&matcher, id(4, 80)), None);
+    }
+
+    #[test]
+    fn later_leader_ignores_an_earlier_leaders_vote() {
+        let matcher = granted(id(3, 80));
+        matcher.inner().latest_grant.as_mut().unwrap().leader.term -= 1;
+        assert_eq!(probe(&matcher, id(4, 99)), None);
+    }
+
+    #[test]
+    fn first_probe_waits_only_for_a_pending_vote() {
+        let matcher = Matcher::new();
+        assert_eq!(matcher.wait_for_vote().now_or_never(), Some(()));
+        let request = matcher.on_vote_request();
+        let mut waiting = Box::pin(matcher.wait_for_vote());
+        assert_eq!(waiting.as_mut().now_or_never(), None);
+        drop(request);
+        assert_eq!(waiting.now_or_never(), Some(()));
     }
 
     #[test]
