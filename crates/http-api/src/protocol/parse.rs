@@ -7,6 +7,7 @@ use client::ApiKey;
 use http_body_util::{BodyExt, LengthLimitError, Limited};
 use hyper::StatusCode;
 use hyper::header::{AUTHORIZATION, HeaderMap};
+use i18n::error_text;
 use jiff::Timestamp;
 use serde::de::DeserializeOwned;
 use tokio::time::timeout;
@@ -26,14 +27,14 @@ pub(crate) fn text<'a>(headers: &'a HeaderMap, name: &str) -> Result<Option<&'a 
 
 /// Returns a request's bearer API key (RFC 6750).
 pub(crate) fn api_key(headers: &HeaderMap) -> Result<ApiKey, Problem> {
-    let refused = |code, why| Problem::new(StatusCode::UNAUTHORIZED, code, why);
+    let refused = |code, why| Problem::from_text(StatusCode::UNAUTHORIZED, code, why);
     let Some(header) = headers.get(AUTHORIZATION) else {
-        return Err(refused("key-missing", "an API key is required: `Authorization: Bearer qc_…`"));
+        return Err(refused("key-missing", error_text!("http-key-missing")));
     };
     let bearer = header.to_str().ok().and_then(|header| header.split_once(' '));
     let secret = bearer.filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer"));
     let key = secret.and_then(|(_, secret)| ApiKey::parse(secret.trim()));
-    key.ok_or_else(|| refused("key-not-good", "malformed API key: API keys begin with qc_"))
+    key.ok_or_else(|| refused("key-not-good", error_text!("http-key-malformed")))
 }
 
 /// Returns a request's `Idempotency-Key` header (draft-ietf-httpapi-idempotency-key-header) without

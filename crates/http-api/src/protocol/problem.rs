@@ -8,7 +8,7 @@ use axum::response::IntoResponse;
 use client::ClientError;
 use hyper::header::{ALLOW, CONTENT_TYPE, HeaderValue, RETRY_AFTER, WWW_AUTHENTICATE};
 use hyper::{Response, StatusCode};
-use i18n::{Language, localise_error, localise_received, refusal};
+use i18n::{Language, error_text, localise_error, localise_received, refusal};
 use proto::api::v1::answer::Refused;
 use proto::error_text::ErrorText;
 use schemars::JsonSchema;
@@ -31,8 +31,8 @@ pub(crate) struct Problem {
     /// The cluster's rejection behind this HTTP error, if any. It keeps the original error code and
     /// the message's parameters.
     rejection: Option<Box<Refused>>,
-    /// The node's error behind `detail`, if the `client` crate has not translated it.
-    node_error: Option<Box<ErrorText>>,
+    /// The id and arguments of `detail`, unless the `client` crate has translated it already.
+    text: Option<Box<ErrorText>>,
     /// The `Retry-After` header: the number of seconds until a retry may succeed.
     retry_after: Option<u64>,
     /// The value of the `Allow` header, which lists the methods that the path supports. Set only
@@ -82,11 +82,17 @@ impl Problem {
             code,
             detail,
             rejection: None,
-            node_error: None,
+            text: None,
             retry_after,
             allow: None,
             errors: Box::default(),
         }
+    }
+
+    /// Creates a problem whose detail is translated by its id.
+    pub fn from_text(status: StatusCode, code: &str, text: ErrorText) -> Self {
+        let problem = Self::new(status, code, &text.message);
+        Self { text: Some(text.into()), ..problem }
     }
 
     /// Names the invalid parts of the request.
@@ -96,7 +102,7 @@ impl Problem {
 
     /// Marks `detail` as the message of a node's `status`, so that it is translated by its id.
     pub fn caused_by(self, status: &Status) -> Self {
-        Self { node_error: ErrorText::from_status(status).map(Box::new), ..self }
+        Self { text: ErrorText::from_status(status).map(Box::new), ..self }
     }
 
     pub fn detail(&self) -> &str {
@@ -111,9 +117,8 @@ impl Problem {
     /// Creates the 400 error for a missing `Idempotency-Key` header. Creating a contact requires
     /// the key, because a retry would otherwise look like a new contact.
     pub fn no_idempotency_key() -> Self {
-        let why = "send a unique `Idempotency-Key` and reuse it on retries, or enqueue the \
-                   contact under your own ID: PUT /v1/contacts/ID";
-        Self::new(StatusCode::BAD_REQUEST, "idempotency-key-missing", why)
+        let why = error_text!("http-idempotency-key-missing");
+        Self::from_text(StatusCode::BAD_REQUEST, "idempotency-key-missing", why)
     }
 
     /// Creates the 400 error for a path or query that is not UTF-8 after percent-decoding.
@@ -143,17 +148,20 @@ impl Problem {
     }
 
     pub fn unavailable() -> Self {
-        let detail = "the cluster is unavailable; nothing was done";
-        Self::new(StatusCode::SERVICE_UNAVAILABLE, "unavailable", detail)
+        let detail = error_text!("http-unavailable");
+        Self::from_text(StatusCode::SERVICE_UNAVAILABLE, "unavailable", detail)
     }
 
     /// Adds a hint that `site` is partitioned from the cluster. Applies only to the errors
     /// `unavailable` and `outcome-unknown`; other errors are unchanged.
     pub fn with_island_hint(mut self, site: &str) -> Self {
         if matches!(self.code.as_str(), "unavailable" | "outcome-unknown") {
-            self.detail += &format!(
-                ". {site} is partitioned from the other sites: use a gateway at another site"
-            );
+            let text = match self.text {
+                Some(why) => error_text!("http-site-partitioned", site; why),
+                None => error_text!("http-site-partitioned", site, why = self.detail),
+            };
+            self.detail.clone_from(&text.message);
+            self.text = Some(text.into());
         }
         self
     }
@@ -185,7 +193,7 @@ impl Problem {
             Some(Refused { code, message, values, .. }) => {
                 refusal(code, message, values).into_owned()
             }
-            None => (self.node_error.as_deref().and_then(localise_error))
+            None => (self.text.as_deref().and_then(localise_error))
                 .unwrap_or_else(|| localise_received(&self.detail).into_owned()),
         });
         Self { detail, ..self }
@@ -294,8 +302,8 @@ impl From<ClientError> for Problem {
                 Self::bad_request(message)
             }
             ClientError::Failed { code: Code::DeadlineExceeded, message } => {
-                let detail = format!("{message}: choose a shorter period or a narrower filter");
-                Self::new(StatusCode::SERVICE_UNAVAILABLE, "query-timeout", detail)
+                let detail = error_text!("http-query-timeout", why = message);
+                Self::from_text(StatusCode::SERVICE_UNAVAILABLE, "query-timeout", detail)
             }
             // The nodes' messages contain their addresses, which must not leak.
             ClientError::Unavailable { .. } | ClientError::NotYet { .. } => {
@@ -304,17 +312,13 @@ impl From<ClientError> for Problem {
             }
             ClientError::Unknown { .. } => {
                 tracing::debug!(%error, "request outcome unknown");
-                let detail = "the request may have taken effect, or may still do so: retry it with the \
-                     same key and body";
-                Self::new(StatusCode::GATEWAY_TIMEOUT, "outcome-unknown", detail)
+                let detail = error_text!("http-outcome-unknown");
+                Self::from_text(StatusCode::GATEWAY_TIMEOUT, "outcome-unknown", detail)
             }
             error => {
                 tracing::warn!(%error, "node failed to process the request");
-                Self::new(
-                    StatusCode::BAD_GATEWAY,
-                    "node-failed",
-                    "a node failed to process the request; see its log",
-                )
+                let detail = error_text!("http-node-failed");
+                Self::from_text(StatusCode::BAD_GATEWAY, "node-failed", detail)
             }
         }
     }
@@ -343,6 +347,14 @@ mod tests {
         assert_eq!(problem.status, StatusCode::SERVICE_UNAVAILABLE);
         assert!(problem.detail.contains("nothing was done. kyiv is partitioned"), "{problem:?}");
         assert_eq!(Problem::not_found("gone").with_island_hint("kyiv"), Problem::not_found("gone"));
+    }
+
+    #[test]
+    fn outage_and_its_hint_are_translated() {
+        let problem =
+            Problem::unavailable().with_island_hint("kyiv").translate(Language::Ukrainian);
+        let start = "кластер недоступний; нічого не виконано. kyiv не має зв’язку";
+        assert!(problem.detail.starts_with(start), "{problem:?}");
     }
 
     #[test]

@@ -8,8 +8,8 @@ use axum::middleware::{Next, from_fn, from_fn_with_state};
 use axum::routing::{MethodRouter, any};
 use axum::{Extension, Router};
 use hyper::header::{ACCEPT_LANGUAGE, HeaderMap, ORIGIN};
-use hyper::{Method, Response, Uri};
-use i18n::Language;
+use hyper::{Method, Response, StatusCode, Uri};
+use i18n::{Language, error_text};
 
 use super::openapi;
 use crate::protocol::problem::Problem;
@@ -75,7 +75,9 @@ async fn static_file(
             safe.join(" ")
         })
     });
-    file.ok_or_else(|| Problem::not_found("path not found: see /v1/openapi.json for all paths"))
+    file.ok_or_else(|| {
+        Problem::from_text(StatusCode::NOT_FOUND, "not-found", error_text!("http-path-not-found"))
+    })
 }
 
 /// Lets the web app of another site's gateway call this one: answers its preflight requests, and

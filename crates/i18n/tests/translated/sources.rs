@@ -203,6 +203,14 @@ fn extract_strings(sources: Vec<(String, Vec<Token>)>) -> Vec<String> {
     texts.collect()
 }
 
+/// Returns the ids that the sources under `dir` pass to `error_text!`.
+pub fn error_ids(dir: &str) -> BTreeSet<String> {
+    let mut sources = BTreeMap::new();
+    collect_sources(&workspace_root().join(dir), &mut sources);
+    let calls = sources.values().flat_map(|source| source.split("error_text!(").skip(1));
+    calls.filter_map(|call| call.split('"').nth(1)).map(str::to_owned).collect()
+}
+
 /// Returns a message's current English text and the wordings used by earlier releases, with
 /// placeholders written as `{name}`. `fluent` is the message's Fluent source.
 fn wordings(id: &str, fluent: &str) -> Vec<String> {
@@ -240,7 +248,7 @@ fn every_alarm_text_is_translated() {
 
 #[test]
 fn every_message_is_used() {
-    let (mut keys, mut written_texts) = (BTreeSet::new(), String::new());
+    let (mut keys, mut written_texts) = (error_ids("crates/http-api/src"), String::new());
     for text in extract_strings(user_facing_sources()) {
         keys.insert(text_key(&text));
     }

@@ -1,0 +1,9 @@
+http-idempotency-key-missing = отправьте уникальный `Idempotency-Key` и не меняйте его при повторах или поставьте обращение в очередь с собственным ID: PUT /v1/contacts/ID
+http-key-malformed = неверный ключ API: ключи API начинаются с qc_
+http-key-missing = нужен ключ API: `Authorization: Bearer qc_…`
+http-node-failed = узел не смог обработать запрос; см. его журнал
+http-outcome-unknown = запрос, возможно, уже выполнен или ещё будет выполнен: повторите его с тем же ключом и телом
+http-path-not-found = путь не найден: все пути приведены в /v1/openapi.json
+http-query-timeout = { $why }: выберите более короткий период или более узкий фильтр
+http-site-partitioned = { $why }. У { $site } нет связи с другими площадками: используйте шлюз другой площадки
+http-unavailable = кластер недоступен; ничего не выполнено

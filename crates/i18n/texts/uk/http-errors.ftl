@@ -1,0 +1,9 @@
+http-idempotency-key-missing = надішліть унікальний `Idempotency-Key` і не змінюйте його в повторних спробах або поставте звернення в чергу з власним ID: PUT /v1/contacts/ID
+http-key-malformed = неправильний ключ API: ключі API починаються з qc_
+http-key-missing = потрібен ключ API: `Authorization: Bearer qc_…`
+http-node-failed = вузол не зміг обробити запит; перегляньте його журнал
+http-outcome-unknown = запит, можливо, вже виконано або ще буде виконано: повторіть його з тим самим ключем і тілом
+http-path-not-found = шлях не знайдено: усі шляхи наведено в /v1/openapi.json
+http-query-timeout = { $why }: виберіть коротший період або вужчий фільтр
+http-site-partitioned = { $why }. { $site } не має зв’язку з іншими майданчиками: скористайтеся шлюзом іншого майданчика
+http-unavailable = кластер недоступний; нічого не виконано
