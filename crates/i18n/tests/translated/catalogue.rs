@@ -8,7 +8,7 @@ use fluent_syntax::ast::Entry;
 use crate::workspace_root;
 
 /// Returns the names of the variables in `text`, a Fluent message.
-fn variable_names(text: &str) -> BTreeSet<String> {
+pub fn variable_names(text: &str) -> BTreeSet<String> {
     let name = |part: &str| {
         part.split(|c: char| !c.is_alphanumeric() && c != '_').next().map(str::to_owned)
     };

@@ -1,6 +1,7 @@
 //! Checks that the sources, the English messages and their translations agree.
 
 mod catalogue;
+mod error_ids;
 mod lexer;
 mod sources;
 
