@@ -15,11 +15,13 @@ use i18n::{Language, tr};
 use lab::bench::BenchArgs;
 use lab::demo::DemoArgs;
 use lab::replay::ReplayArgs;
+use node::program::LogFormat;
 
 use crate::completions::CompletionsArgs;
 use crate::explain::{self, ExplainArgs};
 use crate::gateway::GatewayVerb;
 use crate::manual::ManArgs;
+use crate::serve::{self, ServeArgs};
 use crate::ssh::{self, SshVerb};
 
 /// Quorumcall, a highly available multi-site contact centre.
@@ -37,6 +39,11 @@ pub struct CommandLine {
 /// Subcommand to run.
 #[derive(Debug, Subcommand)]
 enum Command {
+    /// Run a contact centre on this machine: node, gateway, web app and chat.
+    ///
+    /// The first start creates the site and prints a sign-in link. Later starts resume the site
+    /// with the same options. See docs/serve.md.
+    Serve(ServeArgs),
     #[command(flatten)]
     Ask(cli::Command),
     /// Import a contact centre from another system's configuration.
@@ -82,6 +89,16 @@ impl Command {
             Self::Bench(args) => Some(args.output),
             Self::Demo(args) => Some(args.output),
             _ => None,
+        }
+    }
+
+    /// Returns whether the command is a daemon with `--log-format json`.
+    fn has_json_log(&self) -> bool {
+        match self {
+            Self::Gateway(GatewayVerb::Run { run, .. }) | Self::Serve(ServeArgs { run, .. }) => {
+                run.log_format == LogFormat::Json
+            }
+            _ => false,
         }
     }
 
@@ -165,9 +182,9 @@ pub fn run(arguments: Vec<OsString>, out: &mut impl Write, err: &mut impl Write)
     let program = match parse(arguments.clone()) {
         Ok(program) => program,
         Err(error) => {
-            if arguments.windows(2).any(|pair| pair == ["gateway", "run"])
-                && let Some(event) = node::program::json_usage_error(&error, &arguments)
-            {
+            let is_daemon = arguments.get(1).is_some_and(|command| command == "serve")
+                || arguments.windows(2).any(|pair| pair == ["gateway", "run"]);
+            if is_daemon && let Some(event) = node::program::json_usage_error(&error, &arguments) {
                 // Fails only if stderr is closed. The exit code still reports the failure.
                 let _ = writeln!(err, "{event}");
                 return ExitCode::from(2);
@@ -218,7 +235,7 @@ fn dispatch(program: CommandLine, out: &mut impl Write, err: &mut impl Write) ->
     let CommandLine { options, command } = program;
     options.set_process_time_zone(err);
     // A gateway logs in English, and translates for each request.
-    if !matches!(command, Command::Gateway(_)) {
+    if !matches!(command, Command::Gateway(_) | Command::Serve(_)) {
         client::set_error_translator(i18n::localise_error);
     }
     if let Command::Ask(command) = command {
@@ -240,20 +257,12 @@ fn dispatch(program: CommandLine, out: &mut impl Write, err: &mut impl Write) ->
         };
         return cli::report_usage_error(ErrorKind::ArgumentConflict, message, out, err);
     }
+    let has_json_log = command.has_json_log();
     let done = match command {
         // The demo streams its output and chooses its own exit code.
         Command::Demo(args) => return lab::demo::run(&args, out, err),
-        Command::Gateway(verb) => {
-            let done = verb.run(options.output);
-            if let Err(failure) = &done
-                && let Some(event) = verb.json_error(failure)
-            {
-                // Fails only if stderr is closed. The exit code still reports the failure.
-                let _ = writeln!(err, "{event}");
-                return ExitCode::from(failure.code.exit_code());
-            }
-            done
-        }
+        Command::Gateway(verb) => verb.run(options.output),
+        Command::Serve(args) => serve::run(&args, &options).map(|()| String::new().into()),
         Command::Ssh(verb) => Ok(verb.authorized_keys_output()),
         Command::Replay(args) => lab::replay::run(&args, err),
         Command::Bench(args) => lab::bench::run(&args, err),
@@ -268,6 +277,11 @@ fn dispatch(program: CommandLine, out: &mut impl Write, err: &mut impl Write) ->
         }
         Command::Ask(_) => unreachable!("handled above"),
     };
+    if has_json_log && let Err(Failure { code, what, why, remedy, .. }) = &done {
+        // Fails only if stderr is closed. The exit code still reports the failure.
+        let _ = writeln!(err, "{}", node::program::json_error(code.as_str(), what, why, remedy));
+        return ExitCode::from(code.exit_code());
+    }
     cli::finish(done, out, err)
 }
 

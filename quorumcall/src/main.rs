@@ -1,6 +1,7 @@
 //! `quorumcall`: the single binary for all of Quorumcall.
 //!
 //! ```text
+//! quorumcall serve                   → serve      a complete site: node and gateway
 //! quorumcall node run|init|join|…    → node       the daemon; also `quorumcall-node run|…`
 //! quorumcall NOUN VERB               → cli        manages a cluster
 //! quorumcall console                 → admin-tui  monitors and manages a cluster interactively
@@ -20,6 +21,7 @@ mod gateway;
 mod manual;
 #[cfg(test)]
 mod reference;
+mod serve;
 mod ssh;
 mod ssh_certificate;
 

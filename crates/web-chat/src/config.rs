@@ -38,6 +38,15 @@ pub struct ChatConfig {
     pub(crate) survey: Vec<SurveyQuestion>,
 }
 
+impl ChatConfig {
+    /// Returns the URL of the sample page, if that page works at the listen address.
+    pub fn sample_page_url(&self) -> Option<String> {
+        let origin = normalise_origin(&format!("http://{}", self.listen))?;
+        (self.has_sample_page && self.tls.is_none() && self.origins.contains(&origin))
+            .then_some(origin)
+    }
+}
+
 /// The destination of offline messages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OfflineConfig {

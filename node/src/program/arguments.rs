@@ -301,7 +301,8 @@ fn parse_principal(text: &str) -> Result<PrincipalId, String> {
     PrincipalId::new(text).map_err(|refused| refused.to_string())
 }
 
-fn parse_person(text: &str) -> Result<PrincipalId, String> {
+/// Parses a user name.
+pub fn parse_person(text: &str) -> Result<PrincipalId, String> {
     match text.starts_with("node-") {
         true => Err("names of the form node-NUMBER are reserved for nodes".to_owned()),
         false => parse_principal(text),
@@ -325,14 +326,16 @@ fn parse_listen(text: &str) -> Result<String, String> {
     accept_address(text, is_address(text, true))
 }
 
-/// Also accepts wildcards and short forms such as `127.1`, which work on a single machine.
-pub(super) fn parse_advertised(text: &str) -> Result<String, String> {
+/// Parses an advertised address. Also accepts wildcards and short forms such as `127.1`, which work
+/// on a single machine.
+pub fn parse_advertised(text: &str) -> Result<String, String> {
     let is_local = proto::address::is_unspecified(text)
         || ["0:", "127.1:", "127.0.1:"].iter().any(|host| text.starts_with(host));
     accept_address(text, proto::address::is_dialable(text) || is_local && is_address(text, false))
 }
 
-fn parse_fixed_listen(text: &str) -> Result<String, String> {
+/// Parses a listen address whose port is not 0.
+pub fn parse_fixed_listen(text: &str) -> Result<String, String> {
     accept_address(text, is_address(text, false))
 }
 

@@ -26,11 +26,14 @@ use self::arguments::Command;
 use self::subcommands::{bootstrap, check, init, issue, join, recover, restore, run, start};
 use crate::dir;
 
-pub use arguments::{Arguments, LogFormat, RunOptions, version};
+pub use arguments::{
+    Arguments, LogFormat, RunOptions, parse_advertised, parse_fixed_listen, parse_person, version,
+};
 pub use exit_codes::exit_code;
 pub use failure::Failure;
 pub use json_output::{json_error, json_usage_error};
 pub use name::{STANDALONE_NAME, is_standalone};
+pub use output::say;
 pub use subcommands::run::{end_foreground, run_in_foreground};
 
 /// Runs the daemon's command line. The first argument is the binary name.

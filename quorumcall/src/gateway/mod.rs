@@ -58,14 +58,6 @@ impl std::fmt::Debug for GatewayVerb {
 }
 
 impl GatewayVerb {
-    /// Renders the gateway's fatal error as a log event, if `--log-format json` was given.
-    pub fn json_error(&self, failure: &Failure) -> Option<String> {
-        let Self::Run { run, .. } = self else { return None };
-        let Failure { code, what, why, remedy, .. } = failure;
-        let is_json = run.log_format == node::program::LogFormat::Json;
-        is_json.then(|| node::program::json_error(code.as_str(), what, why, remedy))
-    }
-
     /// Runs the subcommand. After the gateway fails, the process exits even if its error output is
     /// not being read.
     pub fn run(&self, output: Output) -> Result<CommandOutput, Failure> {
@@ -85,22 +77,23 @@ impl GatewayVerb {
 
     fn run_gateway(path: &Path, run: &RunOptions) -> Result<(), Failure> {
         let served = load_config(path, tr!("gateway-start-failed"))?;
-        let identity = served.identity.clone();
-        let asterisk = served.connector.as_ref().map(|config| config.asterisk.address.clone());
-        let ended = run_in_foreground(run, |stop| serve(served, errors::text, stop));
-        let ended = ended.map_err(|failure| {
-            Failure::new(
-                ErrorCode::System,
-                localise_received(&failure.explanation.problem).into_owned(),
-                localise_received(&failure.explanation.why).into_owned(),
-                localise_received(&failure.explanation.remedy).into_owned(),
-            )
-        })?;
-        ended.map_err(|error| gateway_failure(error, &identity, &asterisk.unwrap_or_default()))
+        let ended = run_in_foreground(run, |stop| serve(served.clone(), errors::text, stop));
+        let ended = ended.map_err(|failure| runtime_failure(&failure))?;
+        ended.map_err(|error| gateway_failure(error, &served))
     }
 }
 
-fn load_config(path: &Path, heading: &str) -> Result<ServicesConfig, Failure> {
+/// Converts a failure to start the log or the runtime.
+pub fn runtime_failure(failure: &node::program::Failure) -> Failure {
+    Failure::new(
+        ErrorCode::System,
+        localise_received(&failure.explanation.problem).into_owned(),
+        localise_received(&failure.explanation.why).into_owned(),
+        localise_received(&failure.explanation.remedy).into_owned(),
+    )
+}
+
+pub fn load_config(path: &Path, heading: &str) -> Result<ServicesConfig, Failure> {
     ServicesConfig::load(path).map_err(|error| {
         Failure::new(
             ErrorCode::GatewayConfig,
@@ -125,7 +118,9 @@ fn describe_config_error(error: &ConfigError) -> String {
     }
 }
 
-fn gateway_failure(error: GatewayError, identity: &Path, asterisk: &str) -> Failure {
+pub fn gateway_failure(error: GatewayError, config: &ServicesConfig) -> Failure {
+    let identity = &config.identity;
+    let asterisk = config.connector.as_ref().map_or("", |connector| &connector.asterisk.address);
     let why = localise_received(&error.to_string()).into_owned();
     let (code, what, remedy) = match error {
         GatewayError::Identity { error } => return unusable_identity(identity, &error),

@@ -37,6 +37,7 @@ mod released;
 mod replay_cluster;
 mod restore;
 mod roles;
+mod serve;
 mod site_removal;
 mod start;
 mod terminal;

@@ -10,6 +10,7 @@ pub mod orchestrated;
 pub mod pane;
 pub mod probing;
 pub mod receiver;
+pub mod served_site;
 pub mod sites;
 pub mod web_user;
 pub mod world;

@@ -9,6 +9,7 @@ use i18n::tr;
 use proto::api::v1 as api;
 
 use super::contexts::{Context, ContextStore};
+use super::local_site::fallback_identity;
 use crate::failure::client_error::{expired_identity, unusable_identity};
 use crate::failure::{ErrorCode, Failure};
 use crate::options::Options;
@@ -68,7 +69,8 @@ impl Options {
     /// Resolves the identity and the nodes.
     ///
     /// The order of precedence is `--identity`, `--context`, `QUORUMCALL_IDENTITY`,
-    /// `QUORUMCALL_CONTEXT`, the current context, and `operator.identity` in the current directory.
+    /// `QUORUMCALL_CONTEXT`, the current context, `operator.identity` in the current directory, and
+    /// the site of `quorumcall serve`.
     ///
     /// # Errors
     ///
@@ -106,7 +108,7 @@ impl Options {
             _ => environment.store()?.read()?,
         };
         let Some(name) = named.or_else(|| contexts.in_use.clone()) else {
-            return Ok(by_identity(&default_identity_path()));
+            return Ok(by_identity(&fallback_identity(environment)));
         };
         let Context { identity, endpoints: saved } = contexts.find(&name)?.clone();
         let endpoints = if endpoints.is_empty() { saved } else { endpoints.clone() };

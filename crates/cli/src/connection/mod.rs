@@ -3,6 +3,7 @@
 pub(crate) mod access;
 pub(crate) mod contexts;
 pub(crate) mod island;
+mod local_site;
 pub(crate) mod quorum;
 
 use std::future::Future;
@@ -25,6 +26,7 @@ use crate::terminal::Terminal;
 
 pub use self::access::{Access, addresses};
 pub use self::island::QUERY_TIMEOUT;
+pub use self::local_site::register_local_site;
 
 /// How long the CLI waits for background node discovery after a command has finished.
 const DISCOVERY_TIMEOUT: Duration = Duration::from_millis(300);

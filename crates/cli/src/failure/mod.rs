@@ -119,6 +119,7 @@ error_codes! {
     AsteriskSetup = "E-ASTERISK-SETUP", 1;
     GatewayHttp = "E-GATEWAY-HTTP", 3;
     GatewayReplaced = "E-GATEWAY-REPLACED", 1;
+    Serve = "E-SERVE", 3;
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

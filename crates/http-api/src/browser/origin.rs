@@ -209,7 +209,7 @@ impl WebAppConfig {
     }
 
     /// Returns the URL of `path` on this gateway.
-    pub(crate) fn url_of(&self, path: &str) -> String {
+    pub fn url_of(&self, path: &str) -> String {
         self.gateways.first().map_or(String::new(), |own| format!("{own}{path}"))
     }
 

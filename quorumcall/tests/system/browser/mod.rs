@@ -39,6 +39,7 @@ mod races;
 mod reports;
 pub mod screens;
 mod scripts;
+mod serve;
 mod shift;
 mod slow_link;
 pub mod sso;

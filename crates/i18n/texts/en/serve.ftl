@@ -1,0 +1,35 @@
+### `quorumcall serve`.
+
+serve-address-pending = the cluster has not yet accepted the address { $address }
+serve-centre-name = Contact centre
+serve-chat = Test chat: { $address }
+serve-config-edited = { $flag } differs from gateway.toml, which has been edited
+serve-config-edited-remedy = omit the option, and change the address in { $file }
+serve-console = Console: { $command }
+serve-created = Created a contact centre in the time zone { $zone }.
+serve-data = Data: { $dir }
+serve-data-remedy = choose a new or empty directory with --data
+serve-directory-foreign = { $dir } belongs to another user
+serve-directory-foreign-remedy = run the command as that user, or choose another directory with --data
+serve-directory-not-empty = { $dir } contains other files
+serve-failed = cannot run the site
+serve-file-remedy = fix the cause, or choose another directory with --data
+serve-in-use = the site in { $dir } is already running
+serve-in-use-remedy = use the running site, or stop it first
+serve-invitation = Open this single-use link to set the password of the administrator, { $admin }:
+serve-invitation-failed = No sign-in link was created ({ $what }: { $why }). If you need one, run `quorumcall identity invite`.
+serve-listen-failed = cannot listen on { $address }: { $why }
+serve-listen-remedy = choose another address with { $flag }, or stop any process that uses it (see `ss -ltnp`)
+serve-no-home = HOME is not set, so there is no default data directory
+serve-node-exited = the node has exited ({ $status })
+serve-node-exited-remedy = fix any error that the node reported above, and run `quorumcall serve` again
+serve-node-missing = this site has run before, but { $dir } holds no node
+serve-node-missing-remedy = mount the node's disk or restore a backup (docs/serve.md); for a new centre, choose another directory with --data
+serve-option-fixed = the site was created with { $flag } { $value }, which cannot be changed
+serve-option-fixed-remedy = omit the option; for a new centre, choose another directory with --data
+serve-queue-name = Customer support
+serve-ready = The site { $site } is ready. Press Ctrl-C to stop it.
+serve-socket-invalid = use an IP address and a port, such as 127.0.0.1:8400
+serve-waiting = Still waiting for the node: { $why }
+serve-web-app = Web app: { $address }
+serve-zone-unknown = The machine's time zone has no IANA name, so the centre uses UTC. To change it, see docs/serve.md.

@@ -1,0 +1,235 @@
+//! A site's directory: `serve.toml`, `gateway.toml`, the gateway's identity, and the node's own
+//! directory `node`.
+
+use std::fmt::Display;
+use std::fs::{File, TryLockError};
+use std::io::{self, ErrorKind};
+use std::net::{Ipv4Addr, SocketAddr};
+use std::path::{Path, PathBuf};
+use std::{env, fs};
+
+use cli::Failure;
+use i18n::{localise_or_quote, tr};
+use node::bootstrap::{CONFIG_FILE, OPERATOR_FILE};
+use node::config::NodeConfig;
+use proto::files::Output;
+use serde::{Deserialize, Serialize};
+
+use super::{ServeArgs, failure};
+
+const SETTINGS_FILE: &str = "serve.toml";
+const NODE_DIR: &str = "node";
+const FILE_BYTES_MAX: u64 = 1 << 20;
+
+/// The progress of the first start. Each stage's work can be repeated after a crash.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum SetupStage {
+    /// Nothing has been served, so the cluster may be bootstrapped and configured.
+    New,
+    /// The administrator is not known to have a password.
+    Configured,
+    Complete,
+}
+
+/// `serve.toml`: the options of earlier starts.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SiteSettings {
+    pub stage: SetupStage,
+    pub site: String,
+    pub admin: String,
+    pub listen: String,
+    pub address: Option<String>,
+    web_listen: SocketAddr,
+    chat_listen: SocketAddr,
+}
+
+impl Default for SiteSettings {
+    fn default() -> Self {
+        Self {
+            stage: SetupStage::New,
+            site: "main".to_owned(),
+            admin: "admin".to_owned(),
+            listen: "127.0.0.1:7400".to_owned(),
+            address: None,
+            web_listen: (Ipv4Addr::LOCALHOST, 8400).into(),
+            chat_listen: (Ipv4Addr::LOCALHOST, 8401).into(),
+        }
+    }
+}
+
+impl SiteSettings {
+    pub fn node_address(&self) -> &String {
+        self.address.as_ref().unwrap_or(&self.listen)
+    }
+
+    fn with_args(self, args: &ServeArgs) -> Self {
+        // The advertised address belongs to the listen address that it was given with.
+        let is_moved = args.listen.as_ref().is_some_and(|listen| *listen != self.listen);
+        Self {
+            stage: self.stage,
+            site: args.site.as_ref().map_or(self.site, ToString::to_string),
+            admin: args.admin.as_ref().map_or(self.admin, ToString::to_string),
+            listen: args.listen.clone().unwrap_or(self.listen),
+            address: args.address.clone().or(self.address.filter(|_| !is_moved)),
+            web_listen: args.web_listen.unwrap_or(self.web_listen),
+            chat_listen: args.chat_listen.unwrap_or(self.chat_listen),
+        }
+    }
+
+    fn gateway_toml(&self) -> String {
+        let Self { site, web_listen, chat_listen, .. } = self;
+        format!(include_str!("gateway.toml"), site = site, web = web_listen, chat = chat_listen)
+    }
+}
+
+/// A site's directory, locked against other `serve` processes.
+pub struct SiteDirectory {
+    path: PathBuf,
+    pub settings: SiteSettings,
+    _lock: File,
+}
+
+impl SiteDirectory {
+    /// Creates or opens the directory, and stores the options in `args`.
+    pub fn open(args: &ServeArgs) -> Result<Self, Failure> {
+        let path = args.data.clone().or_else(default_path);
+        let path = path.ok_or_else(|| failure(tr!("serve-no-home"), tr!("serve-data-remedy")))?;
+        let path = std::path::absolute(&path).map_err(|error| file_failure(&path, error))?;
+        let _lock = lock(&path)?;
+        let stored = read_settings(&path)?;
+        let previous = stored.clone().map_or_else(|| initial_settings(&path), Ok)?;
+        let dir = Self { path, settings: previous.clone().with_args(args), _lock };
+        dir.check_node(&previous)?;
+        if stored.is_none() {
+            // Written first, because it marks the directory as a site's.
+            dir.save_settings()?;
+        }
+        let (current, wanted) = (read(&dir.gateway_config())?, dir.settings.gateway_toml());
+        if current.is_none_or(|text| text == previous.gateway_toml() && text != wanted) {
+            write(&dir.gateway_config(), &wanted)?;
+        }
+        if stored.is_some_and(|stored| stored != dir.settings) {
+            dir.save_settings()?;
+        }
+        Ok(dir)
+    }
+
+    pub fn path(&self) -> &Path {
+        &self.path
+    }
+
+    pub fn node_dir(&self) -> PathBuf {
+        self.path.join(NODE_DIR)
+    }
+
+    pub fn admin_identity(&self) -> PathBuf {
+        self.node_dir().join(OPERATOR_FILE)
+    }
+
+    pub fn gateway_config(&self) -> PathBuf {
+        self.path.join(gateway::DEFAULT_CONFIG_FILE)
+    }
+
+    pub fn set_stage(&mut self, stage: SetupStage) -> Result<(), Failure> {
+        self.settings.stage = stage;
+        self.save_settings()
+    }
+
+    fn save_settings(&self) -> Result<(), Failure> {
+        let file = self.path.join(SETTINGS_FILE);
+        write(&file, &toml::to_string(&self.settings).map_err(|error| file_failure(&file, error))?)
+    }
+
+    /// Rejects a site whose node has disappeared, and options that an existing node cannot adopt.
+    fn check_node(&self, previous: &SiteSettings) -> Result<(), Failure> {
+        let (SiteSettings { stage, site, admin, .. }, node_dir) = (&self.settings, self.node_dir());
+        if *stage != SetupStage::New && !node_dir.join(CONFIG_FILE).exists() {
+            let why = tr!("serve-node-missing", dir = node_dir.display());
+            return Err(failure(why, tr!("serve-node-missing-remedy")));
+        }
+        for (flag, new, value) in
+            [("--site", site, &previous.site), ("--admin", admin, &previous.admin)]
+        {
+            if new != value && node_dir.exists() {
+                let why = tr!("serve-option-fixed", flag, value);
+                return Err(failure(why, tr!("serve-option-fixed-remedy")));
+            }
+        }
+        Ok(())
+    }
+}
+
+fn default_path() -> Option<PathBuf> {
+    let variable = |name| env::var_os(name).map(PathBuf::from).filter(|path| path.is_absolute());
+    let data = variable("XDG_DATA_HOME").or_else(|| Some(variable("HOME")?.join(".local/share")));
+    Some(data?.join("quorumcall"))
+}
+
+fn lock(path: &Path) -> Result<File, Failure> {
+    if node::dir::is_foreign_owned(path) {
+        let why = tr!("serve-directory-foreign", dir = path.display());
+        return Err(failure(why, tr!("serve-directory-foreign-remedy")));
+    }
+    let opened = match node::dir::create_private(path) {
+        Err(error) if error.kind() == ErrorKind::AlreadyExists => File::open(path.join(".")),
+        created => created.and_then(|()| File::open(path)),
+    };
+    let dir = opened.map_err(|error| file_failure(path, error))?;
+    match dir.try_lock() {
+        Ok(()) => Ok(dir),
+        Err(TryLockError::WouldBlock) => Err(in_use_failure(path)),
+        Err(TryLockError::Error(error)) => Err(file_failure(path, error)),
+    }
+}
+
+/// Returns the settings for a directory without `serve.toml`, which must be empty or hold a
+/// restored node.
+fn initial_settings(path: &Path) -> Result<SiteSettings, Failure> {
+    let file = path.join(NODE_DIR).join(CONFIG_FILE);
+    if file.exists() {
+        let NodeConfig { site, listen, address, .. } =
+            NodeConfig::load(&file).map_err(|error| file_failure(&file, error))?;
+        let (stage, site, address) = (SetupStage::Complete, site.to_string(), Some(address));
+        return Ok(SiteSettings { stage, site, listen, address, ..SiteSettings::default() });
+    }
+    let entries = fs::read_dir(path).and_then(Iterator::collect::<io::Result<Vec<_>>>);
+    let is_unrelated = |entry: &fs::DirEntry| {
+        let name = entry.file_name();
+        // An interrupted write of the settings leaves a temporary file.
+        name != "lost+found" && !name.to_string_lossy().contains(SETTINGS_FILE)
+    };
+    if entries.map_err(|error| file_failure(path, error))?.iter().any(is_unrelated) {
+        let why = tr!("serve-directory-not-empty", dir = path.display());
+        return Err(failure(why, tr!("serve-data-remedy")));
+    }
+    Ok(SiteSettings::default())
+}
+
+fn read_settings(path: &Path) -> Result<Option<SiteSettings>, Failure> {
+    let file = path.join(SETTINGS_FILE);
+    let parsed = read(&file)?.map(|text| toml::from_str(&text)).transpose();
+    parsed.map_err(|error| file_failure(&file, error.message()))
+}
+
+fn read(file: &Path) -> Result<Option<String>, Failure> {
+    match proto::text_file::read(file, FILE_BYTES_MAX) {
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+        text => text.map(Some).map_err(|error| file_failure(file, error)),
+    }
+}
+
+fn write(file: &Path, text: &str) -> Result<(), Failure> {
+    let written = Output::create(file).and_then(|output| output.commit_with(text.as_bytes()));
+    written.map_err(|error| file_failure(file, error))
+}
+
+pub fn in_use_failure(path: &Path) -> Failure {
+    failure(tr!("serve-in-use", dir = path.display()), tr!("serve-in-use-remedy"))
+}
+
+pub fn file_failure(path: &Path, error: impl Display) -> Failure {
+    let why = format!("{}: {}", path.display(), localise_or_quote(&error.to_string()));
+    failure(why, tr!("serve-file-remedy"))
+}

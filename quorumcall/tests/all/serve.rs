@@ -1,0 +1,131 @@
+//! `quorumcall serve`: first starts, restarts, and directories or ports that it cannot use.
+
+use std::fs;
+use std::net::TcpListener;
+
+use proto::files::Output;
+use serde_json::json;
+use test_support::ClusterPermit;
+
+use crate::common::served_site::{ServedSite, printed_link};
+use crate::http::send;
+use crate::web_user::PASSWORD;
+use crate::world::{expect_success, json, reserve_address, wait_until};
+
+fn is_link_accepted(site: &ServedSite, link: &str) -> bool {
+    let invitation = link.strip_prefix(&format!("http://{}/#welcome=", site.web)).unwrap();
+    let headers = format!("Origin: http://{}\r\nContent-Type: application/json\r\n", site.web);
+    let body = json!({ "invitation": invitation, "password": PASSWORD }).to_string();
+    let status = send(&site.web, "POST /seat/welcome", &headers, &body).status;
+    assert!(status < 500, "{status}");
+    status == 200
+}
+
+fn assert_fails(site: &ServedSite, flags: &[&str], cause: &str) {
+    let process = site.spawn(flags);
+    process.wait_for_log(cause);
+    process.expect_exit(3);
+}
+
+#[test]
+fn interrupted_first_starts_yield_one_configured_centre() {
+    let _turn = ClusterPermit::acquire_idle();
+    let site = ServedSite::new();
+    for file in ["serve.toml", "node/node.toml", "gateway.identity"] {
+        let _killed = site.spawn(&site.ports());
+        wait_until(file, || site.path(file).exists());
+    }
+    let unused = printed_link(&site.start(&[])).unwrap();
+    // The state after a crash between the last command and the update of the stage.
+    let settings = fs::read_to_string(site.path("serve.toml")).unwrap();
+    fs::write(site.path("serve.toml"), settings.replace("configured", "new")).unwrap();
+
+    let process = site.start(&[]);
+    assert!(process.log().contains("Created a contact centre"));
+    let link = printed_link(&process).unwrap();
+    let accepted = [&unused, &link, &link].map(|link| is_link_accepted(&site, link));
+    assert_eq!(accepted, [false, true, false]);
+
+    assert!(site.run("config export").contains("time_zone = \"Europe/Kyiv\""));
+    assert!(site.run("audit list -o json").contains("quorumcall serve"));
+    let owners = json(&site.run("config owner -o json"));
+    assert_eq!([&owners["owners"]["queue"], &owners["owners"]["agent"]], ["web"; 2]);
+    assert_fails(&site, &[], "is already running");
+    process.stop();
+
+    let process = site.start(&[]);
+    assert_eq!(printed_link(&process), None);
+    process.stop();
+}
+
+#[test]
+fn restart_adopts_new_addresses_and_keeps_edits() {
+    let _turn = ClusterPermit::acquire_idle();
+    let mut site = ServedSite::new();
+    let process = site.start(&site.ports());
+    fs::write(site.home.path().join("zone.toml"), "[settings]\ntime_zone = \"Asia/Tokyo\"")
+        .unwrap();
+    site.run("apply -f zone.toml --yes");
+    process.stop();
+
+    (site.node, site.web) = (reserve_address(), reserve_address());
+    let process = site.start(&site.ports());
+    assert!(is_link_accepted(&site, &printed_link(&process).unwrap()));
+    assert!(site.run("config export").contains("Asia/Tokyo"));
+    process.stop();
+
+    let edited = fs::read_to_string(site.path("gateway.toml")).unwrap() + "survey = [\"csat\"]\n";
+    fs::write(site.path("gateway.toml"), &edited).unwrap();
+    assert_fails(&site, &["--web-listen", &reserve_address()], "has been edited");
+    assert_fails(&site, &["--site", "lviv"], "created with --site main");
+    assert_eq!(fs::read_to_string(site.path("gateway.toml")).unwrap(), edited);
+
+    fs::write(site.path("node/node.toml"), "damaged").unwrap();
+    assert_fails(&site, &[], "the node has exited");
+    fs::remove_dir_all(site.path("node")).unwrap();
+    assert_fails(&site, &[], "holds no node");
+    assert!(!site.path("node").exists());
+}
+
+#[test]
+fn busy_port_or_unusable_directory_creates_no_cluster() {
+    let site = ServedSite::new();
+    for flag in ["--listen", "--web-listen", "--chat-listen"] {
+        let busy = reserve_address();
+        let _listener = TcpListener::bind(&busy).unwrap();
+        let mut flags = site.ports();
+        flags[site.ports().iter().position(|word| *word == flag).unwrap() + 1] = &busy;
+        assert_fails(&site, &flags, &format!("another address with {flag}"));
+        assert!(!site.path("node").exists());
+    }
+    fs::write(site.home.path().join("notes"), "").unwrap();
+    assert_fails(&site, &["--data", "notes"], "a directory");
+    assert_fails(&site, &["--data", "."], "contains other files");
+}
+
+#[test]
+fn restored_backup_is_served_unchanged() {
+    let _turn = ClusterPermit::acquire_idle();
+    let site = ServedSite::new();
+    let process = site.start(&[&site.ports()[..], &["--time-zone", "Asia/Tokyo"]].concat());
+    let link = printed_link(&process).unwrap();
+    let secret = Output::create_secret(&site.home.path().join("secret")).unwrap();
+    secret.commit_with(PASSWORD.as_bytes()).unwrap();
+    assert!(is_link_accepted(&site, &link));
+    site.run("snapshot save all.qc --passphrase-file secret");
+    process.stop();
+    fs::remove_dir_all(site.path("")).unwrap();
+
+    let node = &site.node;
+    site.run(&format!(
+        "snapshot restore all.qc --data new/node --site main --listen {node} --profile metro \
+         --passphrase-file secret --erased /dev/null"
+    ));
+    let mut issue = site.command(&["node", "issue", "--principal", "admin", "--endpoint", node]);
+    issue.args(["--authority", "new/node/authority.pem", "--out", "new/node/operator.identity"]);
+    expect_success(issue.output().unwrap());
+    let process = site.start(&[&site.ports()[2..], &["--data", "new"]].concat());
+    assert_eq!(printed_link(&process), None);
+    assert!(site.run("config export").contains("Asia/Tokyo"));
+    process.stop();
+}

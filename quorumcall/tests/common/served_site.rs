@@ -1,0 +1,64 @@
+//! A site that `quorumcall serve` runs in a new user's home directory.
+
+use std::path::PathBuf;
+use std::process::Command;
+
+use tempfile::TempDir;
+use test_support::quorumcall_binary;
+
+use crate::orchestrated::Process;
+use crate::world::{expect_success, json, reserve_address, with_long_timeout};
+
+pub struct ServedSite {
+    pub home: TempDir,
+    pub node: String,
+    pub web: String,
+    pub chat: String,
+}
+
+impl ServedSite {
+    pub fn new() -> Self {
+        let [node, web, chat] = [(); 3].map(|()| reserve_address());
+        Self { home: tempfile::tempdir().unwrap(), node, web, chat }
+    }
+
+    /// Returns the path of a file in the site's default directory.
+    pub fn path(&self, name: &str) -> PathBuf {
+        self.home.path().join(".local/share/quorumcall").join(name)
+    }
+
+    /// Returns the options that replace the default ports, which tests cannot share.
+    pub fn ports(&self) -> [&str; 6] {
+        ["--listen", &self.node, "--web-listen", &self.web, "--chat-listen", &self.chat]
+    }
+
+    pub fn command(&self, args: &[&str]) -> Command {
+        let mut command = Command::new(quorumcall_binary());
+        command.env_clear().env("HOME", self.home.path()).env("TZ", "Europe/Kyiv");
+        command.current_dir(&self.home).args(args);
+        command
+    }
+
+    pub fn run(&self, line: &str) -> String {
+        let args: Vec<_> = line.split(' ').collect();
+        expect_success(self.command(&with_long_timeout(&args)).output().unwrap())
+    }
+
+    pub fn spawn(&self, flags: &[&str]) -> Process {
+        // The node of a killed process may still write to the previous log.
+        let log = tempfile::NamedTempFile::new_in(&self.home).unwrap().keep().unwrap().1;
+        Process::spawn(self.command(&["serve"]).args(flags), log)
+    }
+
+    pub fn start(&self, flags: &[&str]) -> Process {
+        let process = self.spawn(flags);
+        process.wait_for_log("is ready");
+        process
+    }
+}
+
+/// Returns the administrator's invitation link, if `serve` printed one.
+pub fn printed_link(process: &Process) -> Option<String> {
+    let line = json(process.log().lines().find(|line| line.contains("#welcome="))?);
+    line["fields"]["message"].as_str().map(str::to_owned)
+}
