@@ -6,7 +6,7 @@ use std::fs::{File, TryLockError};
 use std::io::{self, ErrorKind};
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
-use std::{env, fs};
+use std::{env, fs, mem};
 
 use cli::Failure;
 use i18n::{localise_or_quote, tr};
@@ -88,6 +88,8 @@ impl SiteSettings {
 pub struct SiteDirectory {
     path: PathBuf,
     pub settings: SiteSettings,
+    /// The settings before this start, until the node has started with the new ones.
+    previous: Option<SiteSettings>,
     _lock: File,
 }
 
@@ -100,20 +102,40 @@ impl SiteDirectory {
         let _lock = lock(&path)?;
         let stored = read_settings(&path)?;
         let previous = stored.clone().map_or_else(|| initial_settings(&path), Ok)?;
-        let dir = Self { path, settings: previous.clone().with_args(args), _lock };
+        let settings = previous.clone().with_args(args);
+        let dir = Self { path, settings, previous: Some(previous.clone()), _lock };
         dir.check_node(&previous)?;
+        node::dir::restrict_permissions(&dir.path)
+            .map_err(|error| file_failure(&dir.path, error))?;
         if stored.is_none() {
             // Written first, because it marks the directory as a site's.
             dir.save_settings()?;
         }
-        let (current, wanted) = (read(&dir.gateway_config())?, dir.settings.gateway_toml());
-        if current.is_none_or(|text| text == previous.gateway_toml() && text != wanted) {
-            write(&dir.gateway_config(), &wanted)?;
-        }
-        if stored.is_some_and(|stored| stored != dir.settings) {
-            dir.save_settings()?;
-        }
+        dir.save_changes(&previous)?;
         Ok(dir)
+    }
+
+    /// Keeps this start's addresses, even if the site fails later.
+    pub fn confirm_addresses(&mut self) {
+        self.previous = None;
+    }
+
+    /// Forgets unconfirmed addresses, so that a mistyped option does not break the next start.
+    pub fn revert_addresses(&mut self) -> Result<(), Failure> {
+        let Some(previous) = self.previous.take() else { return Ok(()) };
+        let SiteSettings { stage, site, admin, .. } = self.settings.clone();
+        let failed =
+            mem::replace(&mut self.settings, SiteSettings { stage, site, admin, ..previous });
+        self.save_changes(&failed)
+    }
+
+    /// Saves the settings, and updates `gateway.toml` unless it has been edited.
+    fn save_changes(&self, previous: &SiteSettings) -> Result<(), Failure> {
+        let (current, wanted) = (read(&self.gateway_config())?, self.settings.gateway_toml());
+        if current.is_none_or(|text| text == previous.gateway_toml() && text != wanted) {
+            write(&self.gateway_config(), &wanted)?;
+        }
+        if *previous == self.settings { Ok(()) } else { self.save_settings() }
     }
 
     pub fn path(&self) -> &Path {

@@ -34,25 +34,38 @@ const NODE_WAIT: Duration = Duration::from_secs(10);
 
 /// Runs the site until a shutdown signal, or until the node or the gateway fails.
 pub fn run(args: &ServeArgs, options: &Options) -> Result<(), Failure> {
-    let ended = run_in_foreground(&args.run, |mut stop| async move {
-        let dir = SiteDirectory::open(args)?;
-        let config = load_config(&dir.gateway_config(), tr!("serve-failed"))?;
-        let mut node = tokio::select! {
-            node = start_node(&dir, args, &config) => node?,
-            () = &mut stop => return Ok(()),
-        };
-        let stop = Box::pin(async {
-            tokio::select! {
-                () = stop => {}
-                () = node.supervise() => {}
-            }
-        });
-        let served = run_gateway(dir, config, options, stop).await;
-        node.stop().await.and(served)
+    let ended = run_in_foreground(&args.run, |stop| async move {
+        let mut dir = SiteDirectory::open(args)?;
+        let Err(failure) = run_site(&mut dir, args, options, stop).await else { return Ok(()) };
+        if let Err(Failure { why, .. }) = dir.revert_addresses() {
+            say(&why);
+        }
+        Err(failure)
     });
     let ended = ended.map_err(|failure| runtime_failure(&failure)).flatten();
     end_foreground(ended.as_ref().err().map(|failure| failure.code.exit_code()));
     ended
+}
+
+async fn run_site(
+    dir: &mut SiteDirectory,
+    args: &ServeArgs,
+    options: &Options,
+    mut stop: impl Future<Output = ()> + Unpin,
+) -> Result<(), Failure> {
+    let config = load_config(&dir.gateway_config(), tr!("serve-failed"))?;
+    let mut node = tokio::select! {
+        node = start_node(dir, args, &config) => node?,
+        () = &mut stop => return Ok(()),
+    };
+    let stop = Box::pin(async {
+        tokio::select! {
+            () = stop => {}
+            () = node.supervise() => {}
+        }
+    });
+    let served = run_gateway(dir, config, options, stop).await;
+    node.stop().await.and(served)
 }
 
 fn failure(why: impl Into<String>, remedy: impl Into<String>) -> Failure {
@@ -93,14 +106,14 @@ fn bind(address: &str, flag: &str) -> Result<TcpListener, Failure> {
 }
 
 async fn run_gateway(
-    mut dir: SiteDirectory,
+    dir: &mut SiteDirectory,
     config: ServicesConfig,
     options: &Options,
     mut stop: impl Future<Output = ()> + Unpin,
 ) -> Result<(), Failure> {
     let prepare = async {
-        let identity = setup::prepare(&mut dir, &config, options.time_zone.as_ref()).await?;
-        if let Err(failure) = setup::wait_for_node(&dir, &identity, NODE_WAIT).await {
+        let identity = setup::prepare(dir, &config, options.time_zone.as_ref()).await?;
+        if let Err(failure) = setup::wait_for_node(dir, &identity, NODE_WAIT).await {
             say(&tr!("serve-waiting", why = failure.why));
         }
         Ok::<_, Failure>(identity)
@@ -109,9 +122,10 @@ async fn run_gateway(
         identity = prepare => identity?,
         () = &mut stop => return Ok(()),
     };
+    dir.confirm_addresses();
     let announce = async {
-        wait_until_ready(&dir, &config, &identity).await;
-        print_addresses(&mut dir, &config).await;
+        wait_until_ready(dir, &config, &identity).await;
+        print_addresses(dir, &config).await;
         pending().await
     };
     let ended = tokio::select! {

@@ -1,7 +1,7 @@
 //! The site's node, as a child process that stops with this process, even after `kill -9`.
 
 use std::fs::{File, TryLockError};
-use std::io;
+use std::io::{self, IsTerminal};
 use std::os::unix::process::CommandExt;
 use std::process::{Child, Stdio};
 use std::time::Duration;
@@ -54,16 +54,18 @@ impl NodeProcess {
         start().map_err(system_failure)
     }
 
-    /// Forwards SIGHUP to the node until it exits.
+    /// Forwards SIGHUP to the node until it exits, or until this process's terminal is closed.
     pub async fn supervise(&mut self) {
+        let had_terminal = io::stdout().is_terminal();
         while let Ok(None) = self.child.try_wait() {
             tokio::select! {
-                _ = self.child_signal.recv() => {}
-                _ = self.hangup.recv() => {
-                    // Cannot fail, because the child has not been reaped.
-                    let _ = process::kill_process(Pid::from_child(&self.child), process::Signal::HUP);
-                }
-            }
+                            _ = self.child_signal.recv() => {}
+                            _ = self.hangup.recv() => {
+            if had_terminal && !io::stdout().is_terminal() { return; }
+            // Cannot fail, because the child has not been reaped.
+                                let _ = process::kill_process(Pid::from_child(&self.child), process::Signal::HUP);
+                            }
+                        }
         }
     }
 

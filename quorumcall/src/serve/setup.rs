@@ -137,7 +137,9 @@ fn first_configuration(settings: &SiteSettings, zone: &Zone) -> Result<Vec<Comma
 
 fn gateway_principal(settings: &SiteSettings) -> Result<PrincipalId, Failure> {
     // An id has at most 63 characters.
-    PrincipalId::new(&format!("gateway-{:.55}", settings.site)).map_err(invalid_settings)
+    let name = format!("gateway-{:.53}", settings.site);
+    PrincipalId::new(&if name == settings.admin { name + "-1" } else { name })
+        .map_err(invalid_settings)
 }
 
 async fn issue_gateway_identity(dir: &SiteDirectory, file: &Path) -> Result<(), Failure> {
@@ -156,7 +158,7 @@ async fn issue_gateway_identity(dir: &SiteDirectory, file: &Path) -> Result<(), 
     Ok(key.end()?)
 }
 
-/// Invites the first administrator, unless they have set a password. Replaces earlier invitations.
+/// Invites the first administrator, unless they have set a password.
 pub async fn invite_admin(dir: &mut SiteDirectory) -> Result<Option<Invitation>, Failure> {
     if dir.settings.stage == SetupStage::Complete {
         return Ok(None);

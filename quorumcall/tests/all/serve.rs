@@ -1,11 +1,14 @@
 //! `quorumcall serve`: first starts, restarts, and directories or ports that it cannot use.
 
-use std::fs;
-use std::net::TcpListener;
+use std::fs::{self, Permissions};
+use std::io::{BufRead, BufReader};
+use std::net::{TcpListener, TcpStream};
+use std::os::unix::fs::PermissionsExt;
 
+use portable_pty::{CommandBuilder, PtyPair, PtySize, native_pty_system};
 use proto::files::Output;
 use serde_json::json;
-use test_support::ClusterPermit;
+use test_support::{ClusterPermit, quorumcall_binary};
 
 use crate::common::served_site::{ServedSite, printed_link};
 use crate::http::send;
@@ -15,7 +18,9 @@ use crate::world::{expect_success, json, reserve_address, wait_until};
 fn is_link_accepted(site: &ServedSite, link: &str) -> bool {
     let invitation = link.strip_prefix(&format!("http://{}/#welcome=", site.web)).unwrap();
     let headers = format!("Origin: http://{}\r\nContent-Type: application/json\r\n", site.web);
-    let body = json!({ "invitation": invitation, "password": PASSWORD }).to_string();
+    // With the same password, a second request would be an idempotent retry.
+    let password = format!("{PASSWORD} {}", rand::random::<u64>());
+    let body = json!({ "invitation": invitation, "password": password }).to_string();
     let status = send(&site.web, "POST /seat/welcome", &headers, &body).status;
     assert!(status < 500, "{status}");
     status == 200
@@ -43,8 +48,8 @@ fn interrupted_first_starts_yield_one_configured_centre() {
     let process = site.start(&[]);
     assert!(process.log().contains("Created a contact centre"));
     let link = printed_link(&process).unwrap();
-    let accepted = [&unused, &link, &link].map(|link| is_link_accepted(&site, link));
-    assert_eq!(accepted, [false, true, false]);
+    let accepted = [&link, &link, &unused].map(|link| is_link_accepted(&site, link));
+    assert_eq!(accepted, [true, false, false]);
 
     assert!(site.run("config export").contains("time_zone = \"Europe/Kyiv\""));
     assert!(site.run("audit list -o json").contains("quorumcall serve"));
@@ -53,7 +58,11 @@ fn interrupted_first_starts_yield_one_configured_centre() {
     assert_fails(&site, &[], "is already running");
     process.stop();
 
+    // A failed option is not remembered.
+    assert_fails(&site, &["--web-listen", &site.node], "cannot listen");
+    fs::set_permissions(site.path(""), Permissions::from_mode(0o707)).unwrap();
     let process = site.start(&[]);
+    assert_eq!(site.path("").metadata().unwrap().permissions().mode() & 0o777, 0o700);
     assert_eq!(printed_link(&process), None);
     process.stop();
 }
@@ -128,4 +137,25 @@ fn restored_backup_is_served_unchanged() {
     assert_eq!(printed_link(&process), None);
     assert!(site.run("config export").contains("Asia/Tokyo"));
     process.stop();
+}
+
+#[test]
+fn closing_the_terminal_stops_the_site() {
+    let _turn = ClusterPermit::acquire_idle();
+    let site = ServedSite::new();
+    let mut command = CommandBuilder::new(quorumcall_binary());
+    command.env_clear();
+    command.env("HOME", site.home.path());
+    // This user name is also the default name of the gateway's principal.
+    command.args(["serve", "--admin", "gateway-main"].into_iter().chain(site.ports()));
+    let PtyPair { master, slave } = native_pty_system().openpty(PtySize::default()).unwrap();
+    let mut process = slave.spawn_command(command).unwrap();
+    drop(slave);
+    let mut lines = BufReader::new(master.try_clone_reader().unwrap()).lines();
+    assert!(lines.any(|line| line.unwrap().contains("is ready")));
+
+    drop((lines, master));
+    wait_until("the exit", || process.try_wait().unwrap().is_some());
+    assert!(process.wait().unwrap().success());
+    assert!(TcpStream::connect(&site.node).is_err());
 }

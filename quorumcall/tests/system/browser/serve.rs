@@ -38,6 +38,7 @@ fn first_chat_is_answered_and_survives_a_kill() {
     assert_eq!(agent_transcript(&admin, 3), ["Are you open?", "Yes", "Still there?"]);
     reply(&admin, "Still here");
     assert_eq!(visitor.transcript(4)[3], "Still here");
+    agent_transcript(&admin, 4);
     admin.screenshot("serve-first-chat");
     process.stop();
 }
