@@ -12,6 +12,7 @@ use super::tasks::LeaderTasks;
 use crate::peers::CLOCK_ERROR_MAX_MS;
 use crate::raft::NodeId;
 use crate::replica::HaltReason;
+use crate::submit::Answer;
 
 const PROBE_INTERVAL: Duration = Duration::from_secs(1);
 /// Interval between probes of the peers' clocks while the log is empty. It is short because the
@@ -90,11 +91,14 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 && !self.state.view().centre().is_replay()
             {
                 let answer = self.submit_as_leader(ClusterCommand::SetTime { to }).await;
-                tracing::warn!(
-                    to_ms = to.0,
-                    ?answer,
-                    "log time was far behind the wall clock; advancing it"
-                );
+                // A new cluster gets its time from the bootstrap.
+                if !matches!(&answer, Answer::Rejected { code, .. } if code == "not-initialised") {
+                    tracing::warn!(
+                        to_ms = to.0,
+                        ?answer,
+                        "log time was far behind the wall clock; advancing it"
+                    );
+                }
             }
             let is_new = self.clock.is_new();
             RT::sleep(if is_new { INITIAL_PROBE_INTERVAL } else { PROBE_INTERVAL }).await;
