@@ -81,13 +81,16 @@ fn run_retention_step(
 mod tests {
     use std::fs;
 
+    use acd::command::{ClusterCommand, Submission};
     use acd::erasure::Erasures;
+    use acd::ids::SiteId;
     use acd::record::{ContactRecord, Record};
     use acd::text::Attributes;
     use acd::time::LogTime;
     use proto::erased::hashed;
     use storage::records::{LoggedRecord, MemoryIndex, segment_file};
     use storage::testing::contact;
+    use test_support::{MORNING_MS, label, principal};
 
     use super::*;
     use crate::environment::RealDisk;
@@ -116,6 +119,34 @@ mod tests {
         }
         assert!(done.iter().all(Result::is_err), "{done:?}: both report the read failure");
         assert_eq!(records.records(1..=1).unwrap(), []);
+    }
+
+    #[test]
+    fn cached_record_of_an_erased_contact_protects_no_amendments() {
+        let (state, now, caller) =
+            (ReplicaState::standalone(10), LogTime(MORNING_MS), "+380441234567");
+        let admin = principal("olena");
+        let init = ClusterCommand::Init {
+            cluster: label("test"),
+            site: SiteId::new("kyiv").unwrap(),
+            admin: admin.clone(),
+            replay: false,
+            rules: Some(acd::limits::CLUSTER_VERSION_MAX),
+        };
+        state.apply(now, Submission::new(admin.clone(), init.into())).1.unwrap();
+        let attributes = Attributes::default().with_prepended("from", caller).unwrap();
+        let closed = [ContactRecord { attributes, ..contact(1) }, contact(2)].map(|contact| {
+            let record = Record::Contact(Box::new(contact));
+            Arc::new(LoggedRecord { index: 1, ordinal: 0, timestamp: now, record })
+        });
+        state.cache_records(&closed, 0);
+        assert_eq!(state.unrecorded_contacts().contacts.len(), 2);
+
+        let customers = vec![hashed(5, caller)];
+        let erase =
+            ClusterCommand::Erase { key: 5, customers, recordings: vec![], contacts: vec![] };
+        state.apply(now, Submission::new(admin, erase.into())).1.unwrap();
+        assert_eq!(state.unrecorded_contacts().contacts, [contact(2).contact].into());
     }
 
     #[test]

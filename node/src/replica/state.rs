@@ -18,7 +18,7 @@ use super::watch::{EventRing, Watch, WatchEnd, WatchToken};
 use crate::raft::{LogId, StoredMembership};
 #[cfg(test)]
 use storage::events::EntryEvents;
-use storage::records::{Expiry, LoggedRecord, UnrecordedContacts};
+use storage::records::{ErasedCustomers, Expiry, LoggedRecord, UnrecordedContacts};
 
 /// Number of log entries whose conversation changes are buffered for a slow subscriber.
 const CONVERSATION_BACKLOG: usize = 1_024;
@@ -193,18 +193,21 @@ impl ReplicaState {
     }
 
     /// Returns the contacts whose records may not be in a segment yet: live contacts and those in
-    /// the recent records.
+    /// the recent records. An erased contact is omitted, because its cached record outlives the
+    /// deleted one and would protect its later amendments.
     pub fn unrecorded_contacts(&self) -> UnrecordedContacts {
-        let (index, board) = {
+        let (index, board, erased) = {
             let view = self.view();
-            (index(view.applied()), view.centre().board())
+            (index(view.applied()), view.centre().board(), ErasedCustomers::by(view.centre()))
         };
         let mut contacts: BTreeSet<_> =
             board.contacts().map(|contact| contact.id.clone()).collect();
         // Read the records second, so that a contact closed in between appears in at least one
         // source.
         for logged in self.recent_records() {
-            if let Record::Contact(record) = &logged.record {
+            if let Record::Contact(record) = &logged.record
+                && !erased.must_erase(logged.index, record)
+            {
                 contacts.insert(record.contact.clone());
             }
         }
