@@ -17618,6 +17618,10 @@ pub struct GetRebalancingRequest {
     /// How long the returned commands move agents. 0 selects one hour.
     #[prost(uint64, tag = "3")]
     pub duration_ms: u64,
+    /// If set, nothing is predicted: the response has only `freshness`, `automatic` and `moves`.
+    /// Nodes up to 0.1.5 ignore this field.
+    #[prost(bool, tag = "4")]
+    pub moves_only: bool,
 }
 /// The balance of demand and capacity, and the options to improve it.
 #[derive(Clone, PartialEq, ::prost::Message)]

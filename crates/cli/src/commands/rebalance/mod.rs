@@ -161,8 +161,10 @@ impl Noun for RebalanceArgs {
         let action = self.verb.as_ref().and_then(RebalanceVerb::action);
         let (queue, is_explicit) =
             (queue.or(self.queue.as_ref()).map(ToString::to_string), action.is_some());
-        let response =
-            connection.read(api::GetRebalancingRequest { action, queue, duration_ms: length.0 })?;
+        let moves_only = matches!(self.verb, Some(RebalanceVerb::History));
+        let request =
+            api::GetRebalancingRequest { action, queue, duration_ms: length.0, moves_only };
+        let response = connection.read(request)?;
         let (rebalancing, freshness) = ((&response).into(), Freshness::of(response.freshness)?);
         let report = RebalancingReport { freshness, rebalancing };
         let Some(verb) = &self.verb else {

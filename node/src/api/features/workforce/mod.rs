@@ -136,6 +136,19 @@ impl<RT: AsyncRuntime> Workforce for WorkforceService<RT> {
         &self,
         message: Request<api::GetRebalancingRequest>,
     ) -> Result<Response<api::GetRebalancingResponse>, Status> {
+        if message.get_ref().moves_only {
+            let caller = authenticated_caller(&message)?;
+            let viewer = Viewer::Caller(&caller.principal);
+            let (freshness, answer) = self.reads.read_current_state(viewer, |centre, _| {
+                Ok(api::GetRebalancingResponse {
+                    automatic: centre.rebalancing_rules().is_some_and(|rules| rules.automatic),
+                    moves: centre.automatic_moves().to_vec(),
+                    ..Default::default()
+                })
+            })?;
+            let freshness = Some(freshness);
+            return Ok(Response::new(api::GetRebalancingResponse { freshness, ..answer }));
+        }
         let answer = self.run(&self.live_permit, message, rebalancing::respond);
         let (freshness, incomplete, answer) = answer.await?;
         Ok(Response::new(api::GetRebalancingResponse { freshness, incomplete, ..answer }))
