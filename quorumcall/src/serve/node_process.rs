@@ -69,7 +69,7 @@ impl NodeProcess {
         }
     }
 
-    /// Stops the node. Fails if the node had exited by itself, or does not shut down cleanly.
+    /// Stops the node. Fails if the node had already exited, or does not shut down cleanly.
     pub async fn stop(mut self) -> Result<(), Failure> {
         let was_running = self.child.try_wait().map_err(system_failure)?.is_none();
         drop(self.child.stdin.take());
