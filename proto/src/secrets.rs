@@ -1,8 +1,10 @@
-//! `Debug` implementations that redact the secrets in stored messages.
+//! `Debug` implementations that redact the secrets in messages.
 
 use std::fmt;
 
+use crate::api::v1::ChannelSecret;
 use crate::stored::v1::config_command::PutWebhook;
+use crate::stored::v1::credential_command::ChangePassword;
 use crate::stored::v1::duty_command::SetPassword;
 use crate::stored::v1::{Password, Webhook, WebhookConfig};
 
@@ -38,5 +40,17 @@ impl fmt::Debug for Password {
 impl fmt::Debug for SetPassword {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("SetPassword").field("invitation", &self.invitation).finish_non_exhaustive()
+    }
+}
+
+impl fmt::Debug for ChangePassword {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("ChangePassword").finish_non_exhaustive()
+    }
+}
+
+impl fmt::Debug for ChannelSecret {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("ChannelSecret").finish_non_exhaustive()
     }
 }

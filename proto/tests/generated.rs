@@ -47,12 +47,15 @@ fn generate(out_dir: &Path) -> Result<(), Box<dyn Error>> {
         // These messages hold secrets that must not reach a log through `Debug`.
         .skip_debug([
             "quorumcall.peer.v1.FetchAuthorityResponse",
+            "quorumcall.api.v1.ChangePasswordRequest",
             "quorumcall.api.v1.SaveBackupRequest",
             "quorumcall.api.v1.SignedIn",
             "quorumcall.api.v1.WithInvitationRequest",
             "quorumcall.api.v1.WithPasswordRequest",
             // These have redacting `Debug` implementations in `src/secrets.rs`.
+            "quorumcall.api.v1.ChannelSecret",
             "quorumcall.stored.v1.ConfigCommand.PutWebhook",
+            "quorumcall.stored.v1.CredentialCommand.ChangePassword",
             "quorumcall.stored.v1.DutyCommand.SetPassword",
             "quorumcall.stored.v1.Password",
             "quorumcall.stored.v1.Webhook",

@@ -24,6 +24,7 @@ use super::rebalancing::RebalancingRules;
 use super::screen_pop::PastFor;
 use crate::level;
 use crate::rejection::Rejection;
+use crate::text::Label;
 use crate::time::Millis;
 use crate::values::stored::Stored;
 
@@ -193,6 +194,8 @@ options! {
         rpo: Option<Millis>, since(level::CONTINUITY) as rpo_ms;
         /// The kinds of object that the web app owns, and that `apply` leaves alone.
         web_owned: BTreeSet<EditableKind>, since(level::WEB_OWNERSHIP) as web_owned;
+        /// The centre's display name. If `None`, the name given at the bootstrap applies.
+        name: Option<Label>, since(level::CENTRE_NAME) as name;
     }
 }
 

@@ -39,6 +39,7 @@ pub mod alarms;
 pub mod announcements;
 mod call_controls;
 pub mod campaigns;
+pub mod channels;
 pub mod continuity;
 pub mod conversations;
 pub mod do_not_call;
@@ -117,6 +118,9 @@ registry::features! {
         items: [SshKey = 23],
     }
     sign_in::SignIn {
+        commands:
+            /// A command that issues a credential without an administrator. Sent by nodes.
+            Credential(CredentialCommand),
         shares: Duty(OperationsCommand::{SignIn, SignOut, SetPassword}),
         shares: Identity(IdentityCommand::{Invite, DeletePassword, Vouch}),
         items: [SignInSession = 24, Password = 25, Invitation = 26, Voucher = 28],
@@ -244,6 +248,16 @@ registry::features! {
             /// node.
             Restore(RestoreCommand),
         items: [RestoreState = 95, ErasureTime = 96],
+    }
+    channels::ConfiguredChannels {
+        commands:
+            /// A command that deletes a channel or stores its secret. Sent by admins.
+            Channel(ChannelCommand),
+        items: [Channel = 97],
+        objects: [
+            /// A chat widget, mailbox, Telegram bot or dialled number.
+            ChannelConfig,
+        ],
     }
 }
 

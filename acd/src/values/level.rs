@@ -265,3 +265,9 @@ pub const SAFE_RESTORES: u32 = 6;
 /// The feature level from which a rescue belongs to its call, callers outside the queues are
 /// counted, and chats and islands' conversations outlast a partition.
 pub const CALLER_CONTINUITY: u32 = 6;
+/// The feature level from which channels are configuration objects.
+pub const CHANNELS: u32 = 6;
+/// The feature level from which users change their own passwords, and nodes enrol their gateways.
+pub const SELF_SERVICE_CREDENTIALS: u32 = 6;
+/// The feature level from which the settings can rename the centre.
+pub const CENTRE_NAME: u32 = 6;

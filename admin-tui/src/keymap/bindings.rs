@@ -87,6 +87,7 @@ pub(crate) const BINDINGS: &[KeyBinding] = &[
         "cluster transfer-leader --to-site {one}",
     ),
     command_binding(&[Char('D')], "sites", "drill", "drill run site-loss --site {one}"),
+    command_binding(&[Char('a')], "sites", "add site", "cluster join-token --serve --site _"),
     command_binding(&[Char('c')], "queues", "close", "queue close {one} --until _"),
     command_binding(&[Char('o')], "queues", "reopen", "queue reopen {one}"),
     command_binding(&[Char('m')], "contacts", "move", "contact move {one} --to _"),

@@ -157,6 +157,7 @@ impl<T: Transport> MembershipScenario<T> {
             secret,
             addresses: members.iter().map(address).collect(),
             site,
+            role: acd::codec::node_role_to_stored(&role).try_into().unwrap_or_default(),
         };
         let (key, incarnation) = (self.random(), self.random());
         let setup = join::join(&self.cluster, token, node_id, key, incarnation).await;

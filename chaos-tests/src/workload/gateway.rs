@@ -1,6 +1,8 @@
-//! Simulated gateway whose PBX fails and recovers, and which an operator sometimes retires.
+//! Simulated gateway whose PBX fails and recovers. An operator changes its numbers, and sometimes
+//! retires it.
 
-use acd::command::Command;
+use acd::command::{Command, ConfigCommand, Put};
+use acd::features::channels::{ChannelConfig, ChannelKind, PhoneChannel};
 use acd::features::service_health::limits::REPORT_INTERVAL;
 use acd::features::service_health::{ServiceHealthCommand, ServiceKind, ServiceState};
 use acd::ids::PrincipalId;
@@ -37,5 +39,22 @@ pub(super) async fn run_gateway<T: Transport, RT: AsyncRuntime>(mut client: Clie
             // The history records the outcome.
             let _ = client.submit_once::<RT>(at, submission).await;
         }
+        if is_failing && client.phase() == Phase::Busy {
+            let submission = client.admin_submission(&plan.admin, route_number(at % 4));
+            let _ = client.submit_once::<RT>(at, submission).await;
+        }
     }
+}
+
+fn route_number(index: usize) -> Command {
+    let (id, phone) =
+        (format!("line-{index}"), PhoneChannel { number: format!("70{index}"), flow: None });
+    let channel = ChannelConfig {
+        name: id.clone(),
+        id,
+        queue: "service".into(),
+        kind: Some(ChannelKind::Phone(phone)),
+    };
+    ConfigCommand::Put(Put { object: channel.into(), expected: None, rules: acd::level::CHANNELS })
+        .into()
 }

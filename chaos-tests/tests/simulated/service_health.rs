@@ -60,7 +60,7 @@ impl Fixture {
         };
         let (site, services) = (SITES[self.local as usize - 1].into(), vec![inbox]);
         let report =
-            ReportServicesRequest { site, process, services, stopping: false, relay: true };
+            ReportServicesRequest { site, process, services, relay: true, ..Default::default() };
         self.transport.report_services(self.local, &self.gateway, report).await;
     }
 

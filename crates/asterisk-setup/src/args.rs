@@ -1,5 +1,6 @@
 //! The command's options.
 
+use std::net::IpAddr;
 use std::path::PathBuf;
 
 use acd::ids::{QueueId, SiteId};
@@ -49,6 +50,10 @@ pub struct SetupArgs {
     /// Account that runs the gateway, and owns its configuration and identity.
     #[arg(long, value_name = "USER", default_value = "quorumcall-gateway")]
     pub(crate) gateway_user: String,
+    /// Add the connector and softphones to an existing gateway.toml, and reload Asterisk. IP is the
+    /// address at which browsers reach Asterisk.
+    #[arg(long, value_name = "IP", requires = "yes", conflicts_with = "undo")]
+    pub(crate) softphone: Option<IpAddr>,
     /// Skip the confirmation prompt.
     #[arg(long)]
     pub(crate) yes: bool,

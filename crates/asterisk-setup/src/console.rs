@@ -11,7 +11,8 @@ use i18n::tr;
 use crate::rejected;
 
 /// Candidate paths of the Asterisk binary, since `PATH` may omit the `sbin` directories.
-const BINARY_PATHS: [&str; 3] = ["asterisk", "/usr/sbin/asterisk", "/usr/local/sbin/asterisk"];
+pub(crate) const BINARY_PATHS: [&str; 3] =
+    ["asterisk", "/usr/sbin/asterisk", "/usr/local/sbin/asterisk"];
 
 /// Modules without which no call reaches an agent. The manual lists the others.
 const ESSENTIAL_MODULES: [&str; 9] = [

@@ -15,6 +15,7 @@
 //! |---|---|
 //! | `args`, `plan` | the options; the plan and its output |
 //! | `install`, `undo` | the two planners |
+//! | `existing_gateway` | `--softphone`, which `quorumcall serve --asterisk` uses |
 //! | `moved` | FreePBX queues whose calls go to Quorumcall |
 //! | `softphone` | the softphones' endpoint, and its prerequisites |
 //! | `samples`, `dial_plan` | the generated files; their conflicts with existing numbers |
@@ -26,6 +27,7 @@ mod args;
 mod change;
 mod console;
 mod dial_plan;
+mod existing_gateway;
 mod includes;
 mod install;
 mod layout;
@@ -52,6 +54,10 @@ impl SetupArgs {
     /// Fails without changes if Asterisk is unsupported or its configuration conflicts with the
     /// plan. Fails part-way if a file cannot be written.
     pub fn run(&self, output: Output) -> Result<CommandOutput, Failure> {
+        if let Some(address) = self.softphone {
+            return print(&existing_gateway::connect(self, address, &LocalConsole)?, output)
+                .map(CommandOutput::from);
+        }
         let mut plan = self.plan(&LocalConsole)?;
         if self.dry_run || plan.changes.is_empty() {
             return print(&plan, output).map(CommandOutput::from);
@@ -76,6 +82,13 @@ impl SetupArgs {
     fn plan(&self, console: &dyn Console) -> Result<Plan, Failure> {
         if self.undo { undo::plan(self, console) } else { install::plan(self, console) }
     }
+}
+
+/// Returns whether this machine has an `asterisk` program.
+pub fn is_asterisk_installed() -> bool {
+    console::BINARY_PATHS
+        .iter()
+        .any(|program| std::process::Command::new(program).arg("-V").output().is_ok())
 }
 
 /// Returns the failure for a setup that was rejected before any change.

@@ -25,6 +25,9 @@ pub(crate) struct Plan {
     /// Problems that the user must check or fix.
     pub warnings: Vec<String>,
     applied: bool,
+    /// Whether Asterisk has already loaded the changes.
+    #[serde(skip)]
+    pub is_reloaded: bool,
 }
 
 impl Plan {
@@ -38,6 +41,7 @@ impl Plan {
             changes: Vec::new(),
             warnings: Vec::new(),
             applied: false,
+            is_reloaded: false,
         }
     }
 
@@ -72,7 +76,7 @@ impl Plan {
     pub fn outcome(&self) -> String {
         let (result, service) = match self.undo {
             _ if self.changes.is_empty() => return format!("{}\n", tr!("setup-up-to-date")),
-            _ if !self.applied => return String::new(),
+            _ if !self.applied || self.is_reloaded => return String::new(),
             true => (tr!("setup-undone"), "disable --now"),
             false => (tr!("setup-done"), "restart"),
         };

@@ -70,7 +70,7 @@ pub(crate) struct Environment {
     pub is_http_enabled: bool,
     /// The HTTP server's address, if it is reachable from other hosts.
     pub exposed_address: Option<String>,
-    url: String,
+    pub url: String,
     /// Channel variables that ARI already sends. The sample's list would replace them.
     channel_variables: Vec<String>,
     /// Whether the HTTP sample is installed verbatim, as the `set-up` script does without FreePBX.

@@ -170,6 +170,11 @@ kinds! {
         editable: Script,
         feature: crate::script::KIND,
     }
+    Channel = "channel" {
+        channels: crate::channel::ChannelEntry,
+        messages: "apply-object-channel" "config-kind-channels" "apply-removed-channels",
+        feature: crate::channel::KIND,
+    }
     Agent = "agent" {
         agents: crate::AgentEntry,
         messages: "apply-object-agent" "config-kind-agents" "apply-removed-agents",

@@ -18,6 +18,7 @@
 //! [`people`] reads agents and roles from CSV. The crate has no user interface.
 
 mod calendar;
+mod channel;
 mod codes;
 mod compile;
 mod drills;

@@ -225,6 +225,9 @@ impl SkillEntry {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SettingsEntry {
+    /// The centre's display name. Default: the name given at the bootstrap.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub name: Option<Text<Label>>,
     /// How long an agent whose session is lost stays unreachable before going offline.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unreachable_for: Option<Duration>,
@@ -315,7 +318,7 @@ impl SettingsEntry {
             keep,
             provider,
             customer_attributes,
-            options: SettingsOptions { numbers, rebalancing, drills, rto, rpo, web_owned: _ },
+            options: SettingsOptions { numbers, rebalancing, drills, rto, rpo, web_owned: _, name },
         } = settings;
         let Settings {
             unreachable_for,
@@ -326,6 +329,7 @@ impl SettingsEntry {
             day_starts,
         } = config;
         Self {
+            name: name.clone().map(Text),
             unreachable_for: Some(Duration(*unreachable_for)),
             orphan_after: Some(Duration(*orphan_after)),
             stranded_for: Some(Duration(*stranded_for)),
@@ -359,6 +363,7 @@ impl SettingsEntry {
                 numbers: self.numbers.as_ref().map(NumbersEntry::to_config).transpose()?,
                 rto: self.rto.map(|it| it.in_range("`rto` in ms", Millis::ZERO)).transpose()?,
                 rpo: self.rpo.map(|it| it.in_range("`rpo` in ms", Millis::ZERO)).transpose()?,
+                name: self.name.clone().map(|name| name.0),
                 // Ownership is not part of the file. A plan keeps the running centre's.
                 web_owned: BTreeSet::new(),
                 rebalancing: self

@@ -3,6 +3,7 @@
 use acd::PromptId;
 use acd::channel::{Channel, Medium};
 use acd::config::{ChoiceKey, Language, PastFor, PhoneName, Strategy, WebUrl};
+use acd::features::channels::ChannelId;
 use acd::features::ivr::{AttributeName, Extension, FlowId, StepId};
 use acd::features::quality::{PhraseListId, ScoreCardId, ScoreItemId};
 use acd::features::scripts::{ScriptId, ScriptText};
@@ -47,7 +48,7 @@ macro_rules! parsed {
 }
 parsed!(SLUG_FORM => AgentId, CalendarId, ChoiceId, PrincipalId, QueueId, SiteId, SkillId, TeamId);
 parsed!(SLUG_FORM => FlowId, StepId);
-parsed!(SLUG_FORM => CampaignId, ScriptId);
+parsed!(SLUG_FORM => CampaignId, ChannelId, ScriptId);
 parsed!("up to 2,000 bytes of plain text" => ScriptText);
 parsed!("a link such as https://wiki.example.com/refunds" => WebUrl);
 parsed!("1 to 64 characters from A-Z, a-z, 0-9, '.', '_' and '-'" => AttributeName);

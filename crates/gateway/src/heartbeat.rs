@@ -21,7 +21,8 @@ const LAST_REPORT_TIMEOUT: Duration = Duration::from_millis(500);
 
 pub(crate) struct Heartbeat {
     identity: Arc<Identity>,
-    site: String,
+    /// The site, and the public origins of this process.
+    addresses: api::GatewayAddresses,
     /// Distinguishes this process from others with the same identity.
     process: u64,
     services: ServiceRegistry,
@@ -35,14 +36,14 @@ pub(crate) struct Heartbeat {
 impl Heartbeat {
     pub fn new(
         identity: Arc<Identity>,
-        site: &str,
+        addresses: api::GatewayAddresses,
         services: ServiceRegistry,
     ) -> Result<Self, ClientError> {
         Ok(Self {
             cluster: Client::new(&identity, &[], REPORT_TIMEOUT)?,
             identity,
-            site: site.to_owned(),
-            process: RandomState::new().hash_one(site),
+            process: RandomState::new().hash_one(&addresses.site),
+            addresses,
             services,
             island: None,
             needs_relay: true,
@@ -109,8 +110,11 @@ impl Heartbeat {
             last_error: service.last_error,
             backlog: service.backlog,
         });
+        let api::GatewayAddresses { site, web_app, chat } = self.addresses.clone();
         api::ReportServicesRequest {
-            site: self.site.clone(),
+            site,
+            web_app,
+            chat,
             process: self.process,
             services: services.collect(),
             stopping: false,

@@ -7,11 +7,15 @@
 //! | `config`, `references` | `gateway.toml`, and the check of its ids against the cluster |
 //! | `serve` | the main loop, which restarts a failed service |
 //! | `certificates` | renewal, reloading and expiry reports of the gateway's certificates |
+//! | `acme` | automatic HTTPS certificates |
+//! | `channels` | the cluster's channels, and the mailboxes and bots among them |
 //! | `health`, `metrics` | readiness and Prometheus metrics |
 //! | `heartbeat` | reports of the external services' states to the cluster |
 //! | `island` | partition detection and island mode, decided once for all services |
 
+mod acme;
 mod certificates;
+mod channels;
 mod config;
 mod error;
 mod health;
@@ -21,7 +25,9 @@ mod metrics;
 mod references;
 mod serve;
 
-pub use config::{ChannelsConfig, ConfigError, DEFAULT_CONFIG_FILE, ServicesConfig};
+pub use config::{
+    AcmeConfig, ChannelsConfig, ConfigError, DEFAULT_CONFIG_FILE, ServicesConfig, is_domain_name,
+};
 pub use error::GatewayError;
 pub use references::{References, RouteStatus};
 pub use serve::{load_identity, serve};

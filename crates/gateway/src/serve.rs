@@ -13,18 +13,21 @@ use std::time::{Duration, SystemTime};
 
 use client::{Client, Identity};
 use http_api::{HelpPageFn, HttpConfig, HttpServer};
-use messaging::Inboxes;
 use monitoring::Endpoint;
+use proto::api::v1::GatewayAddresses;
 use telephony::{Connector, ConnectorConfig};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 use transcription::TranscriptionMetrics;
+use upstream::channels::ChannelDirectory;
 use upstream::service_health::ServiceRegistry;
 use upstream::side::SharedSide;
 use web_chat::{ChatConfig, ChatServer};
 
+use crate::acme::{self, wait_for_certificate};
 use crate::certificates::CertificateUpkeep;
+use crate::channels::ChannelFollower;
 use crate::health::Health;
 use crate::heartbeat::Heartbeat;
 use crate::island::IslandMonitor;
@@ -35,7 +38,7 @@ use crate::{GatewayError, ServicesConfig};
 const RESTART_DELAY: Duration = Duration::from_secs(10);
 /// The environment variable in which systemd passes the service's `StateDirectory=`. The gateway
 /// keeps its state there, since its files in `/etc` are read-only.
-const STATE_DIR_VARIABLE: &str = "STATE_DIRECTORY";
+pub(crate) const STATE_DIR_VARIABLE: &str = "STATE_DIRECTORY";
 
 /// Runs the gateway's services until `stop` completes. If several are configured, a failed
 /// service is restarted.
@@ -55,17 +58,20 @@ pub async fn serve(
         site,
         mut connector,
         mut http,
+        acme,
         channels,
         transcription,
         metrics,
         references,
     } = served;
-    let registry = ServiceRegistry::default();
+    let (registry, directory) = (ServiceRegistry::default(), ChannelDirectory::default());
     if let Some(http) = &mut http {
         http.services = registry.clone();
+        http.pages.iter_mut().for_each(|pages| pages.directory = directory.clone());
     }
     if let Some(connector) = &mut connector {
         connector.services = registry.clone();
+        connector.channels = directory.clone();
         connector.recordings.upload_journal = Some(upload_journal(&identity_file));
     }
     let numbers = connector.as_ref().map(|connector| &connector.numbers);
@@ -74,6 +80,11 @@ pub async fn serve(
     }
     let (inboxes, has_inboxes) = (Arc::new(channels.inboxes()), channels.has_inboxes());
     let chat = channels.chat;
+    let addresses = GatewayAddresses {
+        site: site.to_string(),
+        web_app: http.as_ref().and_then(|http| Some(http.pages.as_ref()?.url_of(""))),
+        chat: chat.as_ref().and_then(|chat| chat.address.clone()),
+    };
     let transcripts = Arc::new(TranscriptionMetrics::default());
     let health = Arc::new(Health::new(http.is_some(), connector.is_some(), chat.is_some()));
     let chat_https = chat.as_ref().and_then(|chat| chat.tls.clone());
@@ -117,10 +128,33 @@ pub async fn serve(
             client: client?,
         };
         tasks.spawn(upkeep.run(hangup));
-        let heartbeat = heartbeat.insert(Heartbeat::new(identity.clone(), site, registry.clone())?);
+        let follower =
+            Arc::new(ChannelFollower::new(identity.clone(), directory, inboxes.clone())?);
+        tasks.spawn(follower.clone().poll());
+        // The web app needs the cluster's inboxes for their originals. Other gateways never
+        // fetch their secrets.
+        let has_web_app = addresses.web_app.is_some();
+        if has_web_app {
+            tasks.spawn(follower.clone().update_inboxes(registry.clone()));
+        }
+        let heartbeat = heartbeat.insert(Heartbeat::new(
+            identity.clone(),
+            addresses.clone(),
+            registry.clone(),
+        )?);
         let connect = |config| run_connector(config, &identity, &sides, &health);
-        let answer = |http| run_http(http, &identity, site, &sides, &health, &inboxes, help_page);
-        let serve_chat = |chat| run_chat(chat, &identity, site, &health);
+        let answer = |http: HttpConfig| async {
+            wait_for_certificate(acme.as_ref(), http.tls.as_ref()).await;
+            run_http(http, &identity, site, &sides, &health, &follower, help_page).await
+        };
+        let serve_chat = |chat: ChatConfig| async {
+            wait_for_certificate(acme.as_ref(), chat.tls.as_ref()).await;
+            let server = ChatServer::start(chat, identity.clone(), site, registry.clone()).await?;
+            health.mark_chat_listening();
+            server.run(&follower.directory).await;
+            Ok(())
+        };
+        let certify = |config| acme::run(config, addresses.web_app.as_deref());
         let run_inboxes = |()| async { Ok(inboxes.run(&identity, site, &registry).await?) };
         let transcribe = |config| async {
             Ok(transcription::run(config, &identity, site, &transcripts, &registry).await?)
@@ -133,12 +167,14 @@ pub async fn serve(
             transcription.is_some(),
         ];
         let is_alone = configured.into_iter().filter(|is_set| *is_set).count() == 1;
+        let inbox_service = (has_inboxes || has_web_app).then_some(());
         let services = async {
             tokio::try_join!(
                 run_service("telephony", connector, is_alone, connect),
                 run_service("HTTP", http, is_alone, answer),
                 run_service("chat", chat, is_alone, serve_chat),
-                run_service("inboxes", has_inboxes.then_some(()), is_alone, run_inboxes),
+                run_service("ACME", acme.clone(), is_alone, certify),
+                run_service("inboxes", inbox_service, is_alone && has_inboxes, run_inboxes),
                 run_service("transcription", transcription, is_alone, transcribe),
             )
             .map(drop)
@@ -250,7 +286,7 @@ async fn run_http(
     site: &str,
     sides: &SharedSide,
     health: &Arc<Health>,
-    inboxes: &Arc<Inboxes>,
+    channels: &Arc<ChannelFollower>,
     explain: HelpPageFn,
 ) -> Result<(), GatewayError> {
     let (side, placement) = (sides.current.clone(), sides.placement.clone());
@@ -258,20 +294,8 @@ async fn run_http(
         HttpServer::start(config, identity.clone(), site, side, placement, explain).await?;
     health.mark_http_listening();
     let health = health.clone();
-    let server = server.with_originals(inboxes.clone());
+    let server = server.with_inboxes(channels.inboxes.clone(), channels.clone());
     server.with_readiness(move || health.readiness()).run(pending()).await;
-    Ok(())
-}
-
-async fn run_chat(
-    config: ChatConfig,
-    identity: &Arc<Identity>,
-    site: &str,
-    health: &Health,
-) -> Result<(), GatewayError> {
-    let server = ChatServer::start(config, identity.clone(), site).await?;
-    health.mark_chat_listening();
-    server.run(pending()).await;
     Ok(())
 }
 

@@ -31,6 +31,9 @@ impl Account {
                     .map(LoginSecret::Password)
                     .map_err(MailError::Credentials);
             }
+            LoginMethod::Password(secret) => {
+                return Ok(LoginSecret::Password(secret.value.clone()));
+            }
             LoginMethod::OAuth(oauth) => oauth,
         };
         let mut cached = self.token.lock().await;

@@ -1,14 +1,18 @@
-//! The `[[mailbox]]` tables of `gateway.toml`.
+//! A mailbox's configuration, from `[[mailbox]]` in `gateway.toml` or from a channel.
 
+use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
-use std::{fmt, fs};
+use std::{fmt, fs, io};
 
 use acd::ids::{InboxId, QueueId};
 use hyper::Uri;
 use lettre::message::Mailbox as NamedAddress;
+use proto::api::v1::ChannelSecret;
+use proto::stored::v1::{ChannelConfig, MailboxChannel};
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
 use serde::Deserialize;
+use upstream::outbound::resolve_permitted;
 
 use crate::oauth::{OAuthConfig, OAuthToml};
 
@@ -18,7 +22,7 @@ const TEMPLATE_BYTES_MAX: usize = 4_000;
 const HOST_NAME_FILE: &str = "/etc/hostname";
 
 /// A `[[mailbox]]` table, before validation.
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct MailboxToml {
     name: String,
@@ -41,7 +45,7 @@ pub struct MailboxToml {
     acknowledgement: Option<String>,
 }
 
-/// The validated configuration of a mailbox. Secrets stay in their files until a login.
+/// The validated configuration of a mailbox. Secret files are read at each login.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MailboxConfig {
     /// The inbox under which the cluster stores the lease and the read position.
@@ -59,6 +63,8 @@ pub struct MailboxConfig {
     pub(crate) smtp_helo: String,
     /// CA certificates that are trusted in addition to the system's.
     pub(crate) authorities: Vec<CertificateDer<'static>>,
+    /// The private addresses that the servers may have, or `None` if the host's operator named them.
+    pub(crate) private_allowlist: Option<Vec<IpAddr>>,
     pub(crate) folder: String,
     /// The maximum age of the unread mail that the first start imports.
     pub(crate) import_days: u16,
@@ -69,6 +75,7 @@ pub struct MailboxConfig {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum LoginMethod {
     PasswordFile(PathBuf),
+    Password(ChannelSecret),
     OAuth(OAuthConfig),
 }
 
@@ -81,6 +88,49 @@ pub(crate) struct Endpoint {
     pub uses_starttls: bool,
 }
 
+impl MailboxConfig {
+    /// Builds the configuration of a mailbox channel, whose servers must pass the address filter.
+    ///
+    /// # Errors
+    ///
+    /// Returns a message that names the invalid field.
+    pub fn from_channel(
+        channel: &ChannelConfig,
+        mailbox: &MailboxChannel,
+        password: ChannelSecret,
+    ) -> Result<Self, String> {
+        let MailboxChannel {
+            address,
+            imap,
+            smtp,
+            user,
+            folder,
+            signature,
+            acknowledgement,
+            private_addresses,
+        } = mailbox.clone();
+        let table = MailboxToml {
+            name: channel.id.clone(),
+            queue: channel.queue.clone(),
+            address,
+            imap: Some(imap),
+            smtp: Some(smtp),
+            user,
+            folder,
+            signature,
+            acknowledgement,
+            ..MailboxToml::default()
+        };
+        // The cluster has validated the addresses.
+        let private_allowlist = Some(private_addresses.iter().flat_map(|it| it.parse()).collect());
+        Ok(Self { private_allowlist, ..table.into_config(Path::new(""), Some(password))? })
+    }
+
+    pub(crate) async fn resolve(&self, server: &Endpoint) -> io::Result<Vec<SocketAddr>> {
+        resolve_permitted(&server.host, server.port, self.private_allowlist.as_deref()).await
+    }
+}
+
 impl MailboxToml {
     /// Validates the table. Relative paths are resolved against `dir`.
     ///
@@ -89,17 +139,22 @@ impl MailboxToml {
     /// Returns a message that names the mailbox and the invalid key or unreadable file.
     pub fn validate(self, dir: &Path) -> Result<MailboxConfig, String> {
         let name = self.name.clone();
-        self.into_config(dir).map_err(|reason| format!("mailbox {name:?}: {reason}"))
+        self.into_config(dir, None).map_err(|reason| format!("mailbox {name:?}: {reason}"))
     }
 
-    fn into_config(self, dir: &Path) -> Result<MailboxConfig, String> {
+    fn into_config(
+        self,
+        dir: &Path,
+        password: Option<ChannelSecret>,
+    ) -> Result<MailboxConfig, String> {
         let address: NamedAddress = self.address.parse().map_err(
             |_| "`address` must be an e-mail address, such as \"Shop <support@shop.example>\"",
         )?;
         let (imap, smtp) = self.oauth.as_ref().map(OAuthToml::default_servers).unzip();
-        let login = match (self.password_file, self.oauth) {
-            (Some(file), None) => LoginMethod::PasswordFile(resolve_secret_file(dir, &file)?),
-            (None, Some(oauth)) => LoginMethod::OAuth(oauth.validate(dir)?),
+        let login = match (self.password_file, self.oauth, password) {
+            (.., Some(password)) => LoginMethod::Password(password),
+            (Some(file), None, None) => LoginMethod::PasswordFile(resolve_secret_file(dir, &file)?),
+            (None, Some(oauth), None) => LoginMethod::OAuth(oauth.validate(dir)?),
             _ => return Err("set either `password_file` or [mailbox.oauth]".to_owned()),
         };
         let user = self.user.unwrap_or_else(|| address.email.to_string());
@@ -138,6 +193,7 @@ impl MailboxToml {
             smtp_login,
             smtp_helo,
             authorities: authorities.transpose()?.unwrap_or_default(),
+            private_allowlist: None,
             folder: self.folder.unwrap_or_else(|| "INBOX".to_owned()),
             import_days: self.import_days,
             signature: validate_template("signature", self.signature)?,

@@ -366,7 +366,7 @@ async fn log_in(account: &Account, secret: LoginSecret) -> Result<Session<ImapSt
 /// Opens a verified TLS connection, and consumes the server's greeting.
 async fn connect(config: &MailboxConfig) -> io::Result<Client<ImapStream>> {
     let server = &config.imap;
-    let mut stream = TcpStream::connect((server.host.as_str(), server.port)).await?;
+    let mut stream = TcpStream::connect(config.resolve(server).await?.as_slice()).await?;
     stream.set_nodelay(true)?;
     if server.uses_starttls {
         let mut client = Client::new(stream);

@@ -1,6 +1,7 @@
 //! Mail submission. Each mail has its own connection, so none is sent into a dead one.
 
 use std::error::Error as _;
+use std::net::SocketAddr;
 use std::time::Duration;
 
 use lettre::Message;
@@ -118,11 +119,11 @@ async fn quit(mut connection: AsyncSmtpConnection) {
 
 async fn log_in(account: &Account) -> Result<AsyncSmtpConnection, MailError> {
     let config = &account.config;
-    let mut connection = connect(config).await.map_err(|error| {
-        rejection(SmtpStage::Greeting, &error).unwrap_or_else(|| MailError::Connect {
-            server: config.smtp.to_string(),
-            reason: error.to_string(),
-        })
+    let unreachable = |reason| MailError::Connect { server: config.smtp.to_string(), reason };
+    let addresses =
+        config.resolve(&config.smtp).await.map_err(|error| unreachable(error.to_string()))?;
+    let mut connection = connect(config, &addresses).await.map_err(|error| {
+        rejection(SmtpStage::Greeting, &error).unwrap_or_else(|| unreachable(error.to_string()))
     })?;
     let Some((user, method)) = &config.smtp_login else { return Ok(connection) };
     let (mechanisms, secret) = match account.secret(method).await? {
@@ -143,18 +144,20 @@ async fn log_in(account: &Account) -> Result<AsyncSmtpConnection, MailError> {
     Err(account.on_login_rejected(&config.smtp, reason).await)
 }
 
-async fn connect(config: &MailboxConfig) -> Result<AsyncSmtpConnection, SmtpError> {
+async fn connect(
+    config: &MailboxConfig,
+    addresses: &[SocketAddr],
+) -> Result<AsyncSmtpConnection, SmtpError> {
     let server = &config.smtp;
     let mut tls = TlsParameters::builder(server.host.clone());
     for authority in config.authorities.iter().cloned().chain(upstream::outbound::extra_roots()) {
         tls = tls.add_root_certificate(Certificate::from_der(authority.to_vec())?);
     }
     let tls = tls.build_rustls()?;
-    let (address, hello) =
-        ((server.host.as_str(), server.port), ClientId::Domain(config.smtp_helo.clone()));
+    let hello = ClientId::Domain(config.smtp_helo.clone());
     let implicit_tls = (!server.uses_starttls).then(|| tls.clone());
     let mut connection =
-        AsyncSmtpConnection::connect_tokio1(address, None, &hello, implicit_tls, None).await?;
+        AsyncSmtpConnection::connect_tokio1(addresses, None, &hello, implicit_tls, None).await?;
     if server.uses_starttls {
         connection.starttls(tls, &hello).await?;
     }

@@ -27,9 +27,9 @@ const CHECK_TIMEOUT: Duration = Duration::from_secs(60);
 
 type OriginalFuture<'a> = BoxFuture<'a, Result<Vec<u8>, OriginalError>>;
 
-/// The inboxes that a gateway runs.
+/// The inboxes that a gateway runs. They can change while they run.
 #[derive(Default)]
-pub struct Inboxes(Vec<InboxEntry>);
+pub struct Inboxes(watch::Sender<Vec<InboxEntry>>);
 
 #[derive(Clone)]
 struct InboxEntry {
@@ -47,10 +47,22 @@ pub struct InboxCheck {
 }
 
 impl Inboxes {
-    /// Adds an inbox, whose name must be unique.
-    pub fn add(&mut self, source: impl InboxSource) {
-        let name = source.name().clone();
-        self.0.push(InboxEntry { name, source: Arc::new(source), metrics: Arc::default() });
+    /// Adds an inbox, or replaces the source of the inbox with the same name.
+    pub fn add(&self, source: impl InboxSource) {
+        let (name, source) = (source.name().clone(), Arc::new(source));
+        self.0.send_modify(|entries| match entries.iter_mut().find(|entry| entry.name == name) {
+            Some(entry) => entry.source = source,
+            None => entries.push(InboxEntry { name, source, metrics: Arc::default() }),
+        });
+    }
+
+    /// Stops and removes the inbox `name`, if it exists.
+    pub fn remove(&self, name: &str) {
+        self.0.send_modify(|entries| entries.retain(|entry| entry.name.as_str() != name));
+    }
+
+    pub fn names(&self) -> Vec<InboxId> {
+        self.0.borrow().iter().map(|entry| entry.name.clone()).collect()
     }
 
     /// Runs the inboxes until the future is dropped, preferring the nodes at `site`.
@@ -64,29 +76,50 @@ impl Inboxes {
         site: &str,
         services: &ServiceRegistry,
     ) -> Result<(), ClientError> {
+        let mut entries = self.0.subscribe();
+        // Waiting cannot fail, because `self` holds the sender.
+        let _ = entries.wait_for(|entries| !entries.is_empty()).await;
         let clients = watch::Sender::new(discover(identity, site).await?.0);
         // Gateways may share a principal and a site.
         let run = RandomState::new().hash_one(std::process::id());
         let holder = fit_label(&format!("{}@{site}/{run:016x}", identity.principal));
-        // Dropping the set aborts its tasks.
-        let mut tasks = JoinSet::new();
-        for InboxEntry { source, metrics, .. } in self.0.iter().cloned() {
-            let (clients, holder, services) =
-                (clients.subscribe(), holder.clone(), services.clone());
-            tasks.spawn(async move { source.run(clients, holder, metrics, &services).await });
-        }
-        follow_membership(identity, site, &clients).await;
+        let supervise = async {
+            // Dropping a set aborts its task.
+            let mut running: Vec<(Arc<dyn ErasedSource>, JoinSet<()>)> = Vec::new();
+            loop {
+                let wanted = entries.borrow_and_update().clone();
+                running.retain(|(source, _)| {
+                    wanted.iter().any(|entry| Arc::ptr_eq(&entry.source, source))
+                });
+                for InboxEntry { source, metrics, .. } in wanted {
+                    if running.iter().any(|(other, _)| Arc::ptr_eq(other, &source)) {
+                        continue;
+                    }
+                    let (clients, holder, services) =
+                        (clients.subscribe(), holder.clone(), services.clone());
+                    let (mut task, own) = (JoinSet::new(), source.clone());
+                    task.spawn(async move { own.run(clients, holder, metrics, &services).await });
+                    running.push((source, task));
+                }
+                if entries.changed().await.is_err() {
+                    return;
+                }
+            }
+        };
+        tokio::join!(supervise, follow_membership(identity, site, &clients));
         Ok(())
     }
 
     /// Checks each source's connection and credentials.
     pub async fn check(&self) -> Vec<InboxCheck> {
-        join_all(self.0.iter().map(|inbox| inbox.source.diagnose())).await
+        let entries = self.0.borrow().clone();
+        join_all(entries.iter().map(|inbox| inbox.source.diagnose())).await
     }
 
     /// Writes the metrics of all inboxes.
     pub fn write_metrics(&self, page: &mut MetricsWriter<'_>) -> fmt::Result {
-        let all: Vec<_> = self.0.iter().map(|it| (it.name.as_str(), &*it.metrics)).collect();
+        let entries = self.0.borrow();
+        let all: Vec<_> = entries.iter().map(|it| (it.name.as_str(), &*it.metrics)).collect();
         metrics::write(page, &all)
     }
 }
@@ -98,9 +131,10 @@ impl Originals for Inboxes {
         locator: &'a str,
         part: OriginalPart,
     ) -> OriginalFuture<'a> {
-        let entry = self.0.iter().find(|entry| entry.name.as_str() == inbox);
+        let entry = self.0.borrow().iter().find(|entry| entry.name.as_str() == inbox).cloned();
         Box::pin(async move {
-            let fetch = entry.ok_or(OriginalError::UnknownInbox)?.source.fetch(locator, part);
+            let entry = entry.ok_or(OriginalError::UnknownInbox)?;
+            let fetch = entry.source.fetch(locator, part);
             let fetched = timeout(FETCH_TIMEOUT, fetch).await.map_err(InboxError::from);
             fetched.map_err(|error| OriginalError::Unavailable(error.to_string()))?
         })

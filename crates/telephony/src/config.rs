@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use acd::ids::SiteId;
+use upstream::channels::ChannelDirectory;
 use upstream::numbers::{NumberPlan, is_dialable};
 use upstream::outbound::Secret;
 use upstream::service_health::{ServiceHandle, ServiceKind, ServiceRegistry};
@@ -48,6 +49,8 @@ pub struct ConnectorConfig {
     pub lookup_secret: Option<Secret>,
     /// Receives the state of the PBX, its trunks and the CRMs.
     pub services: ServiceRegistry,
+    /// Provides the routes of dialled numbers.
+    pub channels: ChannelDirectory,
 }
 
 impl ConnectorConfig {

@@ -4,6 +4,7 @@
 //! | module | purpose |
 //! |---|---|
 //! | [`discovery`], [`side`] | which nodes to call: the cluster's, or an island's during a partition |
+//! | [`channels`] | the cluster's channels, and the other gateways' addresses |
 //! | [`outbound`] | signed HTTP requests to CRMs and webhook receivers |
 //! | [`crm`] | CRM lookups and screen pops |
 //! | [`contact`], [`numbers`] | the contact attributes and telephone numbers that these systems exchange |
@@ -11,6 +12,7 @@
 //! | [`service_health`] | the state of each external service, which the gateway reports to the cluster |
 //! | [`softphone`] | the SIP user by which Asterisk addresses a browser softphone |
 
+pub mod channels;
 pub mod contact;
 pub mod crm;
 pub mod discovery;

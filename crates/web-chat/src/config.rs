@@ -22,28 +22,38 @@ pub struct ChatConfig {
     pub listen: SocketAddr,
     /// The certificate for HTTPS, or `None` for plain HTTP on loopback or behind a proxy.
     pub tls: Option<TlsFiles>,
+    /// The public origin, without which the server does not serve the cluster's widgets.
+    pub address: Option<String>,
+    /// The widget that `gateway.toml` itself configures, if any.
+    pub widget: Option<WidgetConfig>,
+    pub(crate) trusted_proxies: TrustedProxies,
+    /// Whether `/` shows a widget.
+    pub(crate) has_sample_page: bool,
+}
+
+/// The configuration of one widget.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct WidgetConfig {
+    /// The prefix of the widget's URL paths: empty, or `/widgets/NAME`.
+    pub(crate) path: String,
     /// The widget's inbox, which is the same at every site.
     pub name: InboxId,
     /// The queue for chats.
     pub queue: QueueId,
     /// The destination of offline messages, or `None` if the widget takes none.
     pub offline: Option<OfflineConfig>,
-    pub(crate) trusted_proxies: TrustedProxies,
     /// The origins of the pages that may embed the widget.
     pub(crate) origins: Vec<String>,
     /// The origins of the chat servers to which the widget fails over.
     pub(crate) others: Vec<String>,
-    pub(crate) has_sample_page: bool,
     /// The questions that the widget asks after a chat, in order.
     pub(crate) survey: Vec<SurveyQuestion>,
 }
 
 impl ChatConfig {
-    /// Returns the URL of the sample page, if that page works at the listen address.
-    pub fn sample_page_url(&self) -> Option<String> {
-        let origin = normalise_origin(&format!("http://{}", self.listen))?;
-        (self.has_sample_page && self.tls.is_none() && self.origins.contains(&origin))
-            .then_some(origin)
+    /// Returns the public URL of the sample page, if there is one.
+    pub fn sample_page_url(&self) -> Option<&str> {
+        self.address.as_deref().filter(|_| self.has_sample_page)
     }
 }
 
@@ -65,8 +75,10 @@ pub struct ChatToml {
     key: Option<PathBuf>,
     #[serde(default)]
     trusted_proxies: Vec<String>,
+    address: Option<String>,
     name: Option<String>,
-    queue: String,
+    queue: Option<String>,
+    #[serde(default)]
     origins: Vec<String>,
     #[serde(default)]
     others: Vec<String>,
@@ -85,20 +97,49 @@ struct OfflineToml {
 }
 
 impl ChatToml {
+    /// Uses the certificate and key in `file`, unless the section names its own.
+    pub fn set_default_certificate(&mut self, file: &Path) {
+        if self.certificate.is_none() && self.key.is_none() {
+            (self.certificate, self.key) = (Some(file.into()), Some(file.into()));
+        }
+    }
+
     /// Validates the section. Relative paths are resolved against `dir`.
     ///
     /// # Errors
     ///
     /// Returns a message that names the invalid key.
-    pub fn validate(self, dir: &Path) -> Result<ChatConfig, String> {
+    pub fn validate(mut self, dir: &Path) -> Result<ChatConfig, String> {
         let (listen, tls, trusted_proxies) = validate_listener(
             "chat",
             &self.listen,
-            self.certificate,
-            self.key,
+            self.certificate.take(),
+            self.key.take(),
             &self.trusted_proxies,
             dir,
         )?;
+        let address = parse_origins("address", self.address.as_slice())?.pop();
+        let has_sample_page = self.sample_page;
+        Ok(ChatConfig {
+            listen,
+            tls,
+            address,
+            widget: self.validate_widget()?,
+            trusted_proxies,
+            has_sample_page,
+        })
+    }
+
+    fn validate_widget(self) -> Result<Option<WidgetConfig>, String> {
+        let Some(queue) = &self.queue else {
+            let has_widget_keys = self.name.is_some()
+                || self.offline.is_some()
+                || !(self.origins.is_empty() && self.others.is_empty() && self.survey.is_empty());
+            return match self.address.is_none() || has_widget_keys {
+true => Err("`chat.queue` is required, unless `address` is set and all widgets are channels".to_owned()),
+false => Ok(None),
+};
+        };
         if self.origins.is_empty() {
             return Err("`chat.origins` must list the web sites that embed the widget".to_owned());
         }
@@ -112,18 +153,15 @@ impl ChatToml {
         {
             return Err("`chat.survey` must list each question only once".to_owned());
         }
-        Ok(ChatConfig {
-            listen,
-            tls,
+        Ok(Some(WidgetConfig {
+            path: String::new(),
             name,
-            queue: QueueId::new(&self.queue).map_err(invalid("queue"))?,
+            queue: QueueId::new(queue).map_err(invalid("queue"))?,
             offline,
-            trusted_proxies,
             origins: parse_origins("origins", &self.origins)?,
             others: parse_origins("others", &self.others)?,
-            has_sample_page: self.sample_page,
             survey: self.survey,
-        })
+        }))
     }
 }
 
@@ -169,7 +207,7 @@ mod tests {
     #[test]
     fn origins_are_normalised_as_browsers_send_them() {
         let config = validate("origins = ['https://Shop.example:443/']").unwrap();
-        assert_eq!(config.origins, ["https://shop.example"]);
+        assert_eq!(config.widget.unwrap().origins, ["https://shop.example"]);
     }
 
     #[test]
@@ -178,6 +216,7 @@ mod tests {
             "listen = '0.0.0.0:7480'",
             "certificate = 'chat.pem'",
             "trusted_proxies = ['0.0.0.0/0']",
+            "address = 'chat.example'",
             "origins = []",
             "origins = ['https://*.example']",
             "others = ['https://chat.example/widget.js']",

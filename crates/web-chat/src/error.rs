@@ -14,7 +14,7 @@ pub(crate) enum ChatError {
     BadRequest(String),
     #[error("`email` must be one address, such as name@example.com")]
     BadEmail,
-    #[error("this page's origin is not listed in `chat.origins`")]
+    #[error("this page's origin is not among the widget's web sites (`chat.origins`)")]
     ForeignOrigin,
     #[error("offline messages are disabled: set `chat.offline`")]
     OfflineDisabled,

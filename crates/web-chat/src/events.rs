@@ -97,6 +97,7 @@ impl VisitorEvents {
         Ok(json!({
             "messages": messages.into_iter().filter_map(message_json).collect::<Vec<_>>(),
             "after": self.complete_until,
+            "others": self.state.config.others,
             "status": status_json(&status, *self.state.availability.borrow()),
         }))
     }
@@ -148,10 +149,19 @@ fn message_json(recorded: RecordedMessage) -> Option<Value> {
     }))
 }
 
-fn status_json(status: &ThreadStatus, Availability { closed, opens }: Availability) -> Value {
+fn status_json(
+    status: &ThreadStatus,
+    Availability { closed, opens, is_unstaffed }: Availability,
+) -> Value {
     match status.stage() {
         Stage::Unspecified => json!({ "stage": "idle", "closed": closed, "opens": opens }),
-        Stage::Waiting => json!({ "stage": "waiting", "position": status.position }),
+        Stage::Waiting => {
+            let mut waiting = json!({ "stage": "waiting", "position": status.position });
+            if is_unstaffed {
+                waiting["unstaffed"] = true.into();
+            }
+            waiting
+        }
         Stage::Connected => {
             json!({ "stage": "connected", "agent": status.agent_name, "typing": status.agent_typing })
         }

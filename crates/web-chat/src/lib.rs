@@ -7,12 +7,14 @@
 //!
 //! | module | purpose |
 //! |---|---|
-//! | `server` | start-up and background tasks |
+//! | `server`, `widget` | start-up; each widget's background tasks |
+//! | `channels` | the widgets in the cluster's configuration |
 //! | `routes`, `visitor`, `error` | the widget's protocol |
 //! | `threads`, `events` | one feed from the cluster, fanned out to each visitor's event stream |
 //! | `script` | the widget, assembled from `web/widget` |
 //! | `config`, `limits` | `[chat]` in `gateway.toml`, and rate limits |
 
+mod channels;
 mod config;
 mod error;
 mod events;
@@ -24,6 +26,7 @@ mod state;
 mod survey;
 mod threads;
 mod visitor;
+mod widget;
 
-pub use config::{ChatConfig, ChatToml, OfflineConfig};
+pub use config::{ChatConfig, ChatToml, OfflineConfig, WidgetConfig};
 pub use server::ChatServer;

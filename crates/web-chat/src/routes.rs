@@ -67,19 +67,21 @@ struct OfflineMessage {
     message: NewMessage,
 }
 
-pub(crate) fn router(state: Arc<ChatState>) -> Router {
+/// Returns one widget's routes, below its path.
+pub(crate) fn router(state: Arc<ChatState>, has_sample_page: bool) -> Router {
     let widget = Arc::new(Asset::new(script::widget(&state.config)));
+    let path = |rest| format!("{}/{rest}", state.config.path);
     let mut router = Router::new()
-        .route("/chat/events", post(events::stream))
-        .route("/chat/messages", post(send_message))
-        .route("/chat/offline", post(send_offline_message))
-        .route("/chat/typing", post(report_typing))
-        .route("/chat/end", post(end_chat))
-        .route("/chat/survey", post(survey::record_answer))
+        .route(&path("chat/events"), post(events::stream))
+        .route(&path("chat/messages"), post(send_message))
+        .route(&path("chat/offline"), post(send_offline_message))
+        .route(&path("chat/typing"), post(report_typing))
+        .route(&path("chat/end"), post(end_chat))
+        .route(&path("chat/survey"), post(survey::record_answer))
         .route_layer(from_fn_with_state(state.clone(), check_origin))
-        .route("/widget.js", get(serve_widget).with_state(widget));
-    if state.config.has_sample_page {
-        router = router.route("/", get(Html(script::sample_page())));
+        .route(&path("widget.js"), get(serve_widget).with_state(widget));
+    if has_sample_page {
+        router = router.route(&path(""), get(Html(script::sample_page())));
     }
     router.with_state(state)
 }

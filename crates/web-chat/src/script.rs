@@ -6,7 +6,7 @@ use std::fs;
 use http_api::public::{development_dir, strip_script_comments};
 use serde_json::json;
 
-use crate::ChatConfig;
+use crate::WidgetConfig;
 
 /// Returns the text of a file in `web/widget`.
 macro_rules! source {
@@ -21,7 +21,7 @@ pub(crate) fn sample_page() -> String {
     source!("sample.html")
 }
 
-pub(crate) fn widget(config: &ChatConfig) -> String {
+pub(crate) fn widget(config: &WidgetConfig) -> String {
     // Each module follows those that it imports.
     let modules = [
         source!("texts.js"),
@@ -40,6 +40,7 @@ pub(crate) fn widget(config: &ChatConfig) -> String {
     let lines: Vec<_> = lines.map(|line| line.trim_start_matches("export ").trim()).collect();
     let settings = json!({
         "inbox": config.name.as_str(),
+        "path": config.path,
         "others": config.others,
         "hasOfflineForm": config.offline.is_some(),
         "questions": config.survey,

@@ -1,6 +1,6 @@
-//! The state that requests and background tasks share, and their calls to the cluster.
+//! The state that a widget's requests and background tasks share, and their calls to the cluster.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use acd::features::conversations::ConversationCommand;
@@ -9,7 +9,7 @@ use client::{Client, ClientError, Committed};
 use tokio::sync::{Semaphore, watch};
 use tokio::time::timeout;
 
-use crate::ChatConfig;
+use crate::WidgetConfig;
 use crate::error::ChatError;
 use crate::limits::Limits;
 use crate::threads::Threads;
@@ -23,11 +23,14 @@ pub(crate) struct Availability {
     pub closed: bool,
     /// When a closed queue opens, in ms since 1970, if that is known.
     pub opens: Option<u64>,
+    /// Whether none of the agents of the open queue is logged in.
+    pub is_unstaffed: bool,
 }
 
 pub(crate) struct ChatState {
-    pub config: ChatConfig,
-    pub limits: Limits,
+    pub config: WidgetConfig,
+    /// Shared by the server's widgets.
+    pub limits: Arc<Limits>,
     pub availability: watch::Sender<Availability>,
     /// Replaced when the cluster's membership changes.
     pub client: watch::Sender<Client>,
@@ -35,12 +38,12 @@ pub(crate) struct ChatState {
 }
 
 impl ChatState {
-    pub fn new(config: ChatConfig, client: Client) -> Self {
+    pub fn new(config: WidgetConfig, limits: Arc<Limits>, client: watch::Sender<Client>) -> Self {
         Self {
             config,
-            limits: Limits::new(),
+            limits,
             availability: watch::Sender::default(),
-            client: watch::Sender::new(client),
+            client,
             threads: Mutex::default(),
         }
     }

@@ -6,12 +6,14 @@ use openraft_rt::AsyncRuntime;
 
 use super::commands::administration::AdministrationService;
 use super::reads::ReadsService;
+use crate::identity::SecretStore;
 use crate::node::Node;
 use crate::sessions::Sessions;
 
 pub(super) struct ServiceContext<RT: AsyncRuntime> {
     pub node: Node<RT>,
     pub sessions: Sessions<RT>,
+    pub secret_store: Arc<dyn SecretStore>,
     /// Reads the state within the caller's scope, with [`ReadsService::read_state`].
     pub reads: ReadsService<RT>,
     /// Submits audited commands, with [`AdministrationService::administer`].
@@ -23,6 +25,7 @@ impl<RT: AsyncRuntime> Clone for ServiceContext<RT> {
         Self {
             node: self.node.clone(),
             sessions: self.sessions.clone(),
+            secret_store: self.secret_store.clone(),
             reads: self.reads.clone(),
             administration: self.administration.clone(),
         }

@@ -131,8 +131,11 @@ impl<RT: AsyncRuntime> Api<RT> {
         let work = WorkService { intake: intake.clone() };
         let certificates =
             GatewayCertificatesService { node: node.clone(), secret_store: secret_store.clone() };
-        let identities =
-            IdentitiesService { node: node.clone(), intake: intake.clone(), secret_store };
+        let identities = IdentitiesService {
+            node: node.clone(),
+            intake: intake.clone(),
+            secret_store: secret_store.clone(),
+        };
         let leadership = node.leadership().clone();
         let administration = AdministrationService {
             intake,
@@ -148,7 +151,7 @@ impl<RT: AsyncRuntime> Api<RT> {
         let boards = BoardsService::new(reads.clone());
         let workspace = WorkspaceService::new(reads.clone(), records, island_host);
         let administration = Arc::new(administration);
-        let context = ServiceContext { node, sessions, reads, administration };
+        let context = ServiceContext { node, sessions, secret_store, reads, administration };
         let routes = features::add_to(routes, &context);
         let ServiceContext { node, reads, administration, .. } = context;
         let bytes_max = MESSAGE_BYTES_MAX;

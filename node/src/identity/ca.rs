@@ -13,6 +13,7 @@ use rcgen::{
 use rustls::pki_types::CertificateDer;
 use webpki::anchor_from_trusted_cert;
 
+use super::SealingKey;
 use super::files::{CERTIFICATE, PRIVATE_KEY, parse_pem, read_private, to_pem, write_private};
 use super::names::{self, ClusterId};
 use super::request::{NewKey, SigningRequest, Subject, fingerprint};
@@ -54,6 +55,11 @@ impl CertificateAuthority {
 
     pub fn cluster(&self) -> ClusterId {
         self.cluster
+    }
+
+    /// Derives the key that encrypts channels' secrets.
+    pub fn sealing_key(&self) -> SealingKey {
+        SealingKey::derive(self.issuer.key().serialized_der())
     }
 
     /// Returns the CA certificate.

@@ -33,6 +33,8 @@ pub struct Token {
     pub addresses: Vec<String>,
     /// The site of the joining node.
     pub site: SiteId,
+    /// The role of the joining node.
+    pub role: stored::NodeRole,
 }
 
 impl fmt::Debug for Token {
@@ -89,6 +91,7 @@ impl Token {
             ca_hash: fixed_bytes(&decoded.authority).ok_or_else(invalid)?,
             secret: fixed_bytes(&decoded.secret).ok_or_else(invalid)?,
             addresses: decoded.addresses,
+            role,
             site: SiteId::new(&decoded.site).map_err(|_| invalid())?,
         })
     }

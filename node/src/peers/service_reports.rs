@@ -43,6 +43,8 @@ pub struct ProcessReport {
     /// Whether the process has shut down on request.
     pub has_stopped: bool,
     pub services: Arc<[ReportedService]>,
+    /// The origins of the process's web app and chat server.
+    pub origins: [Option<Label>; 2],
 }
 
 struct ProcessEntry {
@@ -50,6 +52,7 @@ struct ProcessEntry {
     known_for: Age,
     has_stopped: bool,
     services: Arc<[ReportedService]>,
+    origins: [Option<Label>; 2],
 }
 
 type ProcessEntries = BTreeMap<GatewayKey, BTreeMap<u64, ProcessEntry>>;
@@ -72,6 +75,8 @@ impl ServiceReports {
         let known =
             report.services.iter().filter(|it| stored::ServiceKind::try_from(it.kind).is_ok());
         let services = known.map(|it| parse_service(it, now)).collect::<Result<Arc<[_]>, _>>()?;
+        let parse = |origin: &Option<String>| origin.as_deref().map(Label::new).transpose();
+        let origins = [parse(&report.web_app)?, parse(&report.chat)?];
         let mut all = self.lock_current();
         let gateways = all.len() + usize::from(!all.contains_key(&key));
         check_limit("monitored gateways", gateways, GATEWAYS_MAX)?;
@@ -84,6 +89,7 @@ impl ServiceReports {
             known_for: age.clone(),
             has_stopped: false,
             services: services.clone(),
+            origins,
         });
         entry.age = age;
         entry.has_stopped |= report.stopping;
@@ -101,6 +107,7 @@ impl ServiceReports {
             known_for: (entry.known_for)(),
             has_stopped: entry.has_stopped,
             services: entry.services.clone(),
+            origins: entry.origins.clone(),
         };
         let all = self.lock_current();
         all.iter()

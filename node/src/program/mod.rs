@@ -34,6 +34,7 @@ pub use failure::Failure;
 pub use json_output::{json_error, json_usage_error};
 pub use name::{STANDALONE_NAME, is_standalone};
 pub use output::say;
+pub use subcommands::join::read_token_text;
 pub use subcommands::run::{end_foreground, run_in_foreground};
 
 /// Runs the daemon's command line. The first argument is the binary name.

@@ -5763,6 +5763,388 @@ pub mod campaigns_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+/// A request for the channels.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListChannelsRequest {
+    /// Whether the response must reflect everything committed before the call.
+    #[prost(bool, tag = "1")]
+    pub linearizable: bool,
+    /// The `version` of an earlier response. If it is still current, `channels` is empty.
+    #[prost(fixed64, optional, tag = "2")]
+    pub known_version: ::core::option::Option<u64>,
+}
+/// The channels, and where they are served.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListChannelsResponse {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub freshness: ::core::option::Option<Freshness>,
+    /// Changes whenever a channel does.
+    #[prost(fixed64, tag = "2")]
+    pub version: u64,
+    /// By id.
+    #[prost(message, repeated, tag = "3")]
+    pub channels: ::prost::alloc::vec::Vec<ChannelStatus>,
+    /// By site and principal.
+    #[prost(message, repeated, tag = "4")]
+    pub gateways: ::prost::alloc::vec::Vec<GatewayAddresses>,
+}
+/// A channel without its secret.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ChannelStatus {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub config: ::core::option::Option<super::super::stored::v1::ChannelConfig>,
+    /// Changes with the configuration and with the secret.
+    #[prost(uint64, tag = "2")]
+    pub revision: u64,
+    /// Whether a secret is stored.
+    #[prost(bool, tag = "3")]
+    pub has_secret: bool,
+}
+/// The public addresses of a gateway.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GatewayAddresses {
+    /// The gateway's site.
+    #[prost(string, tag = "1")]
+    pub site: ::prost::alloc::string::String,
+    /// The origin of the web app, if the gateway has one.
+    #[prost(string, optional, tag = "2")]
+    pub web_app: ::core::option::Option<::prost::alloc::string::String>,
+    /// The origin of the chat server, if the gateway announces one.
+    #[prost(string, optional, tag = "3")]
+    pub chat: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// A request to delete a channel.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SubmitChannelRequest {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub request: ::core::option::Option<super::super::stored::v1::Request>,
+    /// The reason, 1-200 bytes. Absent if none was given.
+    #[prost(string, optional, tag = "2")]
+    pub reason: ::core::option::Option<::prost::alloc::string::String>,
+    /// Required.
+    #[prost(message, optional, tag = "3")]
+    pub command: ::core::option::Option<super::super::stored::v1::ChannelCommand>,
+}
+/// A request to store a channel's secret.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SetChannelSecretRequest {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub request: ::core::option::Option<super::super::stored::v1::Request>,
+    /// The reason, 1-200 bytes. Absent if none was given.
+    #[prost(string, optional, tag = "2")]
+    pub reason: ::core::option::Option<::prost::alloc::string::String>,
+    /// The channel's id.
+    #[prost(string, tag = "3")]
+    pub channel: ::prost::alloc::string::String,
+    /// The revision whose servers the secret is for.
+    #[prost(uint64, tag = "4")]
+    pub revision: u64,
+    /// Required.
+    #[prost(message, optional, tag = "5")]
+    pub secret: ::core::option::Option<ChannelSecret>,
+}
+/// A request for a channel's secret.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetChannelSecretRequest {
+    /// The channel's id.
+    #[prost(string, tag = "1")]
+    pub channel: ::prost::alloc::string::String,
+    /// The revision that the gateway will use. A node with another revision fails with UNAVAILABLE.
+    #[prost(uint64, tag = "2")]
+    pub revision: u64,
+}
+/// A mailbox's password or a bot's token.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[prost(skip_debug)]
+pub struct ChannelSecret {
+    /// 1-1,024 bytes without control characters.
+    #[prost(string, tag = "1")]
+    pub value: ::prost::alloc::string::String,
+}
+/// Generated client implementations.
+pub mod channels_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// The channels that every site serves, and their secrets. `Administration.Configure` creates and changes channels.
+    #[derive(Debug, Clone)]
+    pub struct ChannelsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl<T> ChannelsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> ChannelsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            ChannelsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Lists the channels without their secrets, and the gateways' public addresses. Empty below feature level 6.
+        pub async fn list(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListChannelsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListChannelsResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.Channels/List";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Deletes a channel. Requires the admin role.
+        pub async fn submit(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SubmitChannelRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
+            let path = "/quorumcall.api.v1.Channels/Submit";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Encrypts and stores a secret. Requires the admin role, and a node that holds the CA key.
+        pub async fn set_secret(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SetChannelSecretRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
+            let path = "/quorumcall.api.v1.Channels/SetSecret";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Returns a secret. Requires a certificate with the gateway role, and a node that holds the CA key.
+        pub async fn get_secret(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetChannelSecretRequest>,
+        ) -> std::result::Result<tonic::Response<super::ChannelSecret>, tonic::Status> {
+            let path = "/quorumcall.api.v1.Channels/GetSecret";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+    }
+}
+/// Generated server implementations.
+pub mod channels_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with ChannelsServer.
+    #[async_trait]
+    pub trait Channels: std::marker::Send + std::marker::Sync + 'static {
+        /// Lists the channels without their secrets, and the gateways' public addresses. Empty below feature level 6.
+        async fn list(
+            &self,
+            request: tonic::Request<super::ListChannelsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListChannelsResponse>,
+            tonic::Status,
+        >;
+        /// Deletes a channel. Requires the admin role.
+        async fn submit(
+            &self,
+            request: tonic::Request<super::SubmitChannelRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
+        /// Encrypts and stores a secret. Requires the admin role, and a node that holds the CA key.
+        async fn set_secret(
+            &self,
+            request: tonic::Request<super::SetChannelSecretRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
+        /// Returns a secret. Requires a certificate with the gateway role, and a node that holds the CA key.
+        async fn get_secret(
+            &self,
+            request: tonic::Request<super::GetChannelSecretRequest>,
+        ) -> std::result::Result<tonic::Response<super::ChannelSecret>, tonic::Status>;
+    }
+    /// The channels that every site serves, and their secrets. `Administration.Configure` creates and changes channels.
+    #[derive(Debug)]
+    pub struct ChannelsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> ChannelsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for ChannelsServer<T>
+    where
+        T: Channels,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/quorumcall.api.v1.Channels/List" => crate::rpc::dispatch!(self, <T as Channels>::list, req),
+                "/quorumcall.api.v1.Channels/Submit" => crate::rpc::dispatch!(self, <T as Channels>::submit, req),
+                "/quorumcall.api.v1.Channels/SetSecret" => crate::rpc::dispatch!(self, <T as Channels>::set_secret, req),
+                "/quorumcall.api.v1.Channels/GetSecret" => crate::rpc::dispatch!(self, <T as Channels>::get_secret, req),
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for ChannelsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "quorumcall.api.v1.Channels";
+    impl<T> tonic::server::NamedService for ChannelsServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
 /// A batch of commands.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SubmitRequest {
@@ -7904,6 +8286,428 @@ pub mod do_not_call_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+/// A request for a certificate.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct IssueCertificateRequest {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub request: ::core::option::Option<super::super::stored::v1::Request>,
+    /// The reason, 1-200 bytes. Absent if none was given.
+    #[prost(string, optional, tag = "2")]
+    pub reason: ::core::option::Option<::prost::alloc::string::String>,
+    /// The certificate's subject.
+    #[prost(string, tag = "3")]
+    pub principal: ::prost::alloc::string::String,
+    /// A self-signed PKCS #10 request in DER, with a P-256 or Ed25519 key. Names in it are ignored.
+    #[prost(bytes = "bytes", tag = "4")]
+    pub signing_request: ::prost::bytes::Bytes,
+    /// The validity in days from the first attempt: 1-3,650, or 0 for 365.
+    #[prost(uint32, tag = "5")]
+    pub days: u32,
+}
+/// The result of a certificate request.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct IssueCertificateResponse {
+    /// Required.
+    #[prost(oneof = "issue_certificate_response::Result", tags = "1, 2, 3")]
+    pub result: ::core::option::Option<issue_certificate_response::Result>,
+}
+/// Nested message and enum types in `IssueCertificateResponse`.
+pub mod issue_certificate_response {
+    /// Required.
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Result {
+        #[prost(message, tag = "1")]
+        Issued(super::IssuedCertificate),
+        /// The request was rejected, or its outcome is unknown and it should be retried.
+        #[prost(message, tag = "2")]
+        Answer(super::Answer),
+        #[prost(message, tag = "3")]
+        Elsewhere(super::IssueElsewhere),
+    }
+}
+/// A registered and signed certificate.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct IssuedCertificate {
+    /// DER.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub certificate: ::prost::bytes::Bytes,
+    /// The CA certificate, in DER.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub authority: ::prost::bytes::Bytes,
+    /// Its serial number: 16 bytes, big-endian.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub serial: ::prost::bytes::Bytes,
+    /// The expiry, in ms since 1970.
+    #[prost(uint64, tag = "4")]
+    pub expires_ms: u64,
+    /// The subject's current roles. If empty, the certificate grants no access yet.
+    #[prost(enumeration = "super::super::stored::v1::Role", repeated, tag = "5")]
+    pub roles: ::prost::alloc::vec::Vec<i32>,
+}
+/// This node cannot sign. Nothing was changed; retry the same request here or on another node.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct IssueElsewhere {
+    /// Nodes to try, best first. If empty, retry on this node shortly.
+    #[prost(string, repeated, tag = "1")]
+    pub addresses: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// A human-readable reason.
+    #[prost(string, tag = "2")]
+    pub why: ::prost::alloc::string::String,
+    /// Whether the node cannot sign only because it lacks the CA key.
+    #[prost(bool, tag = "3")]
+    pub key_missing: bool,
+}
+/// A request for a page of identities.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListIdentitiesRequest {
+    /// Whether to wait until the node has applied all previously committed entries.
+    #[prost(bool, tag = "1")]
+    pub linearizable: bool,
+    /// Only names after this one. Empty for the first page.
+    #[prost(string, tag = "2")]
+    pub after: ::prost::alloc::string::String,
+    /// The page size: at most 1,000, or 0 for 100.
+    #[prost(uint32, tag = "3")]
+    pub page_size: u32,
+    /// Only this principal, even if it is unknown. If absent, all principals are listed.
+    #[prost(string, optional, tag = "4")]
+    pub principal: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// A page of identities.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListIdentitiesResponse {
+    /// The freshness of the response.
+    #[prost(message, optional, tag = "1")]
+    pub freshness: ::core::option::Option<Freshness>,
+    /// By name.
+    #[prost(message, repeated, tag = "2")]
+    pub identities: ::prost::alloc::vec::Vec<IdentityRow>,
+    /// Whether more pages follow.
+    #[prost(bool, tag = "3")]
+    pub more: bool,
+}
+/// A principal with a current or past identity.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct IdentityRow {
+    /// The principal's name.
+    #[prost(string, tag = "1")]
+    pub principal: ::prost::alloc::string::String,
+    /// The roles, including those implied by the roster.
+    #[prost(enumeration = "super::super::stored::v1::Role", repeated, tag = "2")]
+    pub roles: ::prost::alloc::vec::Vec<i32>,
+    /// The registered certificates, in order of issue.
+    #[prost(message, repeated, tag = "3")]
+    pub certificates: ::prost::alloc::vec::Vec<super::super::stored::v1::Certificate>,
+    /// Whether unregistered certificates, signed directly with the CA key, are also valid.
+    #[prost(bool, tag = "4")]
+    pub unlisted: bool,
+    /// The serial numbers of revoked unregistered certificates: 16 bytes each, big-endian.
+    #[prost(bytes = "bytes", repeated, tag = "5")]
+    pub revoked: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
+    /// The revision of the certificates, or 0 if none was ever registered or revoked.
+    #[prost(uint64, tag = "6")]
+    pub revision: u64,
+    /// The principal's SSH keys and API keys, including expired ones.
+    #[prost(message, repeated, tag = "7")]
+    pub ssh_keys: ::prost::alloc::vec::Vec<super::super::stored::v1::SshKey>,
+    /// Active sessions, oldest first.
+    #[prost(message, repeated, tag = "8")]
+    pub sessions: ::prost::alloc::vec::Vec<SessionRow>,
+    /// When the password was set. Absent if there is no password.
+    #[prost(uint64, optional, tag = "9")]
+    pub password_ms: ::core::option::Option<u64>,
+    /// The expiry of the invitation to set a password. Absent if there is no invitation.
+    #[prost(uint64, optional, tag = "10")]
+    pub invited_until_ms: ::core::option::Option<u64>,
+    /// The scope that limits all the principal's roles. Absent if any role is unrestricted.
+    #[prost(message, optional, tag = "11")]
+    pub scope: ::core::option::Option<super::super::stored::v1::Scope>,
+    /// When a previous principal with this name was removed, or 0 if none was. Unregistered
+    /// certificates signed before this time are invalid.
+    #[prost(uint64, tag = "12")]
+    pub unlisted_since_ms: u64,
+    /// Whether the principal is active although all its certificates are revoked.
+    #[prost(bool, tag = "13")]
+    pub reactivated: bool,
+}
+/// A sign-in session, for example over SSH.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SessionRow {
+    /// The sign-in method and origin.
+    #[prost(string, tag = "1")]
+    pub way: ::prost::alloc::string::String,
+    /// When the session started.
+    #[prost(uint64, tag = "2")]
+    pub began_ms: u64,
+    /// When the session expires.
+    #[prost(uint64, tag = "3")]
+    pub expires_ms: u64,
+}
+/// Generated client implementations.
+pub mod identities_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Manages client certificates.
+    #[derive(Debug, Clone)]
+    pub struct IdentitiesClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl<T> IdentitiesClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> IdentitiesClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            IdentitiesClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Registers a new certificate, then signs it (admin). The certificate depends only on the
+        /// request, so a retry on any node at any time returns the same one. Only nodes with the CA key
+        /// can sign; other nodes change nothing and return the addresses of nodes that can. Requests are
+        /// limited to 256 KiB.
+        pub async fn issue(
+            &mut self,
+            request: impl tonic::IntoRequest<super::IssueCertificateRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::IssueCertificateResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.Identities/Issue";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Lists, by name, principals with explicitly assigned roles or with registered or revoked
+        /// certificates (operator, admin).
+        pub async fn list(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListIdentitiesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListIdentitiesResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.Identities/List";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+    }
+}
+/// Generated server implementations.
+pub mod identities_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with IdentitiesServer.
+    #[async_trait]
+    pub trait Identities: std::marker::Send + std::marker::Sync + 'static {
+        /// Registers a new certificate, then signs it (admin). The certificate depends only on the
+        /// request, so a retry on any node at any time returns the same one. Only nodes with the CA key
+        /// can sign; other nodes change nothing and return the addresses of nodes that can. Requests are
+        /// limited to 256 KiB.
+        async fn issue(
+            &self,
+            request: tonic::Request<super::IssueCertificateRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::IssueCertificateResponse>,
+            tonic::Status,
+        >;
+        /// Lists, by name, principals with explicitly assigned roles or with registered or revoked
+        /// certificates (operator, admin).
+        async fn list(
+            &self,
+            request: tonic::Request<super::ListIdentitiesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListIdentitiesResponse>,
+            tonic::Status,
+        >;
+    }
+    /// Manages client certificates.
+    #[derive(Debug)]
+    pub struct IdentitiesServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> IdentitiesServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for IdentitiesServer<T>
+    where
+        T: Identities,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/quorumcall.api.v1.Identities/Issue" => crate::rpc::dispatch!(self, <T as Identities>::issue, req),
+                "/quorumcall.api.v1.Identities/List" => crate::rpc::dispatch!(self, <T as Identities>::list, req),
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for IdentitiesServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "quorumcall.api.v1.Identities";
+    impl<T> tonic::server::NamedService for IdentitiesServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
 /// Requests a renewal, if one is due.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RenewCertificateRequest {
@@ -7931,6 +8735,16 @@ pub struct ReportHttpsRequest {
 /// The report was recorded.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ReportHttpsResponse {}
+/// A node's request for its gateway's certificate.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EnrolGatewayRequest {
+    /// `gateway-SITE`.
+    #[prost(string, tag = "1")]
+    pub principal: ::prost::alloc::string::String,
+    /// A PKCS #10 request in DER.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub signing_request: ::prost::bytes::Bytes,
+}
 /// Generated client implementations.
 pub mod gateway_certificates_client {
     #![allow(
@@ -8012,6 +8826,19 @@ pub mod gateway_certificates_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
+        /// Issues a certificate to the gateway of the calling node's site, whose principal is created if necessary. Requires the
+        /// certificate of a node with the voter role, and feature level 6. A node without the CA key fails with UNAVAILABLE.
+        pub async fn enrol(
+            &mut self,
+            request: impl tonic::IntoRequest<super::EnrolGatewayRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::IssuedCertificate>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.GatewayCertificates/Enrol";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
         /// Renews the certificate of this connection once it has less than 90 days left. The renewed certificate keeps its
         /// serial number, so revoking that number revokes every renewal. Idempotent. FAILED_PRECONDITION: the certificate is
         /// not listed, the cluster is below feature level 5, or this node does not hold the CA key (another node may).
@@ -8054,6 +8881,15 @@ pub mod gateway_certificates_server {
     /// Generated trait containing gRPC methods that should be implemented for use with GatewayCertificatesServer.
     #[async_trait]
     pub trait GatewayCertificates: std::marker::Send + std::marker::Sync + 'static {
+        /// Issues a certificate to the gateway of the calling node's site, whose principal is created if necessary. Requires the
+        /// certificate of a node with the voter role, and feature level 6. A node without the CA key fails with UNAVAILABLE.
+        async fn enrol(
+            &self,
+            request: tonic::Request<super::EnrolGatewayRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::IssuedCertificate>,
+            tonic::Status,
+        >;
         /// Renews the certificate of this connection once it has less than 90 days left. The renewed certificate keeps its
         /// serial number, so revoking that number revokes every renewal. Idempotent. FAILED_PRECONDITION: the certificate is
         /// not listed, the cluster is below feature level 5, or this node does not hold the CA key (another node may).
@@ -8151,6 +8987,7 @@ pub mod gateway_certificates_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
+                "/quorumcall.api.v1.GatewayCertificates/Enrol" => crate::rpc::dispatch!(self, <T as GatewayCertificates>::enrol, req),
                 "/quorumcall.api.v1.GatewayCertificates/Renew" => crate::rpc::dispatch!(self, <T as GatewayCertificates>::renew, req),
                 "/quorumcall.api.v1.GatewayCertificates/ReportHttps" => crate::rpc::dispatch!(self, <T as GatewayCertificates>::report_https, req),
                 _ => {
@@ -8878,428 +9715,6 @@ pub mod queue_history_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "quorumcall.api.v1.QueueHistory";
     impl<T> tonic::server::NamedService for QueueHistoryServer<T> {
-        const NAME: &'static str = SERVICE_NAME;
-    }
-}
-/// A request for a certificate.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct IssueCertificateRequest {
-    /// Required.
-    #[prost(message, optional, tag = "1")]
-    pub request: ::core::option::Option<super::super::stored::v1::Request>,
-    /// The reason, 1-200 bytes. Absent if none was given.
-    #[prost(string, optional, tag = "2")]
-    pub reason: ::core::option::Option<::prost::alloc::string::String>,
-    /// The certificate's subject.
-    #[prost(string, tag = "3")]
-    pub principal: ::prost::alloc::string::String,
-    /// A self-signed PKCS #10 request in DER, with a P-256 or Ed25519 key. Names in it are ignored.
-    #[prost(bytes = "bytes", tag = "4")]
-    pub signing_request: ::prost::bytes::Bytes,
-    /// The validity in days from the first attempt: 1-3,650, or 0 for 365.
-    #[prost(uint32, tag = "5")]
-    pub days: u32,
-}
-/// The result of a certificate request.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct IssueCertificateResponse {
-    /// Required.
-    #[prost(oneof = "issue_certificate_response::Result", tags = "1, 2, 3")]
-    pub result: ::core::option::Option<issue_certificate_response::Result>,
-}
-/// Nested message and enum types in `IssueCertificateResponse`.
-pub mod issue_certificate_response {
-    /// Required.
-    #[derive(Clone, PartialEq, ::prost::Oneof)]
-    pub enum Result {
-        #[prost(message, tag = "1")]
-        Issued(super::IssuedCertificate),
-        /// The request was rejected, or its outcome is unknown and it should be retried.
-        #[prost(message, tag = "2")]
-        Answer(super::Answer),
-        #[prost(message, tag = "3")]
-        Elsewhere(super::IssueElsewhere),
-    }
-}
-/// A registered and signed certificate.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct IssuedCertificate {
-    /// DER.
-    #[prost(bytes = "bytes", tag = "1")]
-    pub certificate: ::prost::bytes::Bytes,
-    /// The CA certificate, in DER.
-    #[prost(bytes = "bytes", tag = "2")]
-    pub authority: ::prost::bytes::Bytes,
-    /// Its serial number: 16 bytes, big-endian.
-    #[prost(bytes = "bytes", tag = "3")]
-    pub serial: ::prost::bytes::Bytes,
-    /// The expiry, in ms since 1970.
-    #[prost(uint64, tag = "4")]
-    pub expires_ms: u64,
-    /// The subject's current roles. If empty, the certificate grants no access yet.
-    #[prost(enumeration = "super::super::stored::v1::Role", repeated, tag = "5")]
-    pub roles: ::prost::alloc::vec::Vec<i32>,
-}
-/// This node cannot sign. Nothing was changed; retry the same request here or on another node.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct IssueElsewhere {
-    /// Nodes to try, best first. If empty, retry on this node shortly.
-    #[prost(string, repeated, tag = "1")]
-    pub addresses: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// A human-readable reason.
-    #[prost(string, tag = "2")]
-    pub why: ::prost::alloc::string::String,
-    /// Whether the node cannot sign only because it lacks the CA key.
-    #[prost(bool, tag = "3")]
-    pub key_missing: bool,
-}
-/// A request for a page of identities.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListIdentitiesRequest {
-    /// Whether to wait until the node has applied all previously committed entries.
-    #[prost(bool, tag = "1")]
-    pub linearizable: bool,
-    /// Only names after this one. Empty for the first page.
-    #[prost(string, tag = "2")]
-    pub after: ::prost::alloc::string::String,
-    /// The page size: at most 1,000, or 0 for 100.
-    #[prost(uint32, tag = "3")]
-    pub page_size: u32,
-    /// Only this principal, even if it is unknown. If absent, all principals are listed.
-    #[prost(string, optional, tag = "4")]
-    pub principal: ::core::option::Option<::prost::alloc::string::String>,
-}
-/// A page of identities.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ListIdentitiesResponse {
-    /// The freshness of the response.
-    #[prost(message, optional, tag = "1")]
-    pub freshness: ::core::option::Option<Freshness>,
-    /// By name.
-    #[prost(message, repeated, tag = "2")]
-    pub identities: ::prost::alloc::vec::Vec<IdentityRow>,
-    /// Whether more pages follow.
-    #[prost(bool, tag = "3")]
-    pub more: bool,
-}
-/// A principal with a current or past identity.
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct IdentityRow {
-    /// The principal's name.
-    #[prost(string, tag = "1")]
-    pub principal: ::prost::alloc::string::String,
-    /// The roles, including those implied by the roster.
-    #[prost(enumeration = "super::super::stored::v1::Role", repeated, tag = "2")]
-    pub roles: ::prost::alloc::vec::Vec<i32>,
-    /// The registered certificates, in order of issue.
-    #[prost(message, repeated, tag = "3")]
-    pub certificates: ::prost::alloc::vec::Vec<super::super::stored::v1::Certificate>,
-    /// Whether unregistered certificates, signed directly with the CA key, are also valid.
-    #[prost(bool, tag = "4")]
-    pub unlisted: bool,
-    /// The serial numbers of revoked unregistered certificates: 16 bytes each, big-endian.
-    #[prost(bytes = "bytes", repeated, tag = "5")]
-    pub revoked: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
-    /// The revision of the certificates, or 0 if none was ever registered or revoked.
-    #[prost(uint64, tag = "6")]
-    pub revision: u64,
-    /// The principal's SSH keys and API keys, including expired ones.
-    #[prost(message, repeated, tag = "7")]
-    pub ssh_keys: ::prost::alloc::vec::Vec<super::super::stored::v1::SshKey>,
-    /// Active sessions, oldest first.
-    #[prost(message, repeated, tag = "8")]
-    pub sessions: ::prost::alloc::vec::Vec<SessionRow>,
-    /// When the password was set. Absent if there is no password.
-    #[prost(uint64, optional, tag = "9")]
-    pub password_ms: ::core::option::Option<u64>,
-    /// The expiry of the invitation to set a password. Absent if there is no invitation.
-    #[prost(uint64, optional, tag = "10")]
-    pub invited_until_ms: ::core::option::Option<u64>,
-    /// The scope that limits all the principal's roles. Absent if any role is unrestricted.
-    #[prost(message, optional, tag = "11")]
-    pub scope: ::core::option::Option<super::super::stored::v1::Scope>,
-    /// When a previous principal with this name was removed, or 0 if none was. Unregistered
-    /// certificates signed before this time are invalid.
-    #[prost(uint64, tag = "12")]
-    pub unlisted_since_ms: u64,
-    /// Whether the principal is active although all its certificates are revoked.
-    #[prost(bool, tag = "13")]
-    pub reactivated: bool,
-}
-/// A sign-in session, for example over SSH.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct SessionRow {
-    /// The sign-in method and origin.
-    #[prost(string, tag = "1")]
-    pub way: ::prost::alloc::string::String,
-    /// When the session started.
-    #[prost(uint64, tag = "2")]
-    pub began_ms: u64,
-    /// When the session expires.
-    #[prost(uint64, tag = "3")]
-    pub expires_ms: u64,
-}
-/// Generated client implementations.
-pub mod identities_client {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-    )]
-    use tonic::codegen::*;
-    use tonic::codegen::http::Uri;
-    /// Manages client certificates.
-    #[derive(Debug, Clone)]
-    pub struct IdentitiesClient<T> {
-        inner: tonic::client::Grpc<T>,
-    }
-    impl<T> IdentitiesClient<T>
-    where
-        T: tonic::client::GrpcService<tonic::body::Body>,
-        T::Error: Into<StdError>,
-        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
-        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
-    {
-        pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
-            Self { inner }
-        }
-        pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
-            Self { inner }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> IdentitiesClient<InterceptedService<T, F>>
-        where
-            F: tonic::service::Interceptor,
-            T::ResponseBody: Default,
-            T: tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-                Response = http::Response<
-                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
-                >,
-            >,
-            <T as tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
-        {
-            IdentitiesClient::new(InterceptedService::new(inner, interceptor))
-        }
-        /// Compress requests with the given encoding.
-        ///
-        /// This requires the server to support it otherwise it might respond with an
-        /// error.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.send_compressed(encoding);
-            self
-        }
-        /// Enable decompressing responses.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.accept_compressed(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_decoding_message_size(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_encoding_message_size(limit);
-            self
-        }
-        /// Registers a new certificate, then signs it (admin). The certificate depends only on the
-        /// request, so a retry on any node at any time returns the same one. Only nodes with the CA key
-        /// can sign; other nodes change nothing and return the addresses of nodes that can. Requests are
-        /// limited to 256 KiB.
-        pub async fn issue(
-            &mut self,
-            request: impl tonic::IntoRequest<super::IssueCertificateRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::IssueCertificateResponse>,
-            tonic::Status,
-        > {
-            let path = "/quorumcall.api.v1.Identities/Issue";
-            let request = crate::rpc::encode_request(request.into_request());
-            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
-        }
-        /// Lists, by name, principals with explicitly assigned roles or with registered or revoked
-        /// certificates (operator, admin).
-        pub async fn list(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ListIdentitiesRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ListIdentitiesResponse>,
-            tonic::Status,
-        > {
-            let path = "/quorumcall.api.v1.Identities/List";
-            let request = crate::rpc::encode_request(request.into_request());
-            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
-        }
-    }
-}
-/// Generated server implementations.
-pub mod identities_server {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-    )]
-    use tonic::codegen::*;
-    /// Generated trait containing gRPC methods that should be implemented for use with IdentitiesServer.
-    #[async_trait]
-    pub trait Identities: std::marker::Send + std::marker::Sync + 'static {
-        /// Registers a new certificate, then signs it (admin). The certificate depends only on the
-        /// request, so a retry on any node at any time returns the same one. Only nodes with the CA key
-        /// can sign; other nodes change nothing and return the addresses of nodes that can. Requests are
-        /// limited to 256 KiB.
-        async fn issue(
-            &self,
-            request: tonic::Request<super::IssueCertificateRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::IssueCertificateResponse>,
-            tonic::Status,
-        >;
-        /// Lists, by name, principals with explicitly assigned roles or with registered or revoked
-        /// certificates (operator, admin).
-        async fn list(
-            &self,
-            request: tonic::Request<super::ListIdentitiesRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ListIdentitiesResponse>,
-            tonic::Status,
-        >;
-    }
-    /// Manages client certificates.
-    #[derive(Debug)]
-    pub struct IdentitiesServer<T> {
-        inner: Arc<T>,
-        accept_compression_encodings: EnabledCompressionEncodings,
-        send_compression_encodings: EnabledCompressionEncodings,
-        max_decoding_message_size: Option<usize>,
-        max_encoding_message_size: Option<usize>,
-    }
-    impl<T> IdentitiesServer<T> {
-        pub fn new(inner: T) -> Self {
-            Self::from_arc(Arc::new(inner))
-        }
-        pub fn from_arc(inner: Arc<T>) -> Self {
-            Self {
-                inner,
-                accept_compression_encodings: Default::default(),
-                send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
-            }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> InterceptedService<Self, F>
-        where
-            F: tonic::service::Interceptor,
-        {
-            InterceptedService::new(Self::new(inner), interceptor)
-        }
-        /// Enable decompressing requests with the given encoding.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.accept_compression_encodings.enable(encoding);
-            self
-        }
-        /// Compress responses with the given encoding, if the client supports it.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.send_compression_encodings.enable(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.max_decoding_message_size = Some(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.max_encoding_message_size = Some(limit);
-            self
-        }
-    }
-    impl<T, B> tonic::codegen::Service<http::Request<B>> for IdentitiesServer<T>
-    where
-        T: Identities,
-        B: Body + std::marker::Send + 'static,
-        B::Error: Into<StdError> + std::marker::Send + 'static,
-    {
-        type Response = http::Response<tonic::body::Body>;
-        type Error = std::convert::Infallible;
-        type Future = BoxFuture<Self::Response, Self::Error>;
-        fn poll_ready(
-            &mut self,
-            _cx: &mut Context<'_>,
-        ) -> Poll<std::result::Result<(), Self::Error>> {
-            Poll::Ready(Ok(()))
-        }
-        fn call(&mut self, req: http::Request<B>) -> Self::Future {
-            match req.uri().path() {
-                "/quorumcall.api.v1.Identities/Issue" => crate::rpc::dispatch!(self, <T as Identities>::issue, req),
-                "/quorumcall.api.v1.Identities/List" => crate::rpc::dispatch!(self, <T as Identities>::list, req),
-                _ => {
-                    Box::pin(async move {
-                        let mut response = http::Response::new(
-                            tonic::body::Body::default(),
-                        );
-                        let headers = response.headers_mut();
-                        headers
-                            .insert(
-                                tonic::Status::GRPC_STATUS,
-                                (tonic::Code::Unimplemented as i32).into(),
-                            );
-                        headers
-                            .insert(
-                                http::header::CONTENT_TYPE,
-                                tonic::metadata::GRPC_CONTENT_TYPE,
-                            );
-                        Ok(response)
-                    })
-                }
-            }
-        }
-    }
-    impl<T> Clone for IdentitiesServer<T> {
-        fn clone(&self) -> Self {
-            let inner = self.inner.clone();
-            Self {
-                inner,
-                accept_compression_encodings: self.accept_compression_encodings,
-                send_compression_encodings: self.send_compression_encodings,
-                max_decoding_message_size: self.max_decoding_message_size,
-                max_encoding_message_size: self.max_encoding_message_size,
-            }
-        }
-    }
-    /// Generated gRPC service name
-    pub const SERVICE_NAME: &str = "quorumcall.api.v1.Identities";
-    impl<T> tonic::server::NamedService for IdentitiesServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
@@ -15723,6 +16138,12 @@ pub struct ReportServicesRequest {
     /// Whether the node should forward the report, because the gateway cannot reach the leader.
     #[prost(bool, tag = "5")]
     pub relay: bool,
+    /// The origin of the gateway's web app, if it has one.
+    #[prost(string, optional, tag = "6")]
+    pub web_app: ::core::option::Option<::prost::alloc::string::String>,
+    /// The origin of the gateway's chat server, if it announces one.
+    #[prost(string, optional, tag = "7")]
+    pub chat: ::core::option::Option<::prost::alloc::string::String>,
 }
 /// A gateway process's observation of one service.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -16328,6 +16749,17 @@ pub struct Person {
     #[prost(message, optional, tag = "8")]
     pub reads: ::core::option::Option<super::super::stored::v1::Scope>,
 }
+/// A user's current and new password.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[prost(skip_debug)]
+pub struct ChangePasswordRequest {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub current: ::core::option::Option<WithPasswordRequest>,
+    /// At least 12 characters, and at most 256 bytes.
+    #[prost(string, tag = "2")]
+    pub new_password: ::prost::alloc::string::String,
+}
 /// Generated client implementations.
 pub mod sign_in_client {
     #![allow(
@@ -16408,6 +16840,16 @@ pub mod sign_in_client {
         pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
+        }
+        /// Verifies a password, replaces it, and opens a session. Ends the sessions that began with the old password. Requires the
+        /// gateway role and feature level 6.
+        pub async fn change_password(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ChangePasswordRequest>,
+        ) -> std::result::Result<tonic::Response<super::SignedIn>, tonic::Status> {
+            let path = "/quorumcall.api.v1.SignIn/ChangePassword";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
         /// Signs a user in with a name and password. Called by gateways. Fails with UNAUTHENTICATED if
         /// either is wrong, or RESOURCE_EXHAUSTED after too many failures, with the time to wait in the
@@ -16506,6 +16948,12 @@ pub mod sign_in_server {
     /// Generated trait containing gRPC methods that should be implemented for use with SignInServer.
     #[async_trait]
     pub trait SignIn: std::marker::Send + std::marker::Sync + 'static {
+        /// Verifies a password, replaces it, and opens a session. Ends the sessions that began with the old password. Requires the
+        /// gateway role and feature level 6.
+        async fn change_password(
+            &self,
+            request: tonic::Request<super::ChangePasswordRequest>,
+        ) -> std::result::Result<tonic::Response<super::SignedIn>, tonic::Status>;
         /// Signs a user in with a name and password. Called by gateways. Fails with UNAUTHENTICATED if
         /// either is wrong, or RESOURCE_EXHAUSTED after too many failures, with the time to wait in the
         /// message.
@@ -16633,6 +17081,7 @@ pub mod sign_in_server {
         }
         fn call(&mut self, req: http::Request<B>) -> Self::Future {
             match req.uri().path() {
+                "/quorumcall.api.v1.SignIn/ChangePassword" => crate::rpc::dispatch!(self, <T as SignIn>::change_password, req),
                 "/quorumcall.api.v1.SignIn/WithPassword" => crate::rpc::dispatch!(self, <T as SignIn>::with_password, req),
                 "/quorumcall.api.v1.SignIn/WithInvitation" => crate::rpc::dispatch!(self, <T as SignIn>::with_invitation, req),
                 "/quorumcall.api.v1.SignIn/GetProvider" => crate::rpc::dispatch!(self, <T as SignIn>::get_provider, req),

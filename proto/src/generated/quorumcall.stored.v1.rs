@@ -1231,6 +1231,9 @@ pub struct SettingsOptions {
     /// The kinds of object that the web app owns, in ascending order. `centre.toml` owns the others. Since feature level 5.
     #[prost(enumeration = "EditableKind", repeated, tag = "6")]
     pub web_owned: ::prost::alloc::vec::Vec<i32>,
+    /// The centre's display name. If absent, the name given at the bootstrap applies. Since feature level 6.
+    #[prost(string, optional, tag = "7")]
+    pub name: ::core::option::Option<::prost::alloc::string::String>,
 }
 /// Scheduled drills.
 #[derive(Eq, Hash)]
@@ -2382,6 +2385,158 @@ pub struct CheckpointVote {
     /// Its hash: 16 bytes, big-endian.
     #[prost(bytes = "bytes", tag = "2")]
     pub hash: ::prost::bytes::Bytes,
+}
+/// A command about a channel. `ConfigCommand.Put` creates and changes channels.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ChannelCommand {
+    /// Required.
+    #[prost(oneof = "channel_command::Command", tags = "1, 2")]
+    pub command: ::core::option::Option<channel_command::Command>,
+}
+/// Nested message and enum types in `ChannelCommand`.
+pub mod channel_command {
+    /// Deletes a channel that has no open conversations or unsent replies, with its secret.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Delete {
+        /// The channel's id.
+        #[prost(string, tag = "1")]
+        pub channel: ::prost::alloc::string::String,
+        /// The expected revision. Absent to skip the check.
+        #[prost(uint64, optional, tag = "2")]
+        pub expected: ::core::option::Option<u64>,
+    }
+    /// Stores a mailbox's password or a bot's token. Clients call `Channels.SetSecret` instead.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct SetSecret {
+        /// The channel's id.
+        #[prost(string, tag = "1")]
+        pub channel: ::prost::alloc::string::String,
+        /// The revision whose servers the secret is for.
+        #[prost(uint64, tag = "2")]
+        pub expected: u64,
+        /// The encrypted secret in base64. Absent in the audit log.
+        #[prost(string, optional, tag = "3")]
+        pub sealed: ::core::option::Option<::prost::alloc::string::String>,
+    }
+    /// Required.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Command {
+        #[prost(message, tag = "1")]
+        Delete(Delete),
+        #[prost(message, tag = "2")]
+        SetSecret(SetSecret),
+    }
+}
+/// A chat widget, mailbox, Telegram bot or dialled number.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ChannelConfig {
+    /// A slug. A written channel has the inbox with this id.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The display name, 1-200 bytes.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// The queue of new contacts, which must accept them.
+    #[prost(string, tag = "3")]
+    pub queue: ::prost::alloc::string::String,
+    /// Required. The kind of an existing channel cannot change.
+    #[prost(oneof = "channel_config::Kind", tags = "4, 5, 6, 7")]
+    pub kind: ::core::option::Option<channel_config::Kind>,
+}
+/// Nested message and enum types in `ChannelConfig`.
+pub mod channel_config {
+    /// Required. The kind of an existing channel cannot change.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Kind {
+        #[prost(message, tag = "4")]
+        Chat(super::ChatChannel),
+        #[prost(message, tag = "5")]
+        Mailbox(super::MailboxChannel),
+        #[prost(message, tag = "6")]
+        Telegram(super::TelegramChannel),
+        #[prost(message, tag = "7")]
+        Phone(super::PhoneChannel),
+    }
+}
+/// A chat widget.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ChatChannel {
+    /// The origins of the pages that may embed the widget, at most 64.
+    #[prost(string, repeated, tag = "1")]
+    pub origins: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The mailbox channel that takes offline messages. Absent if the widget takes none.
+    #[prost(string, optional, tag = "2")]
+    pub offline_mailbox: ::core::option::Option<::prost::alloc::string::String>,
+    /// The questions after a chat, in order: `csat` or `nps`.
+    #[prost(string, repeated, tag = "3")]
+    pub survey: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// An IMAP folder, and the SMTP server for its replies. Its secret is the password for both.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MailboxChannel {
+    /// The sender of replies, optionally with a name.
+    #[prost(string, tag = "1")]
+    pub address: ::prost::alloc::string::String,
+    /// `imaps://HOST\[:PORT\]`, or `imap://` for STARTTLS.
+    #[prost(string, tag = "2")]
+    pub imap: ::prost::alloc::string::String,
+    /// `smtps://HOST\[:PORT\]`, or `smtp://` for STARTTLS.
+    #[prost(string, tag = "3")]
+    pub smtp: ::prost::alloc::string::String,
+    /// Absent if the user name is the address.
+    #[prost(string, optional, tag = "4")]
+    pub user: ::core::option::Option<::prost::alloc::string::String>,
+    /// Absent for `INBOX`.
+    #[prost(string, optional, tag = "5")]
+    pub folder: ::core::option::Option<::prost::alloc::string::String>,
+    /// Appended to replies.
+    #[prost(string, optional, tag = "6")]
+    pub signature: ::core::option::Option<::prost::alloc::string::String>,
+    /// The automatic reply to a new conversation.
+    #[prost(string, optional, tag = "7")]
+    pub acknowledgement: ::core::option::Option<::prost::alloc::string::String>,
+    /// The private IP addresses that the servers may have.
+    #[prost(string, repeated, tag = "8")]
+    pub private_addresses: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// A Telegram bot. Its secret is the token.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TelegramChannel {
+    /// Absent for Telegram's own Bot API server.
+    #[prost(string, optional, tag = "1")]
+    pub api_url: ::core::option::Option<::prost::alloc::string::String>,
+    /// The reply to `/start`.
+    #[prost(string, optional, tag = "2")]
+    pub greeting: ::core::option::Option<::prost::alloc::string::String>,
+    /// The automatic reply to a new conversation.
+    #[prost(string, optional, tag = "3")]
+    pub acknowledgement: ::core::option::Option<::prost::alloc::string::String>,
+    /// The private IP addresses that the server may have.
+    #[prost(string, repeated, tag = "4")]
+    pub private_addresses: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// The route of a dialled number.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PhoneChannel {
+    /// Digits with an optional leading `+`, which is ignored in comparisons.
+    #[prost(string, tag = "1")]
+    pub number: ::prost::alloc::string::String,
+    /// The IVR flow that answers. The queue then takes callers only if the flow cannot run.
+    #[prost(string, optional, tag = "2")]
+    pub flow: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// A channel in the replicated state.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ChannelEntry {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub config: ::core::option::Option<ChannelConfig>,
+    /// Changes with the configuration and with the secret.
+    #[prost(uint64, tag = "2")]
+    pub revision: u64,
+    /// The encrypted secret in base64, if one is set.
+    #[prost(string, optional, tag = "3")]
+    pub sealed_secret: ::core::option::Option<::prost::alloc::string::String>,
 }
 /// An IVR flow: a graph of steps, at most 32 KiB when encoded.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -3669,7 +3824,10 @@ pub mod config_command {
         #[prost(uint64, optional, tag = "2")]
         pub expected: ::core::option::Option<u64>,
         /// Required.
-        #[prost(oneof = "put::Object", tags = "3, 4, 5, 6, 7, 8, 9, 10, 22, 23, 24, 25")]
+        #[prost(
+            oneof = "put::Object",
+            tags = "3, 4, 5, 6, 7, 8, 9, 10, 22, 23, 24, 25, 26"
+        )]
         pub object: ::core::option::Option<put::Object>,
     }
     /// Nested message and enum types in `Put`.
@@ -3705,6 +3863,9 @@ pub mod config_command {
             /// Since feature level 5.
             #[prost(message, tag = "25")]
             QualityPolicy(super::super::QualityPolicy),
+            /// Since feature level 6.
+            #[prost(message, tag = "26")]
+            ChannelConfig(super::super::ChannelConfig),
         }
     }
     /// Deletes an agent script. Contacts that have started it keep it. Since feature level 5.
@@ -9606,6 +9767,48 @@ impl MessageAuthor {
         }
     }
 }
+/// A command that a node submits after verifying its own or a user's credentials.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CredentialCommand {
+    /// Required.
+    #[prost(oneof = "credential_command::Command", tags = "1, 2")]
+    pub command: ::core::option::Option<credential_command::Command>,
+}
+/// Nested message and enum types in `CredentialCommand`.
+pub mod credential_command {
+    /// Lists a certificate for the gateway of the sending node's site, and creates its principal if necessary.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct EnrolGateway {
+        /// `gateway-SITE`.
+        #[prost(string, tag = "1")]
+        pub principal: ::prost::alloc::string::String,
+        /// The certificate's serial number: 16 bytes, big-endian.
+        #[prost(bytes = "bytes", tag = "2")]
+        pub serial: ::prost::bytes::Bytes,
+        /// The certificate's expiry, in ms since 1970.
+        #[prost(uint64, tag = "3")]
+        pub expires_ms: u64,
+    }
+    /// Replaces the sender's password, and ends the sessions that began with it.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    #[prost(skip_debug)]
+    pub struct ChangePassword {
+        /// When the verified password was chosen, in ms of log time.
+        #[prost(uint64, tag = "1")]
+        pub replaces_ms: u64,
+        /// The new password's hash. Absent in the audit log.
+        #[prost(string, optional, tag = "2")]
+        pub password: ::core::option::Option<::prost::alloc::string::String>,
+    }
+    /// Required.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    pub enum Command {
+        #[prost(message, tag = "1")]
+        EnrolGateway(EnrolGateway),
+        #[prost(message, tag = "2")]
+        ChangePassword(ChangePassword),
+    }
+}
 /// A command that changes the do-not-call list. Nodes build these commands, because clients do not know the key.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct DoNotCallCommand {
@@ -10964,6 +11167,12 @@ pub struct GatewayHealth {
     /// At most 256.
     #[prost(message, repeated, tag = "5")]
     pub services: ::prost::alloc::vec::Vec<ServiceHealth>,
+    /// The origin of the gateway's web app, if it has one.
+    #[prost(string, optional, tag = "6")]
+    pub web_app: ::core::option::Option<::prost::alloc::string::String>,
+    /// The origin of the gateway's chat server, if it announces one.
+    #[prost(string, optional, tag = "7")]
+    pub chat: ::core::option::Option<::prost::alloc::string::String>,
 }
 /// The state of one external service at one gateway.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -11632,7 +11841,7 @@ pub struct Submission {
     /// The command. Required.
     #[prost(
         oneof = "submission::Command",
-        tags = "4, 5, 6, 7, 8, 9, 11, 12, 13, 17, 18, 19, 25, 26, 27, 28, 30, 31, 36, 45"
+        tags = "4, 5, 6, 7, 8, 9, 11, 12, 13, 17, 18, 19, 25, 26, 27, 28, 30, 31, 36, 45, 46, 47"
     )]
     pub command: ::core::option::Option<submission::Command>,
 }
@@ -11681,6 +11890,12 @@ pub mod submission {
         ServiceHealth(super::ServiceHealthCommand),
         #[prost(message, tag = "45")]
         Restore(super::RestoreCommand),
+        /// Since feature level 6.
+        #[prost(message, tag = "46")]
+        Channel(super::ChannelCommand),
+        /// Since feature level 6.
+        #[prost(message, tag = "47")]
+        Credential(super::CredentialCommand),
     }
 }
 /// A command of any group.
@@ -11689,7 +11904,7 @@ pub struct AnyCommand {
     /// Required.
     #[prost(
         oneof = "any_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 18, 19, 20, 21, 22, 23, 28, 45"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 18, 19, 20, 21, 22, 23, 28, 45, 46, 47"
     )]
     pub command: ::core::option::Option<any_command::Command>,
 }
@@ -11738,6 +11953,12 @@ pub mod any_command {
         ServiceHealth(super::ServiceHealthCommand),
         #[prost(message, tag = "45")]
         Restore(super::RestoreCommand),
+        /// Since feature level 6.
+        #[prost(message, tag = "46")]
+        Channel(super::ChannelCommand),
+        /// Since feature level 6.
+        #[prost(message, tag = "47")]
+        Credential(super::CredentialCommand),
     }
 }
 /// One item of a snapshot, at most 128 KiB.
@@ -11746,7 +11967,7 @@ pub struct SnapshotItem {
     /// Required.
     #[prost(
         oneof = "snapshot_item::Item",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 43, 44, 45, 49, 50, 51, 52, 53, 54, 55, 56, 57, 58, 59, 60, 61, 62, 63, 64, 65, 66, 67, 70, 85, 90, 78, 95, 96, 14"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 43, 44, 45, 49, 50, 51, 52, 53, 54, 55, 56, 57, 58, 59, 60, 61, 62, 63, 64, 65, 66, 67, 70, 85, 90, 78, 95, 96, 97, 14"
     )]
     pub item: ::core::option::Option<snapshot_item::Item>,
 }
@@ -11947,6 +12168,9 @@ pub mod snapshot_item {
         /// By customer.
         #[prost(message, tag = "96")]
         ErasureTime(super::ErasureTime),
+        /// Since feature level 6.
+        #[prost(message, tag = "97")]
+        Channel(super::ChannelEntry),
         /// Last, once.
         #[prost(message, tag = "14")]
         Trailer(super::SnapshotTrailer),

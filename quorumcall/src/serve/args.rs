@@ -1,13 +1,17 @@
 //! The arguments of `quorumcall serve`.
 
 use std::fmt;
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 
+use acd::features::sign_in::gateway_principal;
 use acd::ids::{PrincipalId, SiteId};
 use clap::Args;
 use i18n::format_rejection;
 use node::program::{RunOptions, parse_advertised, parse_fixed_listen, parse_person};
+
+/// The value of `--domain` that forgets the domain.
+pub const NO_DOMAIN: &str = "none";
 
 /// Arguments of `quorumcall serve`.
 #[derive(Args)]
@@ -21,15 +25,36 @@ pub struct ServeArgs {
     #[arg(long, value_name = "SITE", value_parser = parse_site)]
     pub site: Option<SiteId>,
     /// User name of the first administrator. Default: admin
-    #[arg(long, value_name = "NAME", value_parser = parse_person)]
+    #[arg(long, value_name = "NAME", value_parser = parse_admin)]
     pub admin: Option<PrincipalId>,
-    /// Address on which the web app listens. Default: 127.0.0.1:8400
+    /// Add this machine to an existing centre; `@FILE` reads the token from a file
+    #[arg(long, value_name = "TOKEN", conflicts_with_all = ["site", "admin"])]
+    pub join: Option<String>,
+    /// Join as a witness, which votes but serves no users
+    #[arg(long, requires = "join", conflicts_with_all = ["domain", "asterisk"])]
+    pub witness: bool,
+    /// Serve HTTPS at this domain, or at SITE.DOMAIN on a site that joined. Obtains the certificate
+    /// through ACME, and accepts the CA's terms of service. `none` returns to loopback
+    #[arg(long, value_name = "DOMAIN", value_parser = parse_domain)]
+    pub domain: Option<String>,
+    /// Directory of the ACME server. Default: Let's Encrypt
+    #[arg(long, value_name = "URL", requires = "domain")]
+    pub acme_directory: Option<String>,
+    /// Address on which ACME challenges are answered. Default: 0.0.0.0:80
+    #[arg(long, value_name = "IP:PORT", value_parser = parse_socket, requires = "domain")]
+    pub acme_listen: Option<SocketAddr>,
+    /// Connect this machine's Asterisk, with softphones; uses sudo. IP is the address at which browsers
+    /// reach the machine. Default: the address of its default route
+    #[arg(long, value_name = "IP")]
+    pub asterisk: Option<Option<IpAddr>>,
+    /// Address on which the web app listens. Default: 127.0.0.1:8400, or 0.0.0.0:443 with a domain
     #[arg(long, value_name = "IP:PORT", value_parser = parse_socket)]
     pub web_listen: Option<SocketAddr>,
-    /// Address on which the chat listens. Default: 127.0.0.1:8401
+    /// Address on which the chat listens. Default: 127.0.0.1:8401, or 0.0.0.0:8443 with a domain
     #[arg(long, value_name = "IP:PORT", value_parser = parse_socket)]
     pub chat_listen: Option<SocketAddr>,
-    /// Address on which the node listens. Default: 127.0.0.1:7400
+    /// Address on which the node listens. Default: 127.0.0.1:7400, unless --address or --join
+    /// requires another
     #[arg(long, value_name = "HOST:PORT", value_parser = parse_fixed_listen)]
     pub listen: Option<String>,
     /// Address advertised to other nodes and clients. Default: the listen address, unless it is a
@@ -48,10 +73,26 @@ impl fmt::Debug for ServeArgs {
 }
 
 fn parse_site(text: &str) -> Result<SiteId, String> {
-    SiteId::new(text).map_err(|why| format_rejection(&why))
+    SiteId::new(text)
+        .and_then(|site| gateway_principal(&site).map(|_| site))
+        .map_err(|why| format_rejection(&why))
 }
 
 fn parse_socket(text: &str) -> Result<SocketAddr, String> {
     let address = text.parse().ok().filter(|address: &SocketAddr| address.port() > 0);
     address.ok_or_else(|| i18n::tr!("serve-socket-invalid").to_owned())
+}
+
+fn parse_admin(text: &str) -> Result<PrincipalId, String> {
+    if text.starts_with("gateway-") {
+        Err(i18n::tr!("serve-admin-reserved").to_owned())
+    } else {
+        parse_person(text)
+    }
+}
+
+fn parse_domain(text: &str) -> Result<String, String> {
+    let name = text.trim_end_matches('.').to_ascii_lowercase();
+    let is_valid = name == NO_DOMAIN || gateway::is_domain_name(&name);
+    is_valid.then_some(name).ok_or_else(|| i18n::tr!("serve-domain-invalid").to_owned())
 }

@@ -4,7 +4,6 @@
 use std::fmt::Display;
 use std::fs::{File, TryLockError};
 use std::io::{self, ErrorKind};
-use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::{env, fs, mem};
 
@@ -13,76 +12,14 @@ use i18n::{localise_or_quote, tr};
 use node::bootstrap::{CONFIG_FILE, OPERATOR_FILE};
 use node::config::NodeConfig;
 use proto::files::Output;
-use serde::{Deserialize, Serialize};
 
+use super::join::JoinRequest;
+use super::settings::{SetupStage, SiteRole, SiteSettings};
 use super::{ServeArgs, failure};
 
 const SETTINGS_FILE: &str = "serve.toml";
 const NODE_DIR: &str = "node";
 const FILE_BYTES_MAX: u64 = 1 << 20;
-
-/// The progress of the first start. Each stage's work can be repeated after a crash.
-#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum SetupStage {
-    /// Nothing has been served, so the cluster may be bootstrapped and configured.
-    New,
-    /// The administrator is not known to have a password.
-    Configured,
-    Complete,
-}
-
-/// `serve.toml`: the options of earlier starts.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct SiteSettings {
-    pub stage: SetupStage,
-    pub site: String,
-    pub admin: String,
-    pub listen: String,
-    pub address: Option<String>,
-    web_listen: SocketAddr,
-    chat_listen: SocketAddr,
-}
-
-impl Default for SiteSettings {
-    fn default() -> Self {
-        Self {
-            stage: SetupStage::New,
-            site: "main".to_owned(),
-            admin: "admin".to_owned(),
-            listen: "127.0.0.1:7400".to_owned(),
-            address: None,
-            web_listen: (Ipv4Addr::LOCALHOST, 8400).into(),
-            chat_listen: (Ipv4Addr::LOCALHOST, 8401).into(),
-        }
-    }
-}
-
-impl SiteSettings {
-    pub fn node_address(&self) -> &String {
-        self.address.as_ref().unwrap_or(&self.listen)
-    }
-
-    fn with_args(self, args: &ServeArgs) -> Self {
-        // The advertised address belongs to the listen address that it was given with.
-        let is_moved = args.listen.as_ref().is_some_and(|listen| *listen != self.listen);
-        Self {
-            stage: self.stage,
-            site: args.site.as_ref().map_or(self.site, ToString::to_string),
-            admin: args.admin.as_ref().map_or(self.admin, ToString::to_string),
-            listen: args.listen.clone().unwrap_or(self.listen),
-            address: args.address.clone().or(self.address.filter(|_| !is_moved)),
-            web_listen: args.web_listen.unwrap_or(self.web_listen),
-            chat_listen: args.chat_listen.unwrap_or(self.chat_listen),
-        }
-    }
-
-    fn gateway_toml(&self) -> String {
-        let Self { site, web_listen, chat_listen, .. } = self;
-        format!(include_str!("gateway.toml"), site = site, web = web_listen, chat = chat_listen)
-    }
-}
 
 /// A site's directory, locked against other `serve` processes.
 pub struct SiteDirectory {
@@ -95,14 +32,22 @@ pub struct SiteDirectory {
 
 impl SiteDirectory {
     /// Creates or opens the directory, and stores the options in `args`.
-    pub fn open(args: &ServeArgs) -> Result<Self, Failure> {
+    pub fn open(args: &ServeArgs, join: Option<&JoinRequest>) -> Result<Self, Failure> {
         let path = args.data.clone().or_else(default_path);
         let path = path.ok_or_else(|| failure(tr!("serve-no-home"), tr!("serve-data-remedy")))?;
         let path = std::path::absolute(&path).map_err(|error| file_failure(&path, error))?;
         let _lock = lock(&path)?;
         let stored = read_settings(&path)?;
         let previous = stored.clone().map_or_else(|| initial_settings(&path), Ok)?;
-        let settings = previous.clone().with_args(args);
+        let mut settings = previous.clone();
+        match join {
+            Some(join) => join.update_settings(&mut settings, args, &path.join(NODE_DIR))?,
+            None if settings.stage == SetupStage::New && settings.role != SiteRole::First => {
+                return Err(failure(tr!("serve-join-incomplete"), tr!("serve-join-remedy")));
+            }
+            None => {}
+        }
+        let settings = settings.with_args(args);
         let dir = Self { path, settings, previous: Some(previous.clone()), _lock };
         dir.check_node(&previous)?;
         node::dir::restrict_permissions(&dir.path)
@@ -123,19 +68,35 @@ impl SiteDirectory {
     /// Forgets unconfirmed addresses, so that a mistyped option does not break the next start.
     pub fn revert_addresses(&mut self) -> Result<(), Failure> {
         let Some(previous) = self.previous.take() else { return Ok(()) };
-        let SiteSettings { stage, site, admin, .. } = self.settings.clone();
+        let SiteSettings { stage, role, site, admin, .. } = self.settings.clone();
         let failed =
-            mem::replace(&mut self.settings, SiteSettings { stage, site, admin, ..previous });
+            mem::replace(&mut self.settings, SiteSettings { stage, role, site, admin, ..previous });
         self.save_changes(&failed)
     }
 
-    /// Saves the settings, and updates `gateway.toml` unless it has been edited.
+    /// Saves the settings, and updates the generated part of `gateway.toml` unless it has been edited.
     fn save_changes(&self, previous: &SiteSettings) -> Result<(), Failure> {
-        let (current, wanted) = (read(&self.gateway_config())?, self.settings.gateway_toml());
-        if current.is_none_or(|text| text == previous.gateway_toml() && text != wanted) {
-            write(&self.gateway_config(), &wanted)?;
+        let (file, old, new) =
+            (self.gateway_config(), previous.gateway_toml(), self.settings.gateway_toml());
+        match read(&file)? {
+            None => write(&file, &new)?,
+            Some(text) if old != new && text.starts_with(&old) => {
+                write(&file, &text.replacen(&old, &new, 1))?
+            }
+            Some(text) if previous.https != self.settings.https && !text.starts_with(&new) => {
+                return Err(self.edited_failure("--domain"));
+            }
+            Some(_) => {}
         }
         if *previous == self.settings { Ok(()) } else { self.save_settings() }
+    }
+
+    /// Returns the failure for an option that cannot be applied to an edited `gateway.toml`.
+    pub fn edited_failure(&self, flag: &str) -> Failure {
+        failure(
+            tr!("serve-config-edited", flag),
+            tr!("serve-config-edited-remedy", file = self.gateway_config().display()),
+        )
     }
 
     pub fn path(&self) -> &Path {
@@ -174,13 +135,17 @@ impl SiteDirectory {
         for (flag, new, value) in
             [("--site", site, &previous.site), ("--admin", admin, &previous.admin)]
         {
-            if new != value && node_dir.exists() {
+            if new != value && has_files(&node_dir) {
                 let why = tr!("serve-option-fixed", flag, value);
                 return Err(failure(why, tr!("serve-option-fixed-remedy")));
             }
         }
         Ok(())
     }
+}
+
+pub fn has_files(dir: &Path) -> bool {
+    fs::read_dir(dir).is_ok_and(|mut entries| entries.next().is_some())
 }
 
 fn default_path() -> Option<PathBuf> {
@@ -243,7 +208,8 @@ fn read(file: &Path) -> Result<Option<String>, Failure> {
 }
 
 fn write(file: &Path, text: &str) -> Result<(), Failure> {
-    let written = Output::create(file).and_then(|output| output.commit_with(text.as_bytes()));
+    let written =
+        Output::create_secret(file).and_then(|output| output.commit_with(text.as_bytes()));
     written.map_err(|error| file_failure(file, error))
 }
 

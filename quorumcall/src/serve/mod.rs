@@ -5,8 +5,11 @@
 //! starts need neither a quorum nor the administrator's identity.
 
 mod args;
+mod asterisk;
 mod directory;
+mod join;
 mod node_process;
+mod settings;
 mod setup;
 
 use std::future::pending;
@@ -24,7 +27,9 @@ use tokio::time::sleep;
 
 pub use self::args::ServeArgs;
 use self::directory::SiteDirectory;
+use self::join::JoinRequest;
 use self::node_process::NodeProcess;
+use self::settings::{SetupStage, SiteRole};
 use crate::errors;
 use crate::gateway::{gateway_failure, load_config, runtime_failure};
 
@@ -35,8 +40,11 @@ const NODE_WAIT: Duration = Duration::from_secs(10);
 /// Runs the site until a shutdown signal, or until the node or the gateway fails.
 pub fn run(args: &ServeArgs, options: &Options) -> Result<(), Failure> {
     let ended = run_in_foreground(&args.run, |stop| async move {
-        let mut dir = SiteDirectory::open(args)?;
-        let Err(failure) = run_site(&mut dir, args, options, stop).await else { return Ok(()) };
+        let join = JoinRequest::from_args(args)?;
+        let mut dir = SiteDirectory::open(args, join.as_ref())?;
+        let Err(failure) = run_site(&mut dir, args, join, options, stop).await else {
+            return Ok(());
+        };
         if let Err(Failure { why, .. }) = dir.revert_addresses() {
             say(&why);
         }
@@ -50,12 +58,12 @@ pub fn run(args: &ServeArgs, options: &Options) -> Result<(), Failure> {
 async fn run_site(
     dir: &mut SiteDirectory,
     args: &ServeArgs,
+    join: Option<JoinRequest>,
     options: &Options,
     mut stop: impl Future<Output = ()> + Unpin,
 ) -> Result<(), Failure> {
-    let config = load_config(&dir.gateway_config(), tr!("serve-failed"))?;
-    let mut node = tokio::select! {
-        node = start_node(dir, args, &config) => node?,
+    let (mut node, config) = tokio::select! {
+        started = start_node(dir, args, join) => started?,
         () = &mut stop => return Ok(()),
     };
     let stop = Box::pin(async {
@@ -64,7 +72,13 @@ async fn run_site(
             () = node.supervise() => {}
         }
     });
-    let served = run_gateway(dir, config, options, stop).await;
+    let served = match config {
+        Some(config) => run_gateway(dir, config, options, stop).await,
+        None => {
+            run_witness(dir, stop).await;
+            Ok(())
+        }
+    };
     node.stop().await.and(served)
 }
 
@@ -72,24 +86,61 @@ fn failure(why: impl Into<String>, remedy: impl Into<String>) -> Failure {
     Failure::new(ErrorCode::Serve, tr!("serve-failed"), why.into(), remedy.into())
 }
 
-/// Checks all ports, and starts the node. The gateway itself would retry a busy port indefinitely.
+/// Prepares the site and starts its node. Also returns the gateway's configuration, which a witness lacks.
 async fn start_node(
+    dir: &mut SiteDirectory,
+    args: &ServeArgs,
+    join: Option<JoinRequest>,
+) -> Result<(NodeProcess, Option<ServicesConfig>), Failure> {
+    let lock = node_process::wait_for_previous(dir).await?;
+    if let Some(media_address) = args.asterisk {
+        asterisk::connect(dir, media_address).await?;
+    }
+    let has_gateway = dir.settings.role != SiteRole::Witness;
+    let config =
+        has_gateway.then(|| load_config(&dir.gateway_config(), tr!("serve-failed"))).transpose()?;
+    check_ports(dir, args, config.as_ref())?;
+    if let Some(join) = join.filter(|_| dir.settings.stage == SetupStage::New) {
+        join.run(dir).await?;
+    }
+    Ok((NodeProcess::start(dir, &args.run, lock)?, config))
+}
+
+/// Checks all ports before a token is used up. The gateway itself would retry a busy port indefinitely.
+fn check_ports(
     dir: &SiteDirectory,
     args: &ServeArgs,
-    config: &ServicesConfig,
-) -> Result<NodeProcess, Failure> {
-    let lock = node_process::wait_for_previous(dir).await?;
+    config: Option<&ServicesConfig>,
+) -> Result<(), Failure> {
     let mut listeners = vec![bind(&dir.settings.listen, "--listen")?];
-    let flags = [("--web-listen", args.web_listen), ("--chat-listen", args.chat_listen)];
-    for ((flag, requested), address) in flags.into_iter().zip(gateway_addresses(config)) {
+    let Some(config) = config else { return Ok(()) };
+    let [web, chat] = gateway_addresses(config);
+    for (flag, requested, address) in [
+        ("--web-listen", args.web_listen, web),
+        ("--chat-listen", args.chat_listen, chat),
+        ("--acme-listen", args.acme_listen, config.acme.as_ref().map(|acme| acme.listen)),
+    ] {
         if requested.is_some() && requested != address {
-            let remedy = tr!("serve-config-edited-remedy", file = dir.gateway_config().display());
-            return Err(failure(tr!("serve-config-edited", flag), remedy));
+            return Err(dir.edited_failure(flag));
         }
         listeners.extend(address.map(|address| bind(&address.to_string(), flag)).transpose()?);
     }
-    drop(listeners);
-    NodeProcess::start(dir, &args.run, lock)
+    Ok(())
+}
+
+async fn run_witness(dir: &mut SiteDirectory, stop: impl Future<Output = ()>) {
+    let announce = async {
+        while TcpStream::connect(&dir.settings.listen).await.is_err() {
+            sleep(POLL_INTERVAL).await;
+        }
+        dir.confirm_addresses();
+        say(&tr!("serve-witness-running", site = dir.settings.site));
+        pending().await
+    };
+    tokio::select! {
+        () = stop => {}
+        () = announce => {}
+    }
 }
 
 /// Returns the listen addresses of the web app and of the chat.
@@ -101,7 +152,11 @@ fn gateway_addresses(config: &ServicesConfig) -> [Option<SocketAddr>; 2] {
 fn bind(address: &str, flag: &str) -> Result<TcpListener, Failure> {
     TcpListener::bind(address).map_err(|error| {
         let why = localise_received(&error.to_string()).into_owned();
-        failure(tr!("serve-listen-failed", address, why), tr!("serve-listen-remedy", flag))
+        let remedy = match error.kind() {
+            std::io::ErrorKind::PermissionDenied => tr!("serve-listen-privileged").to_owned(),
+            _ => tr!("serve-listen-remedy", flag),
+        };
+        failure(tr!("serve-listen-failed", address, why), remedy)
     })
 }
 
@@ -136,8 +191,17 @@ async fn run_gateway(
 }
 
 async fn wait_until_ready(dir: &SiteDirectory, config: &ServicesConfig, identity: &Identity) {
-    while setup::wait_for_node(dir, identity, NODE_WAIT).await.is_err() {
-        sleep(POLL_INTERVAL).await;
+    let client = loop {
+        match setup::wait_for_node(dir, identity, NODE_WAIT).await {
+            Ok(client) => break client,
+            Err(_) => sleep(POLL_INTERVAL).await,
+        }
+    };
+    if let Some(advice) = setup::tolerance_advice(&client).await {
+        say(&tr!("serve-tolerance", advice));
+    }
+    if config.acme.as_ref().is_some_and(|acme| !acme.certificate_file.exists()) {
+        say(tr!("serve-certificate-pending"));
     }
     for address in gateway_addresses(config).into_iter().flatten() {
         while TcpStream::connect(address).await.is_err() {
@@ -154,12 +218,14 @@ async fn print_addresses(dir: &mut SiteDirectory, config: &ServicesConfig) {
     lines.extend(sample_page.map(|address| tr!("serve-chat", address)));
     if dir.admin_identity().exists() {
         lines.push(tr!("serve-console", command = console_command(&dir.admin_identity())));
+    } else if dir.settings.role == SiteRole::Joined {
+        lines.push(tr!("serve-console-elsewhere", file = dir.admin_identity().display()));
     }
     if let Some(address) = &web_app {
         match setup::invite_admin(dir).await {
             Ok(Some(invitation)) => lines.extend([
                 tr!("serve-invitation", admin = dir.settings.admin),
-                format!("  {}", invitation.link(address)),
+                format!("  {}", invitation.link(address).replacen("/#", "/admin/setup#", 1)),
             ]),
             Ok(None) => {}
             Err(Failure { what, why, .. }) => lines.push(tr!("serve-invitation-failed", what, why)),

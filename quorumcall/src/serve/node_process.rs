@@ -3,7 +3,7 @@
 use std::fs::{File, TryLockError};
 use std::io::{self, IsTerminal};
 use std::os::unix::process::CommandExt;
-use std::process::{Child, Stdio};
+use std::process::{Child, ExitStatus, Stdio};
 use std::time::Duration;
 
 use cli::Failure;
@@ -15,7 +15,8 @@ use rustix::process::{self, Pid};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::time::{Instant, sleep};
 
-use super::directory::{SetupStage, SiteDirectory, file_failure, in_use_failure};
+use super::directory::{SiteDirectory, file_failure, in_use_failure};
+use super::settings::SetupStage;
 use super::{POLL_INTERVAL, failure};
 
 /// How long the node of a killed `serve` may take to stop.
@@ -59,13 +60,14 @@ impl NodeProcess {
         let had_terminal = io::stdout().is_terminal();
         while let Ok(None) = self.child.try_wait() {
             tokio::select! {
-                            _ = self.child_signal.recv() => {}
-                            _ = self.hangup.recv() => {
-            if had_terminal && !io::stdout().is_terminal() { return; }
+                _ = self.child_signal.recv() => continue,
+                _ = self.hangup.recv() => {}
+            }
+            if had_terminal && !io::stdout().is_terminal() {
+                return;
+            }
             // Cannot fail, because the child has not been reaped.
-                                let _ = process::kill_process(Pid::from_child(&self.child), process::Signal::HUP);
-                            }
-                        }
+            let _ = process::kill_process(Pid::from_child(&self.child), process::Signal::HUP);
         }
     }
 
@@ -104,6 +106,16 @@ fn spawn(dir: &SiteDirectory, run: &RunOptions, lock: File) -> io::Result<Child>
     command.process_group(0).spawn()
 }
 
-fn system_failure(error: io::Error) -> Failure {
+/// Waits for a short-lived child without blocking the runtime.
+pub async fn wait_for_exit(mut child: Child) -> Result<ExitStatus, Failure> {
+    loop {
+        match child.try_wait().map_err(system_failure)? {
+            Some(status) => return Ok(status),
+            None => sleep(POLL_INTERVAL).await,
+        }
+    }
+}
+
+pub fn system_failure(error: io::Error) -> Failure {
     failure(localise_received(&error.to_string()), tr!("gateway-system-error-remedy"))
 }

@@ -8,7 +8,8 @@ use std::{env, slice};
 
 use acd::command::{Command, ConfigCommand, IdentityCommand};
 use acd::config::{EditableKind, Object};
-use acd::ids::PrincipalId;
+use acd::features::sign_in::gateway_principal;
+use acd::ids::SiteId;
 use acd::limits::INVITATION_FOR;
 use acd::time::LogTime;
 use centre_file::{CentreFile, Zone};
@@ -17,11 +18,14 @@ use client::{Client, ClientError, Identity, Invitation, NewKey};
 use gateway::{GatewayError, ServicesConfig, load_identity};
 use i18n::{localise_or_quote, tr};
 use node::environment::{SystemClock, WallClock};
+use node::joining::{JOINED_FILE, JoinedRecord};
 use node::program::say;
 use proto::api::v1 as api;
+use proto::stored::v1::NodeRole;
 use tokio::time::{Instant, sleep};
 
-use super::directory::{SetupStage, SiteDirectory, SiteSettings};
+use super::directory::SiteDirectory;
+use super::settings::{SetupStage, SiteSettings};
 use super::{POLL_INTERVAL, failure};
 use crate::gateway::gateway_failure;
 
@@ -119,7 +123,7 @@ fn first_configuration(settings: &SiteSettings, zone: &Zone) -> Result<Vec<Comma
         zone = zone,
         site = settings.site,
         admin = settings.admin,
-        gateway = gateway_principal(settings)?,
+        widget = tr!("serve-widget-name"),
         queue = tr!("serve-queue-name"),
     );
     let file = CentreFile::parse(&text).map_err(invalid_settings)?;
@@ -135,27 +139,55 @@ fn first_configuration(settings: &SiteSettings, zone: &Zone) -> Result<Vec<Comma
     Ok(commands)
 }
 
-fn gateway_principal(settings: &SiteSettings) -> Result<PrincipalId, Failure> {
-    // An id has at most 63 characters.
-    let name = format!("gateway-{:.53}", settings.site);
-    PrincipalId::new(&if name == settings.admin { name + "-1" } else { name })
-        .map_err(invalid_settings)
+/// Requests the gateway's certificate with the node's identity, from any node that has the CA key.
+async fn issue_gateway_identity(dir: &SiteDirectory, file: &Path) -> Result<(), Failure> {
+    let node_file = dir.node_dir().join(node::bootstrap::IDENTITY_FILE);
+    let node = Identity::load(&node_file).map_err(|error| unusable_identity(&node_file, &error))?;
+    // Only a node that joined has this record.
+    let members = JoinedRecord::load(&dir.node_dir().join(JOINED_FILE))
+        .map(|it| it.raft_members())
+        .unwrap_or_default();
+    let mut addresses = vec![dir.settings.node_address().clone()];
+    addresses.extend(
+        members
+            .into_values()
+            .map(|member| member.address)
+            .filter(|it| it != dir.settings.node_address()),
+    );
+    let client = Client::new(&node, &addresses, super::NODE_WAIT)?;
+
+    let principal = SiteId::new(&dir.settings.site)
+        .and_then(|site| gateway_principal(&site))
+        .map_err(invalid_settings)?;
+    let key = NewKey::begin(file, &principal, CERTIFICATE_DAYS, true, client::new_request())?;
+    let request = api::EnrolGatewayRequest {
+        principal: principal.to_string(),
+        signing_request: key.ask(None)?.signing_request,
+    };
+    let deadline = Instant::now() + TIMEOUT;
+    let certificate = loop {
+        match client.ask(request.clone()).await {
+            // Nodes reject a member that they have not learnt of yet.
+            Err(ClientError::Unavailable { .. } | ClientError::NotPermitted { .. })
+                if Instant::now() < deadline =>
+            {
+                sleep(POLL_INTERVAL).await
+            }
+            result => break result?,
+        }
+    };
+    key.write(&certificate, &node, &addresses)?;
+    Ok(key.end()?)
 }
 
-async fn issue_gateway_identity(dir: &SiteDirectory, file: &Path) -> Result<(), Failure> {
-    let (admin, client) = connect_as_admin(dir).await?;
-    let (principal, request) =
-        (gateway_principal(&dir.settings)?, client.new_dated_request().await);
-    let begin = || NewKey::begin(file, &principal, CERTIFICATE_DAYS, true, request.clone());
-    let mut key = begin()?;
-    if key.is_resumed() {
-        // The request of an interrupted start may be too old to repeat.
-        key.end()?;
-        key = begin()?;
-    }
-    let certificate = client.issue(&admin, &key.ask(AUDIT_REASON)?).await?;
-    key.write(&certificate, &admin, slice::from_ref(dir.settings.node_address()))?;
-    Ok(key.end()?)
+/// Returns why the cluster will not survive the loss of a site once all its nodes have caught up.
+pub async fn tolerance_advice(client: &Client) -> Option<String> {
+    let cluster = client.ask(api::GetClusterRequest::default()).await.ok()?.cluster?;
+    let voting =
+        cluster.nodes.iter().filter(|node| !node.leaving && node.role() != NodeRole::Learner);
+    let sites: Vec<_> = voting.flat_map(|node| SiteId::new(&node.site)).collect();
+    let why = acd::members::survival(&sites).why;
+    (sites.len() > 1 && !why.is_empty()).then(|| i18n::localise_received(&why).into_owned())
 }
 
 /// Invites the first administrator, unless they have set a password.

@@ -42,6 +42,13 @@ const EXPECTED_ROLES: &str = "
     POST   /v1/config/plan
     POST   /v1/config/apply
     POST   /v1/config/owner
+    POST   /v1/config/centre
+    GET    /v1/admin/channels              viewer supervisor operator admin gateway
+    POST   /v1/admin/channels/{channel}/secret
+    POST   /v1/admin/channels/{channel}/test
+    GET    /v1/admin/nodes                 viewer supervisor operator admin gateway
+    POST   /v1/admin/join-tokens
+    GET    /v1/admin/setup                 viewer supervisor operator admin
     POST   /v1/config/import
     GET    /v1/contacts                    viewer supervisor operator admin gateway
     POST   /v1/contacts                    ingress gateway

@@ -38,6 +38,7 @@ mod replay_cluster;
 mod restore;
 mod roles;
 mod serve;
+mod serve_admin;
 mod site_removal;
 mod start;
 mod terminal;

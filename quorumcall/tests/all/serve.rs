@@ -4,6 +4,7 @@ use std::fs::{self, Permissions};
 use std::io::{BufRead, BufReader};
 use std::net::{TcpListener, TcpStream};
 use std::os::unix::fs::PermissionsExt;
+use std::time::{Duration, Instant};
 
 use portable_pty::{CommandBuilder, PtyPair, PtySize, native_pty_system};
 use proto::files::Output;
@@ -16,7 +17,8 @@ use crate::web_user::PASSWORD;
 use crate::world::{expect_success, json, reserve_address, wait_until};
 
 fn is_link_accepted(site: &ServedSite, link: &str) -> bool {
-    let invitation = link.strip_prefix(&format!("http://{}/#welcome=", site.web)).unwrap();
+    let invitation =
+        link.strip_prefix(&format!("http://{}/admin/setup#welcome=", site.web)).unwrap();
     let headers = format!("Origin: http://{}\r\nContent-Type: application/json\r\n", site.web);
     // With the same password, a second request would be an idempotent retry.
     let password = format!("{PASSWORD} {}", rand::random::<u64>());
@@ -26,7 +28,7 @@ fn is_link_accepted(site: &ServedSite, link: &str) -> bool {
     status == 200
 }
 
-fn assert_fails(site: &ServedSite, flags: &[&str], cause: &str) {
+pub fn assert_fails(site: &ServedSite, flags: &[&str], cause: &str) {
     let process = site.spawn(flags);
     process.wait_for_log(cause);
     process.expect_exit(3);
@@ -83,9 +85,12 @@ fn restart_adopts_new_addresses_and_keeps_edits() {
     assert!(site.run("config export").contains("Asia/Tokyo"));
     process.stop();
 
-    let edited = fs::read_to_string(site.path("gateway.toml")).unwrap() + "survey = [\"csat\"]\n";
+    let edited = fs::read_to_string(site.path("gateway.toml"))
+        .unwrap()
+        .replace("sample_page = true", "sample_page = false");
     fs::write(site.path("gateway.toml"), &edited).unwrap();
     assert_fails(&site, &["--web-listen", &reserve_address()], "has been edited");
+    assert_fails(&site, &["--domain", "desk.example"], "has been edited");
     assert_fails(&site, &["--site", "lviv"], "created with --site main");
     assert_eq!(fs::read_to_string(site.path("gateway.toml")).unwrap(), edited);
 
@@ -108,6 +113,7 @@ fn busy_port_or_unusable_directory_creates_no_cluster() {
         assert!(!site.path("node").exists());
     }
     fs::write(site.home.path().join("notes"), "").unwrap();
+    assert_fails(&site, &["--join", "qcj2.AAAA"], "the token is corrupt");
     assert_fails(&site, &["--data", "notes"], "a directory");
     assert_fails(&site, &["--data", "."], "contains other files");
 }
@@ -146,8 +152,8 @@ fn closing_the_terminal_stops_the_site() {
     let mut command = CommandBuilder::new(quorumcall_binary());
     command.env_clear();
     command.env("HOME", site.home.path());
-    // This user name is also the default name of the gateway's principal.
-    command.args(["serve", "--admin", "gateway-main"].into_iter().chain(site.ports()));
+
+    command.args(["serve", "--admin", "olena"].into_iter().chain(site.ports()));
     let PtyPair { master, slave } = native_pty_system().openpty(PtySize::default()).unwrap();
     let mut process = slave.spawn_command(command).unwrap();
     drop(slave);
@@ -158,4 +164,32 @@ fn closing_the_terminal_stops_the_site() {
     wait_until("the exit", || process.try_wait().unwrap().is_some());
     assert!(process.wait().unwrap().success());
     assert!(TcpStream::connect(&site.node).is_err());
+}
+
+#[test]
+#[ignore = "benchmark"]
+fn served_site_starts_quickly_and_idles_cheaply() {
+    const IDLE: Duration = Duration::from_secs(30);
+    let (site, started) = (ServedSite::new(), Instant::now());
+    let process = site.start(&site.ports());
+    let ready = started.elapsed();
+    let read = |pid: &str, file: &str| fs::read_to_string(format!("/proc/{pid}/{file}")).unwrap();
+    let own = process.id().to_string();
+    let pids = [read(&own, &format!("task/{own}/children")).trim().to_owned(), own];
+    // Sums fields of `/proc/PID/stat` over the gateway and the node.
+    let sum = |fields: &[usize]| -> f64 {
+        let of = |stat: String| {
+            fields.iter().map(move |at| stat.split(' ').nth(*at).unwrap().parse::<f64>().unwrap())
+        };
+        pids.iter().flat_map(|pid| of(read(pid, "stat"))).sum()
+    };
+    wait_until("the first heartbeat", || site.run("service list").contains("inbox"));
+    let ticks = sum(&[13, 14]);
+    std::thread::sleep(IDLE);
+    let percent = 100.0 * (sum(&[13, 14]) - ticks)
+        / rustix::param::clock_ticks_per_second() as f64
+        / IDLE.as_secs_f64();
+    let megabytes = sum(&[23]) * rustix::param::page_size() as f64 / 1e6;
+    println!("ready after {ready:.1?}; idle: {percent:.2} % of a core, {megabytes:.0} MB");
+    assert!(ready <= Duration::from_secs(3) && percent <= 1.0 && megabytes <= 200.0);
 }

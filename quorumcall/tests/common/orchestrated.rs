@@ -38,6 +38,10 @@ impl Process {
         wait_until(part, || self.log().contains(part));
     }
 
+    pub fn id(&self) -> u32 {
+        self.child.id()
+    }
+
     pub fn signal(&self, signal: Signal) {
         kill_process(Pid::from_child(&self.child), signal).unwrap();
     }

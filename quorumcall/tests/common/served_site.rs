@@ -1,5 +1,6 @@
 //! A site that `quorumcall serve` runs in a new user's home directory.
 
+use std::ffi::OsString;
 use std::path::PathBuf;
 use std::process::Command;
 
@@ -14,12 +15,14 @@ pub struct ServedSite {
     pub node: String,
     pub web: String,
     pub chat: String,
+    /// The words before the binary, such as `nsenter` or `env` with their arguments.
+    pub wrapper: Vec<OsString>,
 }
 
 impl ServedSite {
     pub fn new() -> Self {
         let [node, web, chat] = [(); 3].map(|()| reserve_address());
-        Self { home: tempfile::tempdir().unwrap(), node, web, chat }
+        Self { home: tempfile::tempdir().unwrap(), node, web, chat, wrapper: Vec::new() }
     }
 
     /// Returns the path of a file in the site's default directory.
@@ -33,7 +36,9 @@ impl ServedSite {
     }
 
     pub fn command(&self, args: &[&str]) -> Command {
-        let mut command = Command::new(quorumcall_binary());
+        let words = [&self.wrapper[..], &[quorumcall_binary().into()]].concat();
+        let mut command = Command::new(&words[0]);
+        command.args(&words[1..]);
         command.env_clear().env("HOME", self.home.path()).env("TZ", "Europe/Kyiv");
         command.current_dir(&self.home).args(args);
         command

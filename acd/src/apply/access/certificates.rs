@@ -59,7 +59,7 @@ impl Centre {
         }
     }
 
-    fn issue_certificate(
+    pub(crate) fn issue_certificate(
         &mut self,
         principal: &PrincipalId,
         serial: u128,

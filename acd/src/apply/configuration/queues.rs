@@ -37,6 +37,7 @@ impl Centre {
     ) -> Result<Slot<Queue>, Rejection> {
         let config = config.normalise()?;
         self.check_queue_references(&config)?;
+        self.check_queue_channels(&config)?;
         let id = config.id.as_str();
         match self.queues.find(id) {
             Some(slot) => {

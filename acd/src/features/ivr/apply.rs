@@ -7,11 +7,12 @@ use xxhash_rust::xxh3::xxh3_64;
 use super::flow::{Action, Flow, FlowId};
 use super::session::{IvrChoice, IvrEvent, IvrKey, IvrSession};
 use super::{FlowEntry, FlowError, limits};
-use crate::apply::configuration::objects::check_revision;
+use crate::apply::configuration::objects::{check_revision, check_unused};
 use crate::apply::{Outcome, unknown_object};
 use crate::channel::Channel;
 use crate::config::limit;
 use crate::event::ObjectKind;
+use crate::features::object_kind::describe_users;
 use crate::ids::Revision;
 use crate::metrics::interval_start;
 use crate::rejection::Rejection;
@@ -36,6 +37,7 @@ impl Centre {
     pub(super) fn delete_flow(&mut self, id: &FlowId, expected: Option<Revision>) -> Outcome {
         let entry = self.flow(id).ok_or_else(|| unknown_object("flow", id.as_str()))?;
         check_revision(id.as_str(), expected, Some(entry.revision))?;
+        check_unused(id.as_str(), describe_users(self, "flow", id.as_str()).into_iter())?;
         self.features.ivr.flows.remove(id);
         self.emit_deleted(ObjectKind::Flow, id.as_str())
     }

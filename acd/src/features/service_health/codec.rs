@@ -23,7 +23,9 @@ stored_commands! {
 }
 
 stored_messages! {
-    GatewayHealth { principal, site, processes, services; silent_since as silent_since_ms }
+    GatewayHealth {
+        principal, site, processes, services, web_app, chat; silent_since as silent_since_ms
+    }
     ServiceHealth { kind, name, state; since as since_ms }
 }
 

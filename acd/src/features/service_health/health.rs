@@ -8,6 +8,7 @@ use crate::collections::digest::Digest;
 use crate::features::ItemKind;
 use crate::ids::{PrincipalId, SiteId, text_type};
 use crate::rejection::Rejection;
+use crate::text::Label;
 use crate::time::LogTime;
 
 text_type!(
@@ -146,12 +147,24 @@ pub struct GatewayHealth {
     pub silent_since: Option<LogTime>,
     /// The services, by kind and name.
     pub services: Vec<ServiceHealth>,
+    /// The origin of the gateway's web app, if it has one.
+    pub web_app: Option<Label>,
+    /// The origin of the gateway's chat server, if it announces one.
+    pub chat: Option<Label>,
 }
 
 impl GatewayHealth {
     /// Describes one reporting process without services.
     pub fn new(site: SiteId, principal: PrincipalId) -> Self {
-        Self { principal, site, processes: 1, silent_since: None, services: Vec::new() }
+        Self {
+            principal,
+            site,
+            processes: 1,
+            silent_since: None,
+            services: Vec::new(),
+            web_app: None,
+            chat: None,
+        }
     }
 
     /// Returns the site and principal, which identify the gateway.
@@ -160,12 +173,15 @@ impl GatewayHealth {
     }
 
     pub(super) fn hash(&self, digest: &mut Digest) -> u128 {
-        let Self { principal, site, processes, silent_since, services } = self;
+        let Self { principal, site, processes, silent_since, services, web_app, chat } = self;
         digest.start(ItemKind::GatewayHealth as u8);
         digest.str(principal.as_str()).str(site.as_str()).u32(*processes);
         digest.option(*silent_since, |digest, since| {
             digest.u64(since.0);
         });
+        for origin in [web_app, chat] {
+            digest.str(origin.as_ref().map_or("", Label::as_str));
+        }
         for ServiceHealth { kind, name, state, since } in services {
             digest.str(kind.name()).str(name.as_str()).str(state.name()).u64(since.0);
         }

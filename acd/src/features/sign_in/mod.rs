@@ -3,12 +3,15 @@
 mod apply;
 pub mod assertion;
 mod codec;
+mod credential;
 pub mod limits;
 pub mod password;
 mod queries;
 #[cfg(test)]
 mod samples;
 pub mod session;
+
+pub use self::credential::{CredentialCommand, gateway_principal};
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -68,6 +71,7 @@ impl Feature for SignIn {
         let by_admin = |name| centre_wide_metadata(name, level::SIGN_IN, &[Role::Admin]);
         let by_user = |name| own_account_metadata(name, level::SIGN_IN);
         match command {
+            Command::Credential(command) => command.metadata(),
             Command::Duty(O::SignIn { session, .. }) => {
                 let metadata =
                     by_user("sign in").nodes_only("only the SSH log-in of a node reports sign-ins");
@@ -103,6 +107,7 @@ impl Feature for SignIn {
         use IdentityCommand as I;
         use OperationsCommand as O;
         match command {
+            Command::Credential(command) => command.apply(centre, sender.principal),
             Command::Duty(O::SignIn { way, session }) => {
                 centre.sign_in(sender.principal, way, session)
             }
@@ -132,7 +137,9 @@ impl Feature for SignIn {
     }
 
     fn redact(command: &mut Command, _: u32) {
-        if let Command::Duty(OperationsCommand::SetPassword { password, .. }) = command {
+        if let Command::Duty(OperationsCommand::SetPassword { password, .. })
+        | Command::Credential(CredentialCommand::ChangePassword { password, .. }) = command
+        {
             *password = None;
         }
     }

@@ -3,6 +3,7 @@
 use alloc::vec;
 use alloc::vec::Vec;
 
+use super::CredentialCommand;
 use crate::codec::samples::values::{TIMESTAMP, label, principal, scope, ssh_key};
 use crate::command::{Command, IdentityCommand, NewSession, OperationsCommand};
 use crate::password::PasswordHash;
@@ -33,7 +34,14 @@ pub(super) fn commands() -> Vec<Command> {
             password: Some(PasswordHash::new("$argon2id$v=19$m=8,t=1,p=1$AAAA$BBBB").unwrap()),
         },
     ];
-    identity.into_iter().map(Command::from).chain(operations.map(Command::from)).collect()
+    let change = |password| CredentialCommand::ChangePassword { replaces: TIMESTAMP, password };
+    let credentials = [
+        CredentialCommand::EnrolGateway { principal: principal(), serial: 7, expires: TIMESTAMP },
+        change(None),
+        change(PasswordHash::new("$argon2id$v=19$m=8,t=1,p=1$AAAA$BBBB").ok()),
+    ];
+    let commands = identity.into_iter().map(Command::from).chain(operations.map(Command::from));
+    commands.chain(credentials.map(Command::from)).collect()
 }
 
 fn new_session(ssh_key: Option<PublicKey>) -> NewSession {

@@ -215,7 +215,7 @@ impl Centre {
 
     /// Returns the cluster's name, or `None` before initialisation.
     pub fn cluster(&self) -> Option<&Label> {
-        self.cluster.as_ref()
+        self.settings_options.name.as_ref().or(self.cluster.as_ref())
     }
 
     /// Returns the feature level, or 0 before initialisation.

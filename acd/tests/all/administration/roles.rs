@@ -8,6 +8,8 @@ use acd::config::{
     PrincipalOptions, Retention, ScreenPopRules, Settings, SiteConfig, WebUrl, WholePrincipal,
     WholeQueue, WholeSite,
 };
+use acd::features::channels::ChannelCommand;
+use acd::features::sign_in::CredentialCommand;
 use acd::ids::{AlarmId, CalendarId, DrillId, NodeId, OfferToken, Revision, Seq, SessionEpoch};
 use acd::island::Island;
 use acd::rejection::Rejection;
@@ -24,6 +26,7 @@ use crate::features::conversations;
 use crate::features::prompts::{asset, put, record, welcome};
 use crate::features::quality;
 use crate::features::service_health;
+use crate::features::{channels, credentials};
 use crate::scene::*;
 
 const USER_ROLES: [Role; 4] = [Viewer, Supervisor, Operator, Admin];
@@ -120,6 +123,12 @@ table! {
         text: AnnouncementText::new("Hello").ok(), duration: Millis::hours(1),
     } => [Supervisor];
     C::Announcement(N::Withdraw { .. }) => N::Withdraw { id: announcement() } => [Supervisor];
+    // Channels and self-service credentials.
+    C::Channel(ChannelCommand::Delete { .. }) => channels::delete("mail") => [Admin];
+    C::Channel(_) => channels::set_secret("mail", Revision(1)) => [Admin];
+    C::Credential(CredentialCommand::EnrolGateway { .. }) => credentials::enrol("kyiv") => [Node];
+    C::Credential(_) => credentials::change_password(at(0)) =>
+        [Viewer, Supervisor, Operator, Admin, Agent, Listener, Ingress, Gateway];
     // Restores.
     C::Restore(Rs::Restored { .. }) => Rs::Restored { taken: at(0), restored: at(1) } => [Node];
     C::Restore(Rs::CheckFailed { .. }) => Rs::CheckFailed { why: label("damaged") } => [Admin];

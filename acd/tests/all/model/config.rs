@@ -309,7 +309,7 @@ impl Model {
         use ConfigCommand as C;
         match object {
             Object::Script(_) => unreachable!("the model has no scripts"),
-            Object::ScoreCard(_) | Object::QualityPolicy(_) => {
+            Object::ChannelConfig(_) | Object::ScoreCard(_) | Object::QualityPolicy(_) => {
                 unreachable!("the model has no reviews")
             }
             Object::Flow(_) => unreachable!("the model has no IVR"),

@@ -1,4 +1,4 @@
-//! The shared calls of the services that were added with feature level 5.
+//! The shared calls of the services that were added with feature level 5 or later.
 
 use proto::api::v1 as api;
 use tonic::{Response, Status};
@@ -52,7 +52,11 @@ pub(super) use queries;
 /// Implements [`Question`](crate::Question) for unary methods. Each line names the `Client` method
 /// that sends the request, and the size in bytes that the deadline must allow for.
 macro_rules! unary_calls {
-    ($service:ident; $($read:ident $method:ident($request:ty, $bytes:expr) -> $response:ty;)+) => {$(
+    ($service:ident; $($calls:tt)+) => { unary_calls! { $service since 5; $($calls)+ } };
+    (
+        $service:ident since $level:expr;
+        $($read:ident $method:ident($request:ty, $bytes:expr) -> $response:ty;)+
+    ) => {$(
         impl $crate::calls::query::Question for $request {
             type Answer = $response;
 
@@ -67,7 +71,8 @@ macro_rules! unary_calls {
                     0 => client.clone(),
                     bytes => client.for_transfer(bytes),
                 };
-                client.$read(call).await.map_err(super::level_5::explain_upgrade)
+                let result = client.$read(call).await;
+                result.map_err(|it| $crate::calls::older_node::explain_unknown_query(it, $level))
             });
         }
     )+};

@@ -7,9 +7,11 @@
 
 mod announcements;
 mod campaigns;
+mod channels;
 mod contact_updates;
 mod do_not_call;
 mod drills;
+mod enrolment;
 mod inboxes;
 mod incidents;
 mod ivr;
@@ -58,6 +60,7 @@ macro_rules! features {
 features!(
     announcements(Announcement),
     campaigns(Campaign),
+    channels(Channel),
     drills(Drill),
     inboxes(Conversation),
     incidents(Incident),

@@ -74,7 +74,7 @@ impl Plan {
         let (mut changes, mut errors, mut conflicts) = (Vec::new(), Vec::new(), Vec::new());
         let mut seen = BTreeSet::new();
         for edit in edits {
-            if edit.object.kind.editable().is_none() {
+            if !edit.object.kind.has_web_editor() {
                 return Err(EditError::FileOwned(edit.object.kind));
             }
             let change = match seen.insert(&edit.object) {
@@ -94,7 +94,8 @@ impl Plan {
         errors.extend(duplicate_keys(&changes, running));
         errors.extend(feature_conflicts(&changes, running));
         let web_owned = running.web_owned();
-        if let Some(change) = changes.iter().find(|it| !web_owned.contains(&it.object.kind)) {
+        let is_locked = |kind: ObjectKind| kind.editable().is_some() && !web_owned.contains(&kind);
+        if let Some(change) = changes.iter().find(|it| is_locked(it.object.kind)) {
             return Err(EditError::FileOwned(change.object.kind));
         }
         if !errors.is_empty() {
@@ -140,10 +141,10 @@ fn id_taken(object: &Object) -> Vec<EntryError> {
     vec![EntryError::new(object, Some("id"), tr!("config-id-taken"))]
 }
 
-/// Returns the sites, skills, calendars and queues that exist after `edits`.
+/// Returns the sites, skills, calendars, queues and flows that exist after `edits`.
 fn referable_objects(edits: &[Edit], running: &RunningConfig) -> Vec<Object> {
     let is_referable =
-        |object: &&Object| (ObjectKind::Site..=ObjectKind::Queue).contains(&object.kind);
+        |object: &&Object| (ObjectKind::Site..=ObjectKind::Flow).contains(&object.kind);
     let mut objects: BTreeSet<_> = running.objects.keys().filter(is_referable).collect();
     for Edit { object, entry, .. } in edits.iter().filter(|edit| is_referable(&&edit.object)) {
         match entry {

@@ -28,6 +28,12 @@ pub enum Owner {
 }
 
 impl ObjectKind {
+    /// Returns whether the web app has an editor for the kind. Channels have no owner, because only
+    /// the web app takes their secrets.
+    pub fn has_web_editor(self) -> bool {
+        self == Self::Channel || self.editable().is_some()
+    }
+
     /// Returns the kind if the web app can own it, or `None` for sites and settings.
     pub fn editable(self) -> Option<EditableKind> {
         EditableKind::ALL.into_iter().find(|kind| Self::from(*kind) == self)

@@ -62,6 +62,11 @@ impl Validator<'_> {
         let (name, key) = field.split_once('.').unwrap_or((field, ""));
         let valid = match name {
             "card_url" | "lookup_url" | "roles" | "step" => return None,
+            "chat" | "mailbox" | "phone" | "telegram" | "queue"
+                if object.kind == ObjectKind::Channel =>
+            {
+                return None;
+            }
             "id" => {
                 object.id = "placeholder".into();
                 object.id.as_str()
@@ -82,6 +87,7 @@ impl Validator<'_> {
     fn check(&self, object: &Object, entry: &Entry) -> Result<Whole, EntryError> {
         let required: &[&str] = match object.kind {
             ObjectKind::Agent => &["id", "name", "home_site"],
+            ObjectKind::Channel => &["id", "name", "queue"],
             ObjectKind::Principal => &["id", "roles"],
             _ => &["id", "name"],
         };
@@ -137,7 +143,10 @@ impl Validator<'_> {
         }
         match fault {
             _ if !path.is_empty() => Some(path.join(".")),
-            // The only reference that cannot be removed.
+            Fault::Invalid(CentreFileError::UnknownReference { kind: "queue", .. }) => {
+                Some("queue".into())
+            }
+            // The only other reference that cannot be removed.
             Fault::Invalid(CentreFileError::UnknownReference { .. }) => Some("home_site".into()),
             _ => None,
         }

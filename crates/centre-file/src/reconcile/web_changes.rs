@@ -48,7 +48,7 @@ impl WebChanges {
         changes: &[ObjectChange],
         feature_level: u32,
     ) -> Result<Self, ClientError> {
-        let editable = changes.iter().filter(|change| change.object.kind.editable().is_some());
+        let editable = changes.iter().filter(|change| change.object.kind.has_web_editor());
         let mut found = Self(editable.map(|change| (change.object.clone(), Vec::new())).collect());
         // Nodes of earlier releases would send the whole audit log.
         if found.0.is_empty() || feature_level < level::WEB_OWNERSHIP {

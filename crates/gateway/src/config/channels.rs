@@ -8,7 +8,7 @@ use acd::ids::QueueId;
 use mail::{Mailbox, MailboxConfig, MailboxToml};
 use messaging::{Inboxes, TelegramBot, TelegramConfig, TelegramToml};
 use proto::stored::v1::Channel;
-use web_chat::{ChatConfig, ChatToml};
+use web_chat::{ChatConfig, ChatToml, WidgetConfig};
 
 /// A gateway's chat widget, mailboxes and bots.
 #[derive(Clone)]
@@ -34,7 +34,7 @@ impl ChannelsConfig {
                 .collect::<Result<_, _>>()?,
             bots: bots.into_iter().map(|it| it.validate(dir)).collect::<Result<_, _>>()?,
         };
-        let mut names: BTreeSet<_> = config.chat.iter().map(|chat| &chat.name).collect();
+        let mut names: BTreeSet<_> = config.widget().into_iter().map(|chat| &chat.name).collect();
         let mailboxes = config.mailboxes.iter().map(|mailbox| ("mailbox", &mailbox.name));
         for (table, name) in mailboxes.chain(config.bots.iter().map(|bot| ("telegram", &bot.name)))
         {
@@ -45,12 +45,17 @@ impl ChannelsConfig {
         if names.len() > INBOXES_MAX {
             return Err(format!("a cluster can have at most {INBOXES_MAX} inboxes"));
         }
-        if let Some(offline) = config.chat.as_ref().and_then(|chat| chat.offline.as_ref())
+        if let Some(offline) = config.widget().and_then(|chat| chat.offline.as_ref())
             && config.bots.iter().any(|bot| bot.name == offline.mailbox)
         {
             return Err("`chat.offline.mailbox` must name a mailbox, not a bot".to_owned());
         }
         Ok(config)
+    }
+
+    /// Returns the widget that `[chat]` itself configures, if any.
+    pub fn widget(&self) -> Option<&WidgetConfig> {
+        self.chat.as_ref()?.widget.as_ref()
     }
 
     /// Returns whether no written channel is configured.
@@ -65,7 +70,7 @@ impl ChannelsConfig {
 
     /// Creates the mailboxes and bots, without connecting to them.
     pub fn inboxes(&self) -> Inboxes {
-        let mut inboxes = Inboxes::default();
+        let inboxes = Inboxes::default();
         self.mailboxes.iter().for_each(|config| inboxes.add(Mailbox::new(config.clone())));
         self.bots.iter().for_each(|config| inboxes.add(TelegramBot::new(config.clone())));
         inboxes
@@ -73,8 +78,8 @@ impl ChannelsConfig {
 
     /// Returns the queues of new conversations, each with the channel that it must accept.
     pub(super) fn routes(&self) -> BTreeSet<(QueueId, Channel)> {
-        let offline = self.chat.iter().filter_map(|chat| chat.offline.as_ref());
-        let chat = self.chat.iter().map(|chat| (chat.queue.clone(), Channel::Chat));
+        let offline = self.widget().into_iter().filter_map(|chat| chat.offline.as_ref());
+        let chat = self.widget().into_iter().map(|chat| (chat.queue.clone(), Channel::Chat));
         chat.chain(offline.map(|offline| (offline.queue.clone(), Channel::Email)))
             .chain(self.mailboxes.iter().map(|mailbox| (mailbox.queue.clone(), Channel::Email)))
             .chain(self.bots.iter().map(|bot| (bot.queue.clone(), Channel::Message)))

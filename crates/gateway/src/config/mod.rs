@@ -1,5 +1,6 @@
 //! `gateway.toml`: the configuration of a site's gateway.
 
+mod acme;
 mod channels;
 mod transfer_keys;
 
@@ -27,6 +28,8 @@ use upstream::outbound::Secret;
 use web_chat::ChatToml;
 
 use crate::references::References;
+use acme::AcmeToml;
+pub use acme::{AcmeConfig, is_domain_name};
 pub use channels::ChannelsConfig;
 use transfer_keys::TransfersToml;
 
@@ -53,6 +56,8 @@ pub struct ServicesConfig {
     pub connector: Option<ConnectorConfig>,
     /// The HTTP API's configuration, or `None` if it is disabled.
     pub http: Option<HttpConfig>,
+    /// The source of automatic HTTPS certificates, if any.
+    pub acme: Option<AcmeConfig>,
     /// The chat widget, mailboxes and bots.
     pub channels: ChannelsConfig,
     /// The transcription service, or `None` if this gateway does not transcribe.
@@ -101,6 +106,7 @@ struct GatewayToml {
     source: Option<IpAddr>,
     asterisk: Option<AsteriskToml>,
     http: Option<HttpToml>,
+    acme: Option<AcmeToml>,
     pages: Option<RawPagesConfig>,
     softphone: Option<SoftphoneToml>,
     chat: Option<ChatToml>,
@@ -295,6 +301,12 @@ impl ServicesConfig {
         let site = SiteId::new(&written.site);
         let site = site.map_err(|error| invalid(describe_rejection("site", &error)))?;
         written.numbers.validate_plan().map_err(invalid)?;
+        let acme =
+            written.acme.take().map(|acme| acme.validate(dir)).transpose().map_err(invalid)?;
+        if let Some(AcmeConfig { certificate_file, .. }) = &acme {
+            written.http.iter_mut().for_each(|http| http.set_default_certificate(certificate_file));
+            written.chat.iter_mut().for_each(|chat| chat.set_default_certificate(certificate_file));
+        }
         let (mailboxes, bots) = (take(&mut written.mailbox), take(&mut written.telegram));
         let channels = ChannelsConfig::validate(written.chat.take(), mailboxes, bots, dir);
         let channels = channels.map_err(invalid)?;
@@ -379,6 +391,7 @@ impl ServicesConfig {
             site,
             connector,
             http,
+            acme,
             channels,
             transcription,
             metrics,
@@ -526,6 +539,7 @@ impl GatewayToml {
             breaks: self.breaks,
             lookup_secret: None,
             services: Default::default(),
+            channels: Default::default(),
         })
     }
 }

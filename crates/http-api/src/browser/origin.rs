@@ -15,6 +15,7 @@ use hyper::header::{
 };
 use hyper::{Method, Response, StatusCode};
 use serde::Deserialize;
+use upstream::channels::ChannelDirectory;
 
 use crate::protocol::problem::Problem;
 use crate::protocol::responses::{Body, no_content};
@@ -30,8 +31,12 @@ const PREFLIGHT_MAX_AGE_S: &str = "7200";
 /// The web app's origins and cookie domain.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WebAppConfig {
-    /// The origins of all gateways, this one first.
+    /// The origins of the gateways in `gateway.toml`, this one first.
     gateways: Vec<String>,
+    /// Whether the gateways that announce an origin within the cookie's scope are added.
+    discovers_peers: bool,
+    /// Provides the announced origins.
+    pub directory: ChannelDirectory,
     is_https: bool,
     /// The session cookie's domain, or `None` if all gateways have the same host name.
     domain: Option<String>,
@@ -48,6 +53,7 @@ pub struct RawPagesConfig {
     address: String,
     #[serde(default)]
     others: Vec<String>,
+    domain: Option<String>,
     client_secret_file: Option<PathBuf>,
     notice: Option<String>,
 }
@@ -151,7 +157,10 @@ impl RawPagesConfig {
         if all.iter().any(|other| other.is_https != is_https) {
             return Err("all addresses in `pages` must use the same scheme, https://".to_owned());
         }
-        let domain = common_domain(&all)?;
+        let domain = match &self.domain {
+            Some(domain) => named_domain(&domain.to_ascii_lowercase(), &all)?,
+            None => common_domain(&all)?,
+        };
         let mut gateways: Vec<String> = Vec::new();
         for gateway in all.iter().map(Origin::to_string) {
             // Deduplicate, so that all sites can use the same list.
@@ -164,7 +173,31 @@ impl RawPagesConfig {
         if notice.as_ref().is_some_and(|notice| notice.chars().count() > NOTICE_CHARS_MAX) {
             return Err(format!("`pages.notice` must have at most {NOTICE_CHARS_MAX} characters"));
         }
-        Ok(WebAppConfig { gateways, is_https, domain, client_secret, notice })
+        Ok(WebAppConfig {
+            gateways,
+            discovers_peers: self.domain.is_some(),
+            directory: ChannelDirectory::default(),
+            is_https,
+            domain,
+            client_secret,
+            notice,
+        })
+    }
+}
+
+/// Checks that `domain` contains all `origins`. Returns the session cookie's domain, which an IP
+/// address or a single label cannot be.
+fn named_domain(domain: &str, origins: &[Origin]) -> Result<Option<String>, String> {
+    let has_subdomains = domain.contains('.') && !origins.iter().any(Origin::is_ip);
+    let contains = |origin: &Origin| {
+        origin.host == domain || has_subdomains && origin.host.ends_with(&format!(".{domain}"))
+    };
+    match origins.iter().all(contains) {
+        true => Ok(has_subdomains.then(|| domain.to_owned())),
+        false => {
+            Err("`pages.domain` must be the host name in `pages.address`, or its parent domain"
+                .to_owned())
+        }
     }
 }
 
@@ -199,13 +232,56 @@ impl WebAppConfig {
         let others = others.iter().map(|other| (*other).to_owned()).collect();
         let has_certificate = address.starts_with("https");
         let address = address.to_owned();
-        let written = RawPagesConfig { address, others, client_secret_file: None, notice: None };
+        let written = RawPagesConfig {
+            address,
+            others,
+            domain: None,
+            client_secret_file: None,
+            notice: None,
+        };
         written.validate_origins(has_certificate, false, Path::new(""))
     }
 
     /// Returns the origins of all gateways, this one first.
-    pub(crate) fn gateways(&self) -> &[String] {
-        &self.gateways
+    pub(crate) fn gateways(&self) -> Vec<String> {
+        let mut all = self.gateways.clone();
+        let listing = self.directory.current().filter(|_| self.discovers_peers);
+        let announced = listing
+            .iter()
+            .flat_map(|listing| &listing.gateways)
+            .filter_map(|gateway| Origin::parse(gateway.web_app.as_ref()?));
+        for origin in announced
+            .filter(|origin| origin.is_https == self.is_https)
+            .map(|origin| origin.to_string())
+        {
+            // An announcement must not send sessions to a server that did not already receive them.
+            if self.is_in_cookie_scope(&origin) && !all.contains(&origin) {
+                all.push(origin);
+            }
+        }
+        all
+    }
+
+    /// Returns the other gateways as sources of a content security policy. They include sites that
+    /// join after a page has been loaded.
+    pub(crate) fn peer_sources(&self) -> Vec<String> {
+        let own = self.gateways.first().and_then(|own| Origin::parse(own));
+        let Some(own) = own.filter(|_| self.discovers_peers) else {
+            return self.gateways[1..].to_vec();
+        };
+        let hosts = match &self.domain {
+            Some(domain) => vec![domain.clone(), format!("*.{domain}")],
+            None => vec![own.host],
+        };
+        hosts
+            .into_iter()
+            .map(|host| format!("{}:*", Origin { is_https: self.is_https, host, port: None }))
+            .collect()
+    }
+
+    /// Returns the DNS domain below which further sites are discovered, if any.
+    pub(crate) fn discovery_domain(&self) -> Option<&str> {
+        self.domain().filter(|_| self.discovers_peers)
     }
 
     /// Returns the URL of `path` on this gateway.
@@ -238,7 +314,9 @@ impl WebAppConfig {
     pub(crate) fn check_csrf(&self, method: &Method, headers: &HeaderMap) -> Result<(), Problem> {
         let reads = method == Method::GET;
         let is_ours = match headers.get(ORIGIN) {
-            Some(origin) => self.gateways.iter().any(|other| other.as_bytes() == origin.as_bytes()),
+            Some(origin) => {
+                self.gateways().iter().any(|other| other.as_bytes() == origin.as_bytes())
+            }
             // Same-origin reads have no `Origin` header. Neither do images on other pages, but
             // `Sec-Fetch-Site` identifies those.
             None => {
@@ -278,7 +356,7 @@ impl WebAppConfig {
 
     /// Returns whether `origin` is another site's gateway.
     fn is_peer_gateway(&self, origin: &HeaderValue) -> bool {
-        self.gateways.iter().skip(1).any(|other| other.as_bytes() == origin.as_bytes())
+        self.gateways().iter().skip(1).any(|other| other.as_bytes() == origin.as_bytes())
     }
 
     /// Responds to a CORS preflight request. Returns `None` unless `origin` is another site's
@@ -296,7 +374,7 @@ impl WebAppConfig {
 
     /// Adds the CORS headers that let another site's web app read a response.
     pub(crate) fn add_cors_headers(&self, origin: Option<&HeaderValue>, headers: &mut HeaderMap) {
-        if self.gateways.len() > 1 {
+        if self.discovers_peers || self.gateways.len() > 1 {
             headers.append(VARY, HeaderValue::from_static("origin"));
         }
         if let Some(origin) = origin.filter(|origin| self.is_peer_gateway(origin)) {
@@ -385,5 +463,44 @@ mod tests {
         let form = ("content-type", "text/plain");
         let from = ("origin", "https://kyiv.desk.example");
         assert_eq!(check(Method::POST, &[form, from]), Err("bad-request".to_owned()));
+    }
+
+    #[test]
+    fn only_origins_within_the_named_domain_are_discovered() {
+        let validate = |domain: Option<&str>| {
+            let (address, domain) = ("https://desk.example".to_owned(), domain.map(str::to_owned));
+            RawPagesConfig {
+                address,
+                others: Vec::new(),
+                domain,
+                client_secret_file: None,
+                notice: None,
+            }
+            .validate_origins(true, false, Path::new(""))
+        };
+        let discovered = |domain| {
+            let pages = validate(domain).unwrap();
+            let gateways = [
+                "https://desk.example",
+                "https://lviv.desk.example",
+                "http://odesa.desk.example",
+                "https://otherdesk.example",
+            ]
+            .map(|origin| proto::api::v1::GatewayAddresses {
+                web_app: Some(origin.into()),
+                ..Default::default()
+            });
+            pages.directory.publish(upstream::channels::ChannelListing {
+                gateways: gateways.into(),
+                ..Default::default()
+            });
+            pages.gateways()
+        };
+        assert_eq!(
+            discovered(Some("desk.example")),
+            ["https://desk.example", "https://lviv.desk.example"]
+        );
+        assert_eq!(discovered(None), ["https://desk.example"]);
+        assert!(validate(Some("example")).is_err() && validate(Some("k.example")).is_err());
     }
 }

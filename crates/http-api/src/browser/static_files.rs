@@ -77,8 +77,7 @@ pub(crate) struct StaticFiles {
 impl StaticFiles {
     pub fn new(pages: &WebAppConfig) -> Self {
         let mut headers = HeaderMap::new();
-        let others: String =
-            pages.gateways().iter().skip(1).map(|other| format!(" {other}")).collect();
+        let others: String = pages.peer_sources().iter().map(|other| format!(" {other}")).collect();
         let csp = format!(
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; media-src 'self' blob:{others}; \
              connect-src 'self'{others}; manifest-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; \

@@ -256,6 +256,10 @@ impl Nodes {
         self.identity.derive(text)
     }
 
+    pub fn identity(&self) -> &Identity {
+        &self.identity
+    }
+
     pub fn source(&self) -> &str {
         &self.source
     }

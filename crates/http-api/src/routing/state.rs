@@ -7,6 +7,7 @@ use acd::ssh_key::PublicKey;
 use client::Client;
 use softphone::SoftphoneServer;
 use tokio::sync::Semaphore;
+use upstream::channels::InboxTester;
 use upstream::crm::Crm;
 use upstream::numbers::NumberPlan;
 use upstream::originals::Originals;
@@ -38,6 +39,7 @@ pub(crate) struct AppState {
     pub softphone: Option<Arc<SoftphoneServer>>,
     /// The inboxes that this gateway runs, as sources of original messages.
     pub originals: OnceLock<Arc<dyn Originals>>,
+    pub inbox_tester: OnceLock<Arc<dyn InboxTester>>,
     pub file_transfers: Arc<Permits<PublicKey>>,
     pub reads: Arc<Semaphore>,
     pub reports: Arc<Semaphore>,
@@ -78,6 +80,7 @@ impl AppState {
             ),
             softphone: None,
             originals: OnceLock::new(),
+            inbox_tester: OnceLock::new(),
             file_transfers: Permits::new(
                 limits::FILE_TRANSFERS_PER_KEY_MAX,
                 limits::FILE_TRANSFERS_MAX,

@@ -55,6 +55,13 @@ pub struct HttpToml {
 }
 
 impl HttpToml {
+    /// Uses the certificate and key in `file`, unless the section names its own.
+    pub fn set_default_certificate(&mut self, file: &Path) {
+        if self.certificate.is_none() && self.key.is_none() {
+            (self.certificate, self.key) = (Some(file.into()), Some(file.into()));
+        }
+    }
+
     /// Validates the `[http]` and `[pages]` sections. Relative paths are resolved against `dir`.
     pub fn validate_http(
         self,

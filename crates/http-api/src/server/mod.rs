@@ -23,6 +23,7 @@ use monitoring::Readiness;
 use softphone::SoftphoneServer;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
+use upstream::channels::InboxTester;
 use upstream::originals::Originals;
 
 pub use self::config::{HttpConfig, HttpToml, TlsFiles, validate_listener};
@@ -129,8 +130,9 @@ impl HttpServer {
         Self { readiness: Box::new(check), ..self }
     }
 
-    /// Sets the source of original messages and their attachments. Later calls have no effect.
-    pub fn with_originals(self, originals: Arc<dyn Originals>) -> Self {
+    /// Sets the source of original messages, and the tester of inboxes. Later calls have no effect.
+    pub fn with_inboxes(self, originals: Arc<dyn Originals>, tester: Arc<dyn InboxTester>) -> Self {
+        self.state.inbox_tester.get_or_init(|| tester);
         self.state.originals.get_or_init(|| originals);
         self
     }

@@ -38,6 +38,19 @@ pub(super) async fn sign_in_with_password(
     sent.await.map_err(|status| refused(&status, "wrong-password", message))
 }
 
+/// Replaces a user's password, and signs them in again.
+pub(super) async fn change_password(
+    client: &Client,
+    request: api::ChangePasswordRequest,
+) -> Result<api::SignedIn, Problem> {
+    let sent = call_until_definitive(client, |channel| {
+        let request = request.clone();
+        async move { SignInClient::new(channel).change_password(request).await }
+    });
+    sent.await
+        .map_err(|status| refused(&status, "wrong-password", "incorrect user name or password"))
+}
+
 /// Signs a user in with an invitation, and sets their password.
 pub(super) async fn sign_in_with_invitation(
     client: &Client,

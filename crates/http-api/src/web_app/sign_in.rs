@@ -32,6 +32,8 @@ use crate::views::{format_time, now_ms, word};
 struct PasswordSignIn {
     name: String,
     password: String,
+    /// Replaces `password` once that has been verified.
+    new_password: Option<String>,
 }
 
 /// The JSON body of a request to sign in with an invitation, including the password that the user
@@ -61,14 +63,25 @@ async fn sign_in_with_password(
     headers: HeaderMap,
     PrivateJson(body): PrivateJson<PasswordSignIn>,
 ) -> Result<Response<Body>, Problem> {
-    let PasswordSignIn { name: principal, password } = body;
+    let PasswordSignIn { name: principal, password, new_password } = body;
     let address = peer.address.to_string();
     let users = cookie::known_users(&web_app, &headers);
     let derive = |text: &str| state.nodes.derive_token(text);
     let browser = device_cookie::browser_id(users.as_deref(), &principal, derive);
     let request = api::WithPasswordRequest { principal, password, address, browser };
     let client = state.command_client();
-    let attempt = calls::sign_in_with_password(&client, request);
+    let attempt = async {
+        match new_password {
+            Some(new_password) => {
+                calls::change_password(
+                    &client,
+                    api::ChangePasswordRequest { current: Some(request), new_password },
+                )
+                .await
+            }
+            None => calls::sign_in_with_password(&client, request).await,
+        }
+    };
     state.sign_in(&web_app, &headers, &peer, attempt).await
 }
 

@@ -89,7 +89,7 @@ config-syntax-error = line { $line }, column { $column }: { $message }
 config-syntax-error-remedy = fix line { $line }
 config-too-many-values = line { $line }: the file has too many values for a contact centre configuration
 config-undefined-reference = { $entry } refers to { $kind } { $id }, which is not defined in the file
-config-undefined-reference-remedy = add a [[{ $kind }]] with id = "{ $id }", or refer to an existing one
+config-undefined-reference-remedy = add a [[{ $kind }]] with id = "{ $id }", even if the cluster already has it; `quorumcall config export` prints a complete file
 config-wrong-file-remedy = specify a contact centre configuration file
 diff-found = the running configuration differs from the file
 diff-found-remedy = apply the file with `quorumcall apply -f { $file }`, or correct the file

@@ -39,3 +39,4 @@ people-header-missing = no header was found; it needs the column "login" and at 
 people-name-ambiguous = several objects are named "{ $name }"; use the id
 people-number-rounded = the spreadsheet has rounded the number to { $text }; format the column as text
 people-role-unknown = "{ $name }" is not a role; use agent, viewer, supervisor, operator, admin or listener
+config-country-unknown = enter a country calling code, such as +380

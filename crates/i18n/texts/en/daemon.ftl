@@ -172,3 +172,4 @@ timing-heartbeat-too-short = a heartbeat interval of { $heartbeat } ms is shorte
 timing-heartbeat-too-short-remedy = set it to at least { $ms }, or use a profile
 timing-out-of-bounds = timing values must be between 1 and { $max } ms
 init-address-local-warning = warning: other machines cannot reach the advertised address { $address }
+init-web-app = the web app needs a gateway (docs/pages.md); `quorumcall serve` runs a node and a gateway together

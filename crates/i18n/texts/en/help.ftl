@@ -225,3 +225,4 @@ help-webhook-queue = Limit contact events to contacts that are or were in this q
 help-webhook-remove = Remove a webhook
 help-webhook-test = Send a test event to a webhook and wait for the response
 help-webhook-url = URL to deliver events to, such as `https://crm.example/hook`
+help-cluster-join-token-serve = Print the `quorumcall serve` command that adds a complete site

@@ -638,3 +638,4 @@ word-step = step
 word-target = target
 word-unknown = unknown
 word-yes = yes
+console-key-add-site = add site

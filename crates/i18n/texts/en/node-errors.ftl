@@ -169,3 +169,7 @@ workforce-too-many-agents = an action moves at most { $max } agents
 workforce-too-many-changes = a what-if has at most { $max } changes
 workforce-too-many-contacts = a simulation can have at most { $max } contacts; select fewer hours
 workforce-too-slow = the simulation would take more than { $seconds } s on this node; select a shorter period
+channel-secret-gateways-only = only a gateway's certificate can read a channel's secret
+channel-secret-invalid = a password or token must have 1 to { $max } bytes and no control characters
+channel-secret-missing = the channel has no credentials; enter them on the Channels screen
+channel-secret-unreadable = the channel's credentials were encrypted with another CA key; enter them again

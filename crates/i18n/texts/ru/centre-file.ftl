@@ -92,7 +92,7 @@ config-syntax-error = строка { $line }, столбец { $column }: { $mes
 config-syntax-error-remedy = исправьте строку { $line }
 config-too-many-values = строка { $line }: в файле слишком много значений для конфигурации контакт-центра
 config-undefined-reference = { $entry } ссылается на { $kind } { $id }, но в файле это не определено
-config-undefined-reference-remedy = добавьте [[{ $kind }]] с id = "{ $id }" или укажите то, что есть
+config-undefined-reference-remedy = добавьте [[{ $kind }]] с id = "{ $id }", даже если это уже есть в кластере; `quorumcall config export` печатает полный файл
 config-wrong-file-remedy = укажите файл конфигурации контакт-центра
 diff-found = текущая конфигурация отличается от файла
 diff-found-remedy = примените файл: `quorumcall apply -f { $file }`, или исправьте его

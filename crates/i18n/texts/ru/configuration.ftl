@@ -39,3 +39,4 @@ people-header-missing = заголовок не найден; нужен сто�
 people-name-ambiguous = название «{ $name }» есть у нескольких объектов; укажите идентификатор
 people-number-rounded = электронная таблица округлила число до { $text }; задайте столбцу текстовый формат
 people-role-unknown = «{ $name }» не является ролью; укажите agent, viewer, supervisor, operator, admin или listener
+config-country-unknown = введите телефонный код страны, например +380

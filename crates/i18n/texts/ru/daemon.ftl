@@ -169,3 +169,4 @@ timing-heartbeat-too-short = интервал heartbeat { $heartbeat } мс ме
 timing-heartbeat-too-short-remedy = задайте не меньше { $ms } или используйте профиль
 timing-out-of-bounds = время может быть от 1 до { $max } мс
 init-address-local-warning = внимание: объявленный адрес { $address } недоступен с других машин
+init-web-app = веб-приложению нужен шлюз (docs/pages.md); `quorumcall serve` запускает узел и шлюз вместе

@@ -225,3 +225,4 @@ help-webhook-queue = Из обращений только те, что есть 
 help-webhook-remove = Удаляет вебхук
 help-webhook-test = Отправляет вебхуку тестовое событие и ждёт ответа
 help-webhook-url = Куда отправлять события, например `https://crm.example/hook`
+help-cluster-join-token-serve = Напечатать команду `quorumcall serve`, которая добавляет полную площадку

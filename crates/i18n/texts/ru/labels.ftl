@@ -622,3 +622,4 @@ word-step = шаг
 word-target = цель
 word-unknown = неизвестно
 word-yes = да
+console-key-add-site = добавить площадку

@@ -92,7 +92,7 @@ config-syntax-error = рядок { $line }, стовпець { $column }: { $mes
 config-syntax-error-remedy = виправте рядок { $line }
 config-too-many-values = рядок { $line }: у файлі забагато значень для конфігурації контакт-центру
 config-undefined-reference = { $entry } посилається на { $kind } { $id }, але у файлі це не визначено
-config-undefined-reference-remedy = додайте [[{ $kind }]] з id = "{ $id }" або вкажіть те, що є
+config-undefined-reference-remedy = додайте [[{ $kind }]] з id = "{ $id }", навіть якщо це вже є в кластері; `quorumcall config export` друкує повний файл
 config-wrong-file-remedy = вкажіть файл конфігурації контакт-центру
 diff-found = поточна конфігурація відрізняється від файлу
 diff-found-remedy = застосуйте файл: `quorumcall apply -f { $file }`, або виправте його

@@ -39,3 +39,4 @@ people-header-missing = заголовок не знайдено; потрібе
 people-name-ambiguous = назву «{ $name }» мають кілька об’єктів; укажіть ідентифікатор
 people-number-rounded = електронна таблиця округлила число до { $text }; задайте стовпцю текстовий формат
 people-role-unknown = «{ $name }» не є роллю; укажіть agent, viewer, supervisor, operator, admin або listener
+config-country-unknown = введіть телефонний код країни, наприклад +380

@@ -169,3 +169,4 @@ timing-heartbeat-too-short = інтервал heartbeat { $heartbeat } мс ме
 timing-heartbeat-too-short-remedy = задайте щонайменше { $ms } або використайте профіль
 timing-out-of-bounds = час може бути від 1 до { $max } мс
 init-address-local-warning = увага: оголошена адреса { $address } недоступна з інших машин
+init-web-app = вебзастосунку потрібен шлюз (docs/pages.md); `quorumcall serve` запускає вузол і шлюз разом

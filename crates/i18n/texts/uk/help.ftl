@@ -225,3 +225,4 @@ help-webhook-queue = Зі звернень лише ті, що є або бул�
 help-webhook-remove = Видаляє вебхук
 help-webhook-test = Надсилає вебхуку тестову подію і чекає на відповідь
 help-webhook-url = Куди надсилати події, наприклад `https://crm.example/hook`
+help-cluster-join-token-serve = Надрукувати команду `quorumcall serve`, що додає повний майданчик

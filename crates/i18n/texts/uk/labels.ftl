@@ -622,3 +622,4 @@ word-step = крок
 word-target = ціль
 word-unknown = невідомо
 word-yes = так
+console-key-add-site = додати майданчик

@@ -26,7 +26,12 @@ pub(super) struct BotApi {
 
 impl BotApi {
     pub fn new(config: TelegramConfig) -> Self {
-        Self { config, http: OutboundClient::for_provider() }
+        let http = if config.has_trusted_server() {
+            OutboundClient::for_provider()
+        } else {
+            OutboundClient::new()
+        };
+        Self { config, http }
     }
 
     /// Calls a method and returns its result.
@@ -83,7 +88,7 @@ impl BotApi {
         // A server in `--local` mode returns an absolute path, below a directory named by the token.
         let path = relative_path(path, &token);
         let url = format!("{}/file/bot{token}/{path}", self.config.api_url);
-        let allowlist = self.config.api_address.as_slice();
+        let allowlist = self.config.private_allowlist.as_slice();
         match self.http.get(&url, allowlist, TRANSFER_TIMEOUT, RESPONSE_BYTES_MAX).await {
             Ok(response) if response.status.is_success() => Ok(response.body.into()),
             Ok(response) if response.status == 404 => Err(OriginalError::Unavailable(
@@ -108,7 +113,7 @@ impl BotApi {
         let token = self.config.read_token().map_err(InboxError::Credentials)?;
         let post = Post {
             url: &format!("{}/bot{token}/{method}", self.config.api_url),
-            private_allowlist: self.config.api_address.as_slice(),
+            private_allowlist: self.config.private_allowlist.as_slice(),
             headers,
             body,
             timeout,
@@ -152,7 +157,7 @@ fn parse_response(status: u16, body: &[u8], token: &str) -> Result<Value, InboxE
         400 | 403 if mentions(&["logged out", "frozen"]) => InboxError::Credentials(reason),
         400 if mentions(&["temporarily", "internal"]) => InboxError::Rejected(reason),
         400 | 403 => InboxError::Undeliverable(reason),
-        401 | 404 => InboxError::Credentials(format!("{reason}; check the token in `token_file`")),
+        401 | 404 => InboxError::Credentials(format!("{reason}; check the bot's token")),
         _ => InboxError::Rejected(reason),
     })
 }

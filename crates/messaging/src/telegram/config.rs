@@ -1,4 +1,4 @@
-//! `[[telegram]]` in `gateway.toml`.
+//! A bot's configuration, from `[[telegram]]` in `gateway.toml` or from a channel.
 
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
@@ -6,6 +6,8 @@ use std::path::{Path, PathBuf};
 use acd::features::conversations::InboxId;
 use acd::ids::QueueId;
 use hyper::Uri;
+use proto::api::v1::ChannelSecret;
+use proto::stored::v1::{ChannelConfig, TelegramChannel};
 use serde::Deserialize;
 
 use super::split::{MESSAGE_UNITS_MAX, split_text};
@@ -25,17 +27,23 @@ pub struct TelegramToml {
     acknowledgement: Option<String>,
 }
 
-/// A bot's configuration, which does not contain its token.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum BotToken {
+    File(PathBuf),
+    Stored(ChannelSecret),
+}
+
+/// A bot's configuration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TelegramConfig {
     /// The inbox.
     pub name: InboxId,
     /// The queue of new conversations.
     pub queue: QueueId,
-    token_file: PathBuf,
+    token: BotToken,
     pub(super) api_url: String,
-    /// The host of `api_url` if it is an IP address, which may then be private.
-    pub(super) api_address: Option<IpAddr>,
+    /// The private addresses that the server may have.
+    pub(super) private_allowlist: Vec<IpAddr>,
     pub(super) greeting: Option<String>,
     pub(super) acknowledgement: Option<String>,
 }
@@ -63,9 +71,9 @@ impl TelegramToml {
         let config = TelegramConfig {
             name: InboxId::new(&name).map_err(|why| format!("`telegram.name`: {why}"))?,
             queue: QueueId::new(&queue).map_err(|why| format!("`telegram.queue`: {why}"))?,
-            token_file: dir.join(token_file),
+            token: BotToken::File(dir.join(token_file)),
             api_url: api_url.to_owned(),
-            api_address: validate_url(api_url)?,
+            private_allowlist: validate_url(api_url)?.into_iter().collect(),
             greeting,
             acknowledgement,
         };
@@ -95,10 +103,47 @@ fn is_token(text: &str) -> bool {
 }
 
 impl TelegramConfig {
+    /// Builds the configuration of a bot's channel, whose server must pass the address filter.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the token or the URL is malformed.
+    pub fn from_channel(
+        channel: &ChannelConfig,
+        bot: &TelegramChannel,
+        token: ChannelSecret,
+    ) -> Result<Self, String> {
+        if !is_token(token.value.trim()) {
+            return Err("the secret must be only the token from @BotFather".to_owned());
+        }
+        let api_url = bot.api_url.as_deref().unwrap_or(DEFAULT_API_URL).trim_end_matches('/');
+        validate_url(api_url)?;
+        let text = |text: &Option<String>| text.clone().filter(|text| !text.trim().is_empty());
+        Ok(Self {
+            name: InboxId::new(&channel.id).map_err(|why| why.to_string())?,
+            queue: QueueId::new(&channel.queue).map_err(|why| why.to_string())?,
+            token: BotToken::Stored(token),
+            api_url: api_url.to_owned(),
+            // The cluster has validated the addresses.
+            private_allowlist: bot.private_addresses.iter().flat_map(|it| it.parse()).collect(),
+            greeting: text(&bot.greeting),
+            acknowledgement: text(&bot.acknowledgement),
+        })
+    }
+
+    /// Returns whether the server is Telegram's own, or one that the host's operator has named.
+    pub(super) fn has_trusted_server(&self) -> bool {
+        self.api_url == DEFAULT_API_URL || matches!(self.token, BotToken::File(_))
+    }
+
     /// Reads the token. Each request does so, and rotation therefore needs no restart.
     pub(super) fn read_token(&self) -> Result<String, String> {
-        let path = self.token_file.display();
-        let text = proto::files::open(&self.token_file)
+        let file = match &self.token {
+            BotToken::File(file) => file,
+            BotToken::Stored(token) => return Ok(token.value.trim().to_owned()),
+        };
+        let path = file.display();
+        let text = proto::files::open(file)
             .and_then(|file| proto::text_file::read_from(file, TOKEN_FILE_BYTES_MAX))
             .map_err(|error| format!("`telegram.token_file`: {path}: {error}"))?;
         match text.trim() {

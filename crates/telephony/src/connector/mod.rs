@@ -9,6 +9,7 @@ mod caller_reports;
 mod campaigns;
 mod channel_ends;
 mod crm_lookup;
+mod dialled_numbers;
 mod dials;
 mod drills;
 mod early_hang_ups;

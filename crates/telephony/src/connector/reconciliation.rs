@@ -7,6 +7,7 @@ use tokio::time::Instant;
 
 use super::admission::is_admission_check;
 use super::background_requests::BackgroundResult;
+use super::dialled_numbers::looked_up_number;
 use super::ivr::FLOW_CALLER;
 use super::lost_calls::parse_start_time;
 use super::{Connector, RECONCILE_INTERVAL, Scheduled};
@@ -209,7 +210,7 @@ impl Connector {
             }
             let args: Vec<String> =
                 channel.dialplan.app_data.split(',').skip(1).map(str::to_owned).collect();
-            if is_admission_check(&args) {
+            if is_admission_check(&args) || looked_up_number(&args).is_some() {
                 // The channel may have moved on, and the dial plan times out a check that was missed.
                 continue;
             }

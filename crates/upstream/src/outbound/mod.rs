@@ -34,6 +34,7 @@ pub use self::connection::ByteStream;
 use self::connection::{Connection, RemoteServer};
 use self::proxy::ProxySettings;
 use self::route::Route;
+pub use self::route::resolve_permitted;
 pub use self::signature::Secret;
 use self::trust::TlsClient;
 pub use self::trust::{extra_roots, system_roots};

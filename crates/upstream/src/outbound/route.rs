@@ -4,7 +4,7 @@
 //! leads to a server without a certificate for it, which receives no request.
 
 use std::io;
-use std::net::IpAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use tokio::net::lookup_host;
@@ -74,6 +74,27 @@ impl Route {
         }
         if permitted.is_empty() { Err(rejection) } else { Ok(Self::Direct(permitted)) }
     }
+}
+
+/// Resolves a server that requires TLS but is not reached through the proxy, such as a mail server.
+/// The caller must connect to the returned addresses, and not resolve the name again.
+///
+/// # Errors
+///
+/// Fails if no address passes the filter. Without an allowlist, every address is permitted.
+pub async fn resolve_permitted(
+    host: &str,
+    port: u16,
+    private_allowlist: Option<&[IpAddr]>,
+) -> io::Result<Vec<SocketAddr>> {
+    let (mut permitted, mut rejection) = (Vec::new(), None);
+    for address in lookup_host((host, port)).await? {
+        match private_allowlist.map(|list| check_address(address.ip(), list, true)) {
+            Some(Err(error)) => rejection = Some(io::Error::other(error)),
+            _ => permitted.push(address),
+        }
+    }
+    rejection.filter(|_| permitted.is_empty()).map_or(Ok(permitted), Err)
 }
 
 #[cfg(test)]

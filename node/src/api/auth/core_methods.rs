@@ -97,6 +97,7 @@ pub(crate) const METHODS: &[Method] = &[
     Method::new("/quorumcall.api.v1.Contacts/RecordCsat", INGRESSES, Commands)
         .api_keys(ApiKeyUse::WithQuorum),
     Method::new("/quorumcall.api.v1.Desktop/Session", DESKTOPS, Irrelevant),
+    Method::new("/quorumcall.api.v1.GatewayCertificates/Enrol", Nodes, Irrelevant).administrative(),
     Method::new("/quorumcall.api.v1.GatewayCertificates/Renew", AnyOf(&[Gateway]), Irrelevant),
     Method::new(
         "/quorumcall.api.v1.GatewayCertificates/ReportHttps",

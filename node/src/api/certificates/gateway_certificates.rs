@@ -1,4 +1,4 @@
-//! Renews gateway certificates, and receives the expiry dates of their HTTPS certificates.
+//! Enrols gateways, renews their certificates, and receives the expiry of their HTTPS certificates.
 //!
 //! A renewal keeps the serial number and the start of the validity. Revocation, rotation and
 //! removal therefore cover every renewal, also on nodes that have not applied it yet. The new
@@ -8,7 +8,8 @@
 use std::sync::Arc;
 
 use acd::command::{IdentityCommand, Submission};
-use acd::ids::NodeId;
+use acd::features::sign_in::CredentialCommand;
+use acd::ids::{NodeId, PrincipalId};
 use acd::level;
 use acd::rejection::Rejection;
 use acd::time::{LogTime, Millis};
@@ -16,12 +17,15 @@ use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::gateway_certificates_server::GatewayCertificates;
+use proto::stored::v1::Role;
 use tonic::{Request, Response, Status};
 
+use crate::api::common::ca_key::load_ca;
 use crate::api::common::intake::authenticated_caller;
 use crate::errors;
 use crate::identity::{
     CLOCK_SKEW, CertificateInfo, SecretStore, SigningRequest, Subject, Validity, node_principal,
+    to_serial_number,
 };
 use crate::node::Node;
 use crate::rpc::CallerCredential;
@@ -40,6 +44,55 @@ pub(crate) struct GatewayCertificatesService<RT: AsyncRuntime> {
 
 #[service_macro::grpc_service]
 impl<RT: AsyncRuntime> GatewayCertificates for GatewayCertificatesService<RT> {
+    async fn enrol(
+        &self,
+        request: Request<api::EnrolGatewayRequest>,
+    ) -> Result<Response<api::IssuedCertificate>, Status> {
+        let node = authenticated_caller(&request)?.principal;
+        let request = request.into_inner();
+        let principal = PrincipalId::new(&request.principal)
+            .map_err(|why| errors::invalid_argument(errors::rejection(&why)))?;
+        let key = SigningRequest::parse(&request.signing_request)
+            .map_err(|error| errors::invalid_argument(errors::relayed(error)))?;
+        let ca = load_ca::<RT>(&self.secret_store).await?;
+        let (now, needs) =
+            (self.node.catch_up().await?.centre().version(), level::SELF_SERVICE_CREDENTIALS);
+        if now < needs {
+            return Err(errors::failed_precondition(errors::rejection(&Rejection::NeedsUpgrade {
+                now,
+                needs,
+            })));
+        }
+        // A retry with the same key lists no further certificate.
+        let (serial, now) = (to_serial_number(key.fingerprint()), LogTime(self.node.wall_ms()));
+        let expires = LogTime(now.plus(RENEWED_VALIDITY).0 / 1_000 * 1_000);
+        let command =
+            CredentialCommand::EnrolGateway { principal: principal.clone(), serial, expires };
+        match self.node.call(&Submission::new(node, command.into())).await {
+            Answer::Committed { .. } => {}
+            Answer::Rejected { message, .. } => {
+                return Err(errors::failed_precondition(errors::relayed(message)));
+            }
+            Answer::Unavailable { message, .. } | Answer::Unknown { message } => {
+                return Err(errors::unavailable(errors::relayed(message)));
+            }
+        }
+        let validity = Validity {
+            not_before_ms: now.0.saturating_sub(CLOCK_SKEW.as_millis() as u64),
+            not_after_ms: expires.0,
+        };
+        let certificate = ca
+            .sign(&Subject::Client(principal), &key, serial, validity)
+            .map_err(errors::internal)?;
+        Ok(Response::new(api::IssuedCertificate {
+            certificate: certificate.to_vec().into(),
+            authority: ca.certificate().to_vec().into(),
+            serial: serial.to_be_bytes().to_vec().into(),
+            expires_ms: expires.0,
+            roles: vec![Role::Ingress.into(), Role::Gateway.into()],
+        }))
+    }
+
     async fn renew(
         &self,
         request: Request<api::RenewCertificateRequest>,

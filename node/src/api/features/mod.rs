@@ -11,6 +11,7 @@
 
 mod announcements;
 mod campaigns;
+mod channels;
 mod contact_updates;
 mod do_not_call;
 mod inboxes;
@@ -70,6 +71,7 @@ macro_rules! features {
 features!(
     announcements,
     campaigns,
+    channels,
     contact_updates,
     do_not_call,
     inboxes,

@@ -138,6 +138,7 @@ fn read_only_methods_belong_to_read_only_services() {
         "quorumcall.api.v1.Announcements",
         "quorumcall.api.v1.Boards",
         "quorumcall.api.v1.Campaigns",
+        "quorumcall.api.v1.Channels",
         "quorumcall.api.v1.DoNotCall",
         "quorumcall.api.v1.History",
         "quorumcall.api.v1.Identities",
@@ -195,6 +196,7 @@ fn api_keys_only_read_enqueue_watch_announce_and_configure() {
     let expected = [
         "Announcements",
         "Campaigns",
+        "Channels",
         "ContactUpdates",
         "Contacts",
         "DoNotCall",

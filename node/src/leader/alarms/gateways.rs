@@ -94,6 +94,9 @@ fn derive_health(
     now: LogTime,
 ) -> GatewayHealth {
     let mut health = recorded.clone();
+    if let Some(newest) = processes.iter().min_by_key(|process| process.known_for) {
+        [health.web_app, health.chat] = newest.origins.clone();
+    }
     health.processes = expected_processes(recorded.processes, processes);
     let is_silent = (processes.len() as u32) < health.processes;
     let last_heard = LogTime(now.0.saturating_sub(SILENCE_TIMEOUT.as_millis() as u64));
@@ -149,7 +152,13 @@ mod tests {
 
     fn process(known_for_s: u64, age_s: u64) -> ProcessReport {
         let [known_for, age] = [known_for_s, age_s].map(Duration::from_secs);
-        ProcessReport { age, known_for, has_stopped: false, services: Arc::new([]) }
+        ProcessReport {
+            age,
+            known_for,
+            has_stopped: false,
+            services: Arc::new([]),
+            origins: [None, None],
+        }
     }
 
     fn stopped(process: ProcessReport) -> ProcessReport {

@@ -86,6 +86,7 @@ fn try_init(arguments: &InitArguments) -> Result<(), Failure> {
     }
     detail(tr!("init-next-site"));
     command("quorumcall-node join --token TOKEN --listen HOST:PORT --data DIR");
+    detail(tr!("init-web-app"));
     Ok(())
 }
 

@@ -38,7 +38,7 @@ pub fn join(arguments: &JoinArguments) -> ExitCode {
 
 /// Reads the join token from the argument, a file or standard input. The last two keep it out of
 /// the process list, which all local users can read.
-fn read_token(argument: &str) -> Result<Token, JoinError> {
+pub fn read_token_text(argument: &str) -> Result<String, JoinError> {
     let text = match argument.strip_prefix('@') {
         Some(path) => {
             let failed = |error| JoinError::File { path: path.into(), error };
@@ -50,7 +50,7 @@ fn read_token(argument: &str) -> Result<Token, JoinError> {
         }
         None => argument.to_owned(),
     };
-    Token::parse(&text)
+    Ok(text)
 }
 
 fn try_join(arguments: &JoinArguments) -> Result<(), Failure> {
@@ -58,7 +58,7 @@ fn try_join(arguments: &JoinArguments) -> Result<(), Failure> {
     check_owner(&arguments.data)?;
     exit_on_panic();
     let JoinArguments { token, listen, data, address: advertised, no_run, run } = arguments;
-    let token = read_token(token)?;
+    let token = Token::parse(&read_token_text(token)?)?;
     // When resuming an earlier attempt, the existing configuration may set the thread count.
     let config = NodeConfig::load(&data.join(CONFIG_FILE)).ok();
     run_to_completion(config.and_then(|config| config.threads), async {

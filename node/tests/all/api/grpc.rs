@@ -16,7 +16,7 @@ use tonic::Code;
 use super::centre::*;
 use crate::common::*;
 
-const SERVICES: [&str; 38] = [
+const SERVICES: [&str; 39] = [
     "grpc.health.v1.Health",
     "grpc.reflection.v1.ServerReflection",
     "quorumcall.api.v1.Administration",
@@ -24,6 +24,7 @@ const SERVICES: [&str; 38] = [
     "quorumcall.api.v1.Backups",
     "quorumcall.api.v1.Boards",
     "quorumcall.api.v1.Campaigns",
+    "quorumcall.api.v1.Channels",
     "quorumcall.api.v1.Commands",
     "quorumcall.api.v1.ContactUpdates",
     "quorumcall.api.v1.Contacts",

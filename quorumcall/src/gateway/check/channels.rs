@@ -24,7 +24,7 @@ pub(super) async fn check(config: &ServicesConfig) -> Vec<Finding> {
         findings.push(Finding::new("chat", chat.listen, result));
     }
     let inboxes = config.channels.inboxes().check().await;
-    if let Some(offline) = config.channels.chat.as_ref().and_then(|chat| chat.offline.as_ref())
+    if let Some(offline) = config.channels.widget().and_then(|chat| chat.offline.as_ref())
         && !inboxes.iter().any(|inbox| inbox.is_mailbox && inbox.name == offline.mailbox)
     {
         let result = (Status::Warning, tr!("gateway-check-offline-mailbox-missing"));

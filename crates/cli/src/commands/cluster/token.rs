@@ -52,6 +52,9 @@ pub struct JoinTokenArgs {
     /// 25 days before the token expires.
     #[arg(long, conflicts_with = "replaces")]
     pub reusable: bool,
+    /// Print the `quorumcall serve` command that adds a complete site.
+    #[arg(long)]
+    pub serve: bool,
     /// Token lifetime: 1s to 7d, or to 3650d with --reusable.
     #[arg(long, value_name = "DURATION", value_parser = parse_ttl, default_value = "1h")]
     #[arg(default_value_if("reusable", "true", "1825d"))]
@@ -82,6 +85,9 @@ pub struct RevokeTokenArgs {
 #[derive(Debug, Serialize)]
 struct IssuedToken {
     token: String,
+    /// The command that adds a complete site, if it was requested.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    command: Option<String>,
     id: u64,
     site: String,
     role: &'static str,
@@ -92,9 +98,9 @@ struct IssuedToken {
 }
 
 impl Printable for IssuedToken {
-    /// Prints only the token, so that scripts can capture it.
+    /// Prints only the token or the command, so that scripts can capture it.
     fn table(&self) -> String {
-        format!("{}\n", self.token)
+        format!("{}\n", self.command.as_ref().unwrap_or(&self.token))
     }
 }
 
@@ -272,8 +278,14 @@ pub(crate) fn issue(
             terminal.say(tr!("token-local-only-warning"));
         }
         let own = conversation.identity();
+        let text = secret.token(own, addresses, site, stored_role, expires.0);
+        let command = args.serve.then(|| {
+            let witness = if stored_role == stored::NodeRole::Witness { " --witness" } else { "" };
+            format!("quorumcall serve{witness} --join {text}")
+        });
         *token = JoinTokenOutput::Issued(IssuedToken {
-            token: secret.token(own, addresses, site, stored_role, expires.0),
+            token: text,
+            command,
             id: id.0,
             site: site.into(),
             role,

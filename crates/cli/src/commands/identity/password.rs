@@ -110,6 +110,15 @@ impl Printable for InvitationReport {
     }
 }
 
+/// Returns the address of a gateway's web app, preferably with HTTPS. Clusters below feature level 6
+/// know none.
+fn announced_web_app(connection: &ClusterConnection) -> Option<String> {
+    let gateways = connection.read(proto::api::v1::ListChannelsRequest::default()).ok()?.gateways;
+    let addresses =
+        gateways.iter().filter_map(|gateway| parse_address(gateway.web_app.as_ref()?).ok());
+    addresses.min_by_key(|address| !address.starts_with("https:"))
+}
+
 /// Invites a user to set a password. Only the hash of the link's secret is sent to the cluster.
 pub(super) fn invite(
     options: &Options,
@@ -150,6 +159,13 @@ pub(super) fn invite(
         let sent = SentCommand::command(&conversation, &command, reason.as_ref())?;
         sent.committed(&tr!("invite-outcome-unknown", principal), LIST_COMMAND)?;
         terminal.say(&tr!("invite-created", principal, time = duration(valid.0)));
+        // Scripts put their own address before the printed path, so the whole link is only advice.
+        if address.is_none() {
+            terminal.say(&match announced_web_app(&conversation) {
+                Some(address) => tr!("invite-whole-link", link = invitation.link(&address)),
+                None => tr!("invite-address-unknown").to_owned(),
+            });
+        }
         invited.link = Some(invitation.link(address.as_deref().unwrap_or_default()));
         Ok(None)
     })

@@ -1,4 +1,4 @@
-//! Administration of accounts and keys, the audit log, and erasure of customers.
+//! Administration of accounts, keys, channels and sites, the audit log, and erasure of customers.
 //!
 //! Every request reaches a node with the caller's own credentials, never the gateway's, so the
 //! node checks the caller's roles and records the caller in the audit log. Changes require a user
@@ -6,8 +6,11 @@
 
 mod accounts;
 mod audit;
+mod channels;
 mod erasure;
 mod keys;
+mod nodes;
+mod setup;
 
 use hyper::StatusCode;
 use schemars::JsonSchema;
@@ -49,6 +52,14 @@ fn stale_revision(what: &str) -> Problem {
 }
 
 pub(super) fn routes() -> Vec<Route> {
-    let all = [accounts::routes(), audit::routes(), erasure::routes(), keys::routes()];
+    let all = [
+        accounts::routes(),
+        audit::routes(),
+        channels::routes(),
+        erasure::routes(),
+        keys::routes(),
+        nodes::routes(),
+        setup::routes(),
+    ];
     all.into_iter().flatten().collect()
 }

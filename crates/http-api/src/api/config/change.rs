@@ -1,4 +1,4 @@
-//! Previews and applies edits of the configuration, and changes of its ownership.
+//! Previews and applies edits of the configuration.
 
 use std::sync::Arc;
 
@@ -7,8 +7,8 @@ use acd::ids::{PrincipalId, Revision};
 use acd::text::Label;
 use axum::extract::Request;
 use centre_file::reconcile::{
-    ChangeKind, EDITS_MAX, Edit, EditError, Entry, FieldChange, Object, ObjectChange, ObjectKind,
-    Outcome, Owner, Plan, RETRIES_MAX, commands, is_stale, send,
+    ChangeKind, EDITS_MAX, Edit, Entry, FieldChange, Object, ObjectChange, ObjectKind, Outcome,
+    Plan, RETRIES_MAX, commands, is_stale, send,
 };
 use client::counters::AgentCounts;
 use hyper::{Response, StatusCode};
@@ -24,21 +24,22 @@ use super::{compute, node_failed};
 use crate::cluster::request_context::RequestContext;
 use crate::protocol::parse::{parse_json, read_body_within};
 use crate::protocol::problem::Problem;
-use crate::protocol::responses::{Body, DONE, Done, json_with_status, ok};
+use crate::protocol::responses::{Body, DONE, json_with_status, ok};
 use crate::routing::{Access, Route};
 use crate::server::language_of;
 use crate::views::WhenClosed;
 
 /// The maximum size of a request, enough for [`EDITS_MAX`] agents or the largest CSV file.
 const BODY_BYTES_MAX: usize = 4 << 20;
-const EDITOR_ROLES: &str = "Requires a user session with an unscoped role: admin for principals, \
+const EDITOR_ROLES: &str = "Requires a user session with an unscoped role: admin for principals and channels, \
                             supervisor for other objects. The web app must own their kinds.";
 
 /// The creation, replacement or removal of one configuration object.
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct ConfigEdit {
-    /// `skill`, `calendar`, `queue`, `flow`, `script`, `agent`, `break`, `disposition` or `principal`.
+    /// `skill`, `calendar`, `queue`, `flow`, `script`, `channel`, `agent`, `break`, `disposition` or
+    /// `principal`.
     #[schemars(with = "String")]
     kind: ObjectKind,
     id: String,
@@ -68,20 +69,6 @@ impl From<Edit> for ConfigEdit {
 struct ConfigEdits {
     #[schemars(length(max = EDITS_MAX))]
     edits: Vec<ConfigEdit>,
-    /// Reason for the audit log.
-    reason: Option<String>,
-}
-
-/// A change of ownership.
-#[derive(Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-struct NewOwner {
-    /// A kind of object, as in an edit.
-    #[schemars(with = "String")]
-    kind: ObjectKind,
-    /// `file` or `web`.
-    #[schemars(with = "String")]
-    owner: Owner,
     /// Reason for the audit log.
     reason: Option<String>,
 }
@@ -175,15 +162,6 @@ pub(super) fn routes() -> Vec<Route> {
                 (200, "All edits are in effect."),
                 (207, "Only some edits were applied. Repeat the request to apply the rest."),
             ]),
-        Route::post("/v1/config/owner", Access::Session, set_owner)
-            .calls("Administration/Configure")
-            .with_docs(
-                "setConfigurationOwner",
-                "Hand a kind of object to the file or to the web app",
-                "Requires the admin role and a user session. Recorded in the audit log.",
-            )
-            .with_body::<NewOwner>()
-            .with_response::<Done>(&[(200, "Success.")]),
     ]
 }
 
@@ -207,7 +185,7 @@ impl Editor {
         Ok((Self { context, principal, language }, parse_json(&body)?))
     }
 
-    fn parse_reason(&self, reason: Option<String>) -> Result<Option<Label>, Problem> {
+    pub(super) fn parse_reason(&self, reason: Option<String>) -> Result<Option<Label>, Problem> {
         let reason = reason.filter(|it| !it.is_empty()).map(|it| Label::new(&it)).transpose();
         reason
             .map_err(|why| self.language.scope(|| invalid_field("reason", format_rejection(&why))))
@@ -289,6 +267,19 @@ impl Editor {
         (applied, failure)
     }
 
+    /// Sends a plan that changes only the settings.
+    pub(super) async fn send_settings(
+        &self,
+        plan: Plan,
+        feature_level: u32,
+        reason: Option<Label>,
+    ) -> Result<Response<Body>, Problem> {
+        match self.send(plan, feature_level, reason.as_ref()).await.1 {
+            None => Ok(ok(&DONE)),
+            Some((_, error)) => Err(error.into()),
+        }
+    }
+
     /// Applies `edits`, and appends each confirmed change to `applied`, also if a later one fails.
     async fn apply(
         &self,
@@ -333,17 +324,4 @@ async fn apply(context: RequestContext, request: Request) -> Result<Response<Bod
         Ok(json_with_status(status, &AppliedChanges { changes, interrupted_by }))
     });
     task.await.map_err(|error| node_failed(&error.to_string()))?
-}
-
-async fn set_owner(context: RequestContext, request: Request) -> Result<Response<Body>, Problem> {
-    let (editor, NewOwner { kind, owner, reason }) = Editor::admit(context, request).await?;
-    let reason = editor.parse_reason(reason)?;
-    let file_owned = || editor.language.scope(|| Problem::from(EditError::FileOwned(kind)));
-    let kind = kind.editable().ok_or_else(file_owned)?;
-    let running = editor.context.read_configuration().await?;
-    let plan = Plan::for_ownership(&[kind], owner, &running, &editor.principal)?;
-    match editor.send(plan, running.feature_level, reason.as_ref()).await.1 {
-        None => Ok(ok(&DONE)),
-        Some((_, error)) => Err(error.into()),
-    }
 }

@@ -6,6 +6,7 @@
 mod change;
 mod errors;
 mod import;
+mod settings;
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -30,6 +31,10 @@ struct Configuration {
     owners: BTreeMap<ObjectKind, Owner>,
     /// The time zone of reporting days, if one is set.
     time_zone: Option<String>,
+    /// The centre's name, if the settings have one.
+    name: Option<String>,
+    /// The country calling code of the default numbering plan, if there is one.
+    country: Option<String>,
     feature_level: u32,
     #[serde(flatten)]
     lists: ObjectLists,
@@ -41,7 +46,7 @@ struct ObjectLists(Vec<(&'static str, Vec<ConfigObject>)>);
 /// Returns the kinds that the web app can edit, and the sites to which they refer.
 fn listed_kinds() -> impl Iterator<Item = (ObjectKind, &'static str)> {
     let kinds = ObjectKind::LISTS.iter().copied();
-    kinds.filter(|(kind, _)| kind.editable().is_some() || *kind == ObjectKind::Site)
+    kinds.filter(|(kind, _)| kind.has_web_editor() || *kind == ObjectKind::Site)
 }
 
 impl Serialize for ObjectLists {
@@ -100,6 +105,7 @@ pub(super) fn routes() -> Vec<Route> {
     ];
     routes.extend(change::routes());
     routes.extend(import::routes());
+    routes.extend(settings::routes());
     routes
 }
 
@@ -143,6 +149,10 @@ async fn get_configuration(context: RequestContext) -> Result<Response<Body>, Pr
         let configuration = Configuration {
             owners: running.owners().into(),
             time_zone: days.map(|zone| zone.as_str().to_owned()),
+            name: running.settings().and_then(|it| Some(it.options.name.as_ref()?.to_string())),
+            country: running
+                .settings()
+                .and_then(|it| Some(it.options.numbers.as_ref()?.country.clone())),
             feature_level: running.feature_level,
             lists: ObjectLists(listed_kinds().map(|(kind, name)| (name, list(kind))).collect()),
         };

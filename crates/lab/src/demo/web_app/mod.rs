@@ -155,7 +155,7 @@ fn config(identity: &Path, gateway: SocketAddr, address: &str, notice: &str) -> 
 
 fn chat_config(listen: SocketAddr) -> String {
     format!(
-        "[chat]\nlisten = \"{listen}\"\nqueue = \"{WIDGET_QUEUE}\"\n\
+        "[chat]\nlisten = \"{listen}\"\naddress = \"http://{listen}\"\nqueue = \"{WIDGET_QUEUE}\"\n\
          origins = [\"http://{listen}\"]\nsample_page = true\nsurvey = [\"csat\", \"nps\"]\n"
     )
 }

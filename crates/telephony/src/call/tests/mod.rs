@@ -47,6 +47,7 @@ fn shared() -> Arc<CallContext> {
         has_transfer_fix: false,
         prompts_listen: None,
         services: Default::default(),
+        channels: Default::default(),
         numbers: NumberPlan::default(),
         phones: PhoneRoutes {
             sites: BTreeMap::new(),

@@ -8,6 +8,7 @@ use crate::ari::{Channel, Request};
 use crate::call::{Arrival, Call};
 use crate::connector::Connector;
 use crate::connector::admission::is_admission_check;
+use crate::connector::dialled_numbers::looked_up_number;
 use crate::connector::drills::TEST_CALLER;
 use crate::connector::ivr::FLOW_CALLER;
 
@@ -16,7 +17,10 @@ impl Connector {
         self.untrack_phone_channel(&channel.id);
         match args.first().map(String::as_str) {
             Some("call") if is_admission_check(args) => self.on_admission_check(channel),
-            Some("call") => self.on_caller_arrived(args, channel),
+            Some("call") => match looked_up_number(args) {
+                Some(number) => self.on_route_lookup(number, channel),
+                None => self.on_caller_arrived(args, channel),
+            },
             Some("dial") if channel.variable("QC_TOKEN").is_none() => {
                 self.on_agent_dialled(args, channel)
             }

@@ -120,6 +120,7 @@ mod tests {
             known_for: Duration::ZERO,
             has_stopped: false,
             services,
+            origins: Default::default(),
         }
     }
 

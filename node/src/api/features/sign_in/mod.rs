@@ -8,6 +8,7 @@
 //! ```
 
 mod hashing;
+mod password_change;
 mod password_policy;
 mod provider;
 mod rate_limit;
@@ -18,6 +19,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use acd::command::{OperationsCommand, Submission};
+use acd::features::sign_in::password::PasswordHash;
 use acd::ids::PrincipalId;
 use acd::password::Invitation;
 use acd::roles::Role::Gateway;
@@ -60,6 +62,7 @@ const BROWSER_ID_BYTES_MAX: usize = 64;
 pub(super) const METHODS: &[Method] = &[
     Method::new("/quorumcall.api.v1.SignIn/WithPassword", AnyOf(&[Gateway]), Irrelevant),
     Method::new("/quorumcall.api.v1.SignIn/WithInvitation", AnyOf(&[Gateway]), Irrelevant),
+    Method::new("/quorumcall.api.v1.SignIn/ChangePassword", AnyOf(&[Gateway]), Irrelevant),
     Method::new("/quorumcall.api.v1.SignIn/GetProvider", AnyOf(&[Gateway]), Irrelevant),
     Method::new("/quorumcall.api.v1.SignIn/WithProvider", AnyOf(&[Gateway]), Irrelevant),
     Method::new("/quorumcall.api.v1.SignIn/GetPerson", Authenticated, Irrelevant),
@@ -92,6 +95,23 @@ impl<RT: AsyncRuntime> SignInService<RT> {
     /// cost a quorum round trip.
     fn check_rate_limit(&self, attempt: &SignInAttempt) -> Result<(), Status> {
         lock(&self.limiter).check(attempt, RT::Instant::now()).map_err(rate_limit_error)
+    }
+
+    /// Checks the rate limit of a password's use, and catches up with the leader.
+    async fn begin_attempt(
+        &self,
+        request: api::WithPasswordRequest,
+    ) -> Result<(SignInAttempt, String), Status> {
+        let api::WithPasswordRequest { principal, password, address, browser } = request;
+        let attempt = SignInAttempt {
+            // User names are case-insensitive.
+            name: PrincipalId::new(&principal.trim().to_lowercase()).ok(),
+            address: parse_address(&address)?,
+            browser: browser.filter(|browser| browser.len() <= BROWSER_ID_BYTES_MAX),
+        };
+        self.check_rate_limit(&attempt)?;
+        self.recorder.catch_up().await?;
+        Ok((attempt, password))
     }
 
     /// Checks the sign-in rate limit and counts `attempt` towards it.
@@ -162,6 +182,12 @@ impl<RT: AsyncRuntime> SignInService<RT> {
         Some((user_profile(centre, &stored.principal, now, false), stored))
     }
 
+    async fn hash_new_password(&self, password: String) -> Result<PasswordHash, Status> {
+        let turn = self.acquire_permit().await?;
+        let salt: [u8; 16] = RT::thread_rng().random();
+        Self::hash(turn, move || hashing::hash(&password, salt)).await?.map_err(errors::internal)
+    }
+
     /// Sets the invitee's password.
     async fn set_password(
         &self,
@@ -170,10 +196,7 @@ impl<RT: AsyncRuntime> SignInService<RT> {
         password: String,
         address: IpAddr,
     ) -> Result<(), Status> {
-        let turn = self.acquire_permit().await?;
-        let salt: [u8; 16] = RT::thread_rng().random();
-        let hash = Self::hash(turn, move || hashing::hash(&password, salt)).await?;
-        let password = Some(hash.map_err(errors::internal)?);
+        let password = Some(self.hash_new_password(password).await?);
         let chooses = OperationsCommand::SetPassword { invitation, password }.into();
         let is_audited =
             self.recorder.node.state().view().centre().version() >= acd::audit_log::SINCE;
@@ -203,21 +226,19 @@ impl<RT: AsyncRuntime> SignIn for SignInService<RT> {
         &self,
         request: Request<api::WithPasswordRequest>,
     ) -> Result<Response<api::SignedIn>, Status> {
-        let api::WithPasswordRequest { principal, password, address, browser } =
-            request.into_inner();
-        let attempt = SignInAttempt {
-            // User names are case-insensitive.
-            name: PrincipalId::new(&principal.trim().to_lowercase()).ok(),
-            address: parse_address(&address)?,
-            browser: browser.filter(|browser| browser.len() <= BROWSER_ID_BYTES_MAX),
-        };
-        self.check_rate_limit(&attempt)?;
-        self.recorder.catch_up().await?;
+        let (attempt, password) = self.begin_attempt(request.into_inner()).await?;
         let is_right = self.verify_password(&attempt, password).await?;
         match attempt.name.filter(|_| is_right) {
             Some(principal) => self.sign_in(principal, attempt.address).await,
             None => Err(errors::unauthenticated(error_text!("sign-in-incorrect"))),
         }
+    }
+
+    async fn change_password(
+        &self,
+        request: Request<api::ChangePasswordRequest>,
+    ) -> Result<Response<api::SignedIn>, Status> {
+        self.replace_password(request.into_inner()).await
     }
 
     async fn with_invitation(

@@ -1,0 +1,58 @@
+//! `--asterisk`: runs `quorumcall gateway setup` as root for the site's gateway.
+
+use std::env;
+use std::net::IpAddr;
+use std::process::Command;
+
+use cli::Failure;
+use i18n::{Language, tr};
+use node::program::say;
+use rustix::process::geteuid;
+
+use super::directory::SiteDirectory;
+use super::failure;
+use super::join::source_address;
+use super::node_process::{system_failure, wait_for_exit};
+
+/// A documentation address (RFC 5737), to which only the default route leads.
+const REMOTE: ([u8; 4], u16) = ([203, 0, 113, 1], 9);
+
+pub async fn connect(dir: &SiteDirectory, media_address: Option<IpAddr>) -> Result<(), Failure> {
+    if !asterisk_setup::is_asterisk_installed() {
+        return Err(failure(tr!("setup-asterisk-missing"), tr!("serve-asterisk-install")));
+    }
+    let address = media_address.or_else(|| source_address(REMOTE.into()).ok());
+    let address = address.ok_or_else(|| {
+        failure(tr!("serve-asterisk-no-route"), tr!("serve-asterisk-no-route-remedy"))
+    })?;
+    let program = env::current_exe().map_err(system_failure)?;
+    let words = [
+        "sudo",
+        &program.to_string_lossy(),
+        "gateway",
+        "setup",
+        "--yes",
+        "--site",
+        &dir.settings.site,
+        "--softphone",
+        &address.to_string(),
+        "--gateway-dir",
+        &dir.path().to_string_lossy(),
+        "--gateway-user",
+        &geteuid().as_raw().to_string(),
+        "--lang",
+        Language::current().code(),
+    ]
+    .map(str::to_owned);
+    let words = &words[usize::from(geteuid().is_root())..];
+    let command = shlex::try_join(words.iter().map(String::as_str)).unwrap_or_default();
+    say(&tr!("serve-asterisk-running", command));
+    let why = match Command::new(&words[0]).args(&words[1..]).spawn() {
+        Ok(child) => match wait_for_exit(child).await? {
+            status if status.success() => return Ok(()),
+            status => status.to_string(),
+        },
+        Err(error) => format!("{}: {}", words[0], system_failure(error).why),
+    };
+    Err(failure(tr!("serve-asterisk-failed", why), tr!("serve-asterisk-failed-remedy")))
+}

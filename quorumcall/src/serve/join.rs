@@ -1,0 +1,118 @@
+//! `--join`: creates the site's node with `quorumcall node join`.
+
+use std::io::{self, Write};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, ToSocketAddrs, UdpSocket};
+use std::path::Path;
+use std::process::Stdio;
+
+use acd::features::sign_in::gateway_principal;
+use cli::Failure;
+use cli::process::Daemon;
+use i18n::{Language, format_rejection, localise_or_quote, tr};
+use node::bootstrap::IDENTITY_FILE;
+use node::identity::Identity;
+use node::joining::Token;
+use node::program::{read_token_text, say};
+use proto::stored::v1::NodeRole;
+
+use super::directory::{SiteDirectory, has_files};
+use super::node_process::{system_failure, wait_for_exit};
+use super::settings::{NODE_PORT, SetupStage, SiteRole, SiteSettings};
+use super::{ServeArgs, failure};
+
+pub struct JoinRequest {
+    text: String,
+    token: Token,
+    role: SiteRole,
+}
+
+impl JoinRequest {
+    /// Reads and checks the token, if there is one.
+    pub fn from_args(args: &ServeArgs) -> Result<Option<Self>, Failure> {
+        let Some(argument) = &args.join else { return Ok(None) };
+        let invalid = |why: String| failure(why, tr!("serve-token-remedy"));
+        let parsed = read_token_text(argument).and_then(|text| Ok((Token::parse(&text)?, text)));
+        let (token, text) =
+            parsed.map_err(|error| invalid(localise_or_quote(&error.to_string()).to_string()))?;
+        gateway_principal(&token.site).map_err(|why| invalid(format_rejection(&why)))?;
+        let role = match (token.role, args.witness) {
+            (NodeRole::Witness, true) => SiteRole::Witness,
+            (NodeRole::Voter, false) => SiteRole::Joined,
+            _ => return Err(invalid(tr!("serve-token-role").to_owned())),
+        };
+        Ok(Some(Self { text, token, role }))
+    }
+
+    /// Takes the site from the token. A site that has already joined this cluster is only resumed.
+    pub fn update_settings(
+        &self,
+        settings: &mut SiteSettings,
+        args: &ServeArgs,
+        node_dir: &Path,
+    ) -> Result<(), Failure> {
+        if settings.stage != SetupStage::New
+            || settings.role == SiteRole::First && has_files(node_dir)
+        {
+            let is_member = Identity::load(&node_dir.join(IDENTITY_FILE))
+                .is_ok_and(|node| node.cluster() == self.token.cluster);
+            return match is_member && settings.site == self.token.site.as_str() {
+                true => Ok(()),
+                false => Err(failure(
+                    tr!("serve-join-occupied", site = settings.site),
+                    tr!("serve-data-remedy"),
+                )),
+            };
+        }
+        (settings.role, settings.site) = (self.role, self.token.site.to_string());
+        if args.listen.is_none() && args.address.is_none() {
+            let mut peers =
+                self.token.addresses.iter().flat_map(|address| address.to_socket_addrs()).flatten();
+            let unreachable = || {
+                failure(
+                    tr!("serve-join-no-route", addresses = self.token.addresses.join(", ")),
+                    tr!("serve-join-remedy"),
+                )
+            };
+            let own = peers.find_map(|peer| source_address(peer).ok()).ok_or_else(unreachable)?;
+            settings.listen = SocketAddr::new(own, NODE_PORT).to_string();
+        }
+        Ok(())
+    }
+
+    /// Joins the cluster. The child process reports its own errors.
+    pub async fn run(&self, dir: &mut SiteDirectory) -> Result<(), Failure> {
+        let settings = &dir.settings;
+        say(&tr!(
+            "join-requesting",
+            addresses = self.token.addresses.join(", "),
+            site = settings.site
+        ));
+        let spawn = || {
+            let mut command = Daemon::for_current_exe()?.command("join");
+            command
+                .args(["--token", "-", "--no-run", "--listen", &settings.listen, "--data"])
+                .arg(dir.node_dir());
+            command.args(settings.address.iter().flat_map(|address| ["--address", address]));
+            command.args(["--log", "warn", "--lang", Language::current().code()]);
+            let mut child = command.stdin(Stdio::piped()).stdout(Stdio::null()).spawn()?;
+            child.stdin.take().map_or(Ok(()), |mut input| input.write_all(self.text.as_bytes()))?;
+            Ok(child)
+        };
+        let status = wait_for_exit(spawn().map_err(system_failure)?).await?;
+        // An interrupted join also exits with 0.
+        if !status.success() || dir.node_dir().join(node::joining::PENDING_FILE).exists() {
+            return Err(failure(tr!("serve-join-incomplete"), tr!("serve-join-remedy")));
+        }
+        dir.confirm_addresses();
+        dir.set_stage(SetupStage::Complete)
+    }
+}
+
+/// Returns this machine's address on the route to `peer`. Sends nothing.
+pub fn source_address(peer: SocketAddr) -> io::Result<IpAddr> {
+    let any: IpAddr =
+        if peer.is_ipv4() { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };
+    let socket = UdpSocket::bind((any, 0))?;
+    socket.connect(peer)?;
+    Ok(socket.local_addr()?.ip())
+}

@@ -1,0 +1,146 @@
+//! `serve.toml`, and the `gateway.toml` that follows from it.
+
+use std::net::{Ipv4Addr, SocketAddr};
+
+use acd::text::is_loopback;
+use serde::{Deserialize, Serialize};
+
+use super::ServeArgs;
+use super::args::NO_DOMAIN;
+
+pub const NODE_PORT: u16 = 7400;
+
+/// The progress of the first start. Each stage's work can be repeated after a crash.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum SetupStage {
+    /// Nothing has been served, so the cluster may be bootstrapped and configured, or joined.
+    New,
+    /// The administrator is not known to have a password.
+    Configured,
+    Complete,
+}
+
+/// How the site became part of its cluster.
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum SiteRole {
+    #[default]
+    First,
+    Joined,
+    Witness,
+}
+
+/// `serve.toml`: the options of earlier starts.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SiteSettings {
+    pub stage: SetupStage,
+    #[serde(default)]
+    pub role: SiteRole,
+    pub site: String,
+    pub admin: String,
+    pub listen: String,
+    pub address: Option<String>,
+    pub web_listen: Option<SocketAddr>,
+    pub chat_listen: Option<SocketAddr>,
+    pub https: Option<HttpsSettings>,
+}
+
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct HttpsSettings {
+    domain: String,
+    acme_directory: Option<String>,
+    acme_listen: Option<SocketAddr>,
+}
+
+impl Default for SiteSettings {
+    fn default() -> Self {
+        Self {
+            stage: SetupStage::New,
+            role: SiteRole::First,
+            site: "main".to_owned(),
+            admin: "admin".to_owned(),
+            listen: format!("127.0.0.1:{NODE_PORT}"),
+            address: None,
+            web_listen: None,
+            chat_listen: None,
+            https: None,
+        }
+    }
+}
+
+impl SiteSettings {
+    pub fn node_address(&self) -> &String {
+        self.address.as_ref().unwrap_or(&self.listen)
+    }
+
+    pub fn with_args(self, args: &ServeArgs) -> Self {
+        let public = args
+            .address
+            .as_ref()
+            .filter(|address| is_loopback(&self.listen) && !is_loopback(address));
+        let wildcard = public.and_then(|address| address.rsplit_once(':')).map(|(host, port)| {
+            format!("{}:{port}", if host.starts_with('[') { "[::]" } else { "0.0.0.0" })
+        });
+        // The advertised address belongs to the listen address that it was given with.
+        let is_moved = args.listen.as_ref().is_some_and(|listen| *listen != self.listen);
+        let https = args.domain.clone().map_or(self.https.clone(), |domain| {
+            (domain != NO_DOMAIN).then(|| HttpsSettings {
+                domain,
+                acme_directory: args.acme_directory.clone(),
+                acme_listen: args.acme_listen,
+            })
+        });
+        // Loopback ports do not suit a domain, nor public ones plain HTTP.
+        let keeps_ports = https.is_some() == self.https.is_some();
+        Self {
+            stage: self.stage,
+            role: self.role,
+            site: args.site.as_ref().map_or(self.site, ToString::to_string),
+            admin: args.admin.as_ref().map_or(self.admin, ToString::to_string),
+            listen: args.listen.clone().or(wildcard).unwrap_or(self.listen),
+            address: args.address.clone().or(self.address.filter(|_| !is_moved)),
+            web_listen: args.web_listen.or(self.web_listen.filter(|_| keeps_ports)),
+            chat_listen: args.chat_listen.or(self.chat_listen.filter(|_| keeps_ports)),
+            https,
+        }
+    }
+
+    /// Returns the generated beginning of `gateway.toml`.
+    pub fn gateway_toml(&self) -> String {
+        let (scheme, ip, web_port, chat_port) = match self.https {
+            Some(_) => ("https", Ipv4Addr::UNSPECIFIED, 443, 8443),
+            None => ("http", Ipv4Addr::LOCALHOST, 8400, 8401),
+        };
+        let web = self.web_listen.unwrap_or((ip, web_port).into());
+        let chat = self.chat_listen.unwrap_or((ip, chat_port).into());
+        let host = |listen: SocketAddr| match &self.https {
+            Some(https) if self.role == SiteRole::First => https.domain.clone(),
+            Some(https) => format!("{}.{}", self.site, https.domain),
+            None if listen.is_ipv6() => format!("[{}]", listen.ip()),
+            None => listen.ip().to_string(),
+        };
+        let url = |listen: SocketAddr| format!("{scheme}://{}:{}", host(listen), listen.port());
+        format!(
+            include_str!("gateway.toml"),
+            site = self.site,
+            acme = self.https.as_ref().map(|https| https.acme_table(host(web))).unwrap_or_default(),
+            domain = self.https.as_ref().map_or_else(|| host(web), |https| https.domain.clone()),
+            web = web,
+            web_url = url(web),
+            chat = chat,
+            chat_url = url(chat),
+        )
+    }
+}
+
+impl HttpsSettings {
+    fn acme_table(&self, host: String) -> String {
+        let mut table = toml::Table::from_iter([("domains".into(), vec![host].into())]);
+        table.extend(self.acme_directory.clone().map(|url| ("directory".into(), url.into())));
+        table.extend(self.acme_listen.map(|listen| ("listen".into(), listen.to_string().into())));
+        format!("\n[acme]\n{table}")
+    }
+}
