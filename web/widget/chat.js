@@ -10,12 +10,13 @@
  * @typedef {object} Status
  * @property {'idle' | 'waiting' | 'connected'} stage
  * @property {number} [position]
+ * @property {boolean} [unstaffed] Whether no agent of the queue is logged in.
  * @property {string} [agent]
  * @property {boolean} [typing]
  * @property {boolean} [closed]
  * @property {number | null} [opens]
  */
-/** @typedef {{messages: Message[], after: string | null, status: Status}} Update */
+/** @typedef {{messages: Message[], after: string | null, status: Status, others?: string[]}} Update */
 /**
  * @typedef {{token: string, used: number, isActive: boolean, read: string, rated?: Record<string, string>}} Visitor
  *   Shared by all tabs. `rated` has the `surveyKey` at each question's last answer.
@@ -213,6 +214,7 @@ export class Chat {
       const request = {token: this.visitor.token, after: this.#after}
       await this.gateways.follow(request, this.#stream, (/** @type {Update} */ update) => {
         failures = 0
+        this.gateways.learn(update.others ?? [])
         this.#onUpdate(update)
       })
       // One quick reconnection needs no warning.

@@ -7,9 +7,15 @@ const SILENCE_MAX_MS = 15_000
 export class Gateways {
   #current = 0
 
-  /** @param {string[]} addresses in order of preference */
-  constructor(addresses) {
+  /** @param {string[]} addresses in order of preference @param {string} prefix the widget's path on each server */
+  constructor(addresses, prefix) {
     this.addresses = [...new Set(addresses)]
+    this.prefix = prefix
+  }
+
+  /** Adds the servers of sites that joined after the script was cached. @param {string[]} addresses */
+  learn(addresses) {
+    this.addresses = [...new Set([...this.addresses, ...addresses])]
   }
 
   /**
@@ -74,7 +80,7 @@ export class Gateways {
   /** @type {(index: number, path: string, body: object, signal: AbortSignal) => Promise<Response>} */
   #fetch(index, path, body, signal) {
     // A plain-text body needs no CORS preflight.
-    const url = `${this.addresses[index]}/chat/${path}`
+    const url = `${this.addresses[index]}${this.prefix}/chat/${path}`
     return fetch(url, {method: 'POST', body: JSON.stringify(body), credentials: 'omit', signal})
   }
 }

@@ -24,8 +24,8 @@ function textColorOn(color) {
   return 1.05 / (0.2126 * r + 0.7152 * g + 0.0722 * b + 0.05) >= 4.5 ? '#fff' : '#000'
 }
 
-/** @param {{inbox: string, others: string[], hasOfflineForm: boolean, questions: Question[], styles: string}} server */
-export async function start({inbox, others, hasOfflineForm, questions, styles}) {
+/** @param {{inbox: string, path: string, others: string[], hasOfflineForm: boolean, questions: Question[], styles: string}} server */
+export async function start({inbox, path, others, hasOfflineForm, questions, styles}) {
   const {src, dataset} = /** @type {HTMLScriptElement} */ (document.currentScript)
   if (document.readyState === 'loading') await new Promise(done => addEventListener('DOMContentLoaded', done))
   // A page may load the script from several gateways, in case one is down, and again with each soft navigation.
@@ -50,7 +50,7 @@ export async function start({inbox, others, hasOfflineForm, questions, styles}) 
 
   // The query and the fragment may contain secrets.
   const context = () => ({language, name: page[SCRIPT_DATA]?.name, path: location.pathname})
-  const chat = new Chat(new Gateways([new URL(src).origin, ...others]), `quorumcall.chat.${inbox}`, context)
+  const chat = new Chat(new Gateways([new URL(src).origin, ...others], path), `quorumcall.chat.${inbox}`, context)
   const panel = new Panel(root, chat, {title, greeting, hasOfflineForm, questions})
   keepAttached(host, () => {
     // A detour through another document drops constructed style sheets.

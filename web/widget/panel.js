@@ -189,6 +189,7 @@ export class Panel {
     this.#wantsForm = canLeaveMessage && (this.#wantsForm || error === 'closed')
     const showsForm = this.#wantsForm || (canLeaveMessage && isClosed && !this.#replyAddress)
     const notices = isClosed && status.opens ? [t('opens', formatTime(status.opens))] : []
+    if (status.unstaffed) notices.push(t('unstaffed'))
     if (showsForm && !isClosed && error === 'closed') notices.push(t('busy'))
     if (showsForm) notices.push(t('invitation'))
     else if (this.#replyAddress) notices.unshift(t('thanks', this.#replyAddress))

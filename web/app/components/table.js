@@ -30,7 +30,7 @@ import {LOCALE, t} from '../core/i18n.js'
  * @property {(sort: Required<Sort>) => unknown} [onSort]
  * @property {(row: Row) => unknown} [onActivate] Runs on a click or Enter outside the row's own controls.
  * @property {(row: Row) => Record<string, unknown>} [rowAttributes]
- * @property {Child} [empty]
+ * @property {Child | (() => Child)} [empty] A function is called whenever there are no rows.
  * @property {string} [class]
  */
 
@@ -65,7 +65,7 @@ export class DataTable extends HTMLElement {
     this.sort = options.sort
     this.#table.className = `table ${options.class ?? ''}`
     this.#table.setAttribute('aria-label', options.label)
-    patch(this.#empty, options.empty ?? t('state-empty'))
+    if (typeof options.empty !== 'function') patch(this.#empty, options.empty ?? t('state-empty'))
     this.append(this.#table, this.#empty, this.#end)
     // Keyboard users can scroll only what they can focus.
     Object.assign(this, {className: 'table-wrap', tabIndex: 0, role: 'group', ariaLabel: options.label})
@@ -125,6 +125,8 @@ export class DataTable extends HTMLElement {
       rows.length > 0 && footers && h('tfoot', null, h('tr', null, footers)),
     )
     this.#empty.hidden = rows.length > 0
+    const {empty} = this.options
+    if (!rows.length && typeof empty === 'function') patch(this.#empty, empty())
     this.#observeEnd()
   }
 

@@ -17,8 +17,8 @@ const NAMED = new Set(
   snapshot-save drill-run identity-reactivate elevate agent-teams site-delete site-return
   site-failover cluster-transfer-leader cluster-finalize-upgrade node-add node-remove service-retire
   queue-callbacks principal-limit campaign-create campaign-set campaign-pause campaign-resume campaign-reset
-  campaign-end campaign-delete campaign-export dnc-add dnc-remove dnc-import dnc-delete inbox-delete
-  message-release
+  campaign-end campaign-delete campaign-export dnc-add dnc-remove dnc-import dnc-delete inbox-delete message-release
+  channel-put channel-delete channel-set-secret gateway-enrol
   score-card-put score-card-delete quality-policy-put quality-policy-delete review-open review-score
   review-dispute review-resolve review-close recording-download recording-transcript recording-search`.split(/\s+/),
 )

@@ -7,8 +7,8 @@ import {isUpgraded} from './upgrade.js'
 
 /**
  * @typedef {'centre' | 'queue'} RequiredScope
- * @typedef {{href: string, label: string, icon: string, roles?: string[], scope?: RequiredScope, secondary?: boolean}} NavEntry
- *   `label` is a message id. Secondary entries follow all the others.
+ * @typedef {{href: string, label: string, icon: string, group?: string, roles?: string[], scope?: RequiredScope, secondary?: boolean}} NavEntry
+ *   `label` is a message id. On a phone, secondary entries follow all the others.
  * @typedef {object} Route An entry of `routes.json`.
  * @property {string} path
  * @property {string} screen The directory in `app/screens`.

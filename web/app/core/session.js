@@ -14,6 +14,8 @@ const RETRY_DELAY_MS = 1000
 
 let clock = {at: Date.now(), elapsed: stopwatch()}
 let isIsland = false
+/** The latest request that ends this session and opens another. @type {Promise<unknown> | undefined} */
+let replacement
 let signOutHandler = () => endSession()
 
 /** Returns the gateway's time in ms since 1970. */
@@ -87,6 +89,8 @@ export async function startSession() {
 
 /** Reads the user again. Reloads if the session has ended, so that the next person sees none of its data. */
 export async function refreshUser() {
+  const awaited = replacement
+  await awaited
   try {
     const elapsed = stopwatch()
     const user = await ask('GET', placeOf('/seat/me'))
@@ -94,8 +98,15 @@ export async function refreshUser() {
     else end()
   } catch (error) {
     // Screens report connection failures.
-    if (isSignedOut(error)) end()
+    if (isSignedOut(error) && awaited === replacement) end()
   }
+}
+
+/** Keeps the page open while `request` replaces the session. @param {Promise<unknown>} request */
+export function replaceSession(request) {
+  // The caller reports a failure.
+  replacement = request.catch(() => {})
+  return request
 }
 
 /** Signs out at the gateway, and returns the identity provider's sign-out page, if it has one. */

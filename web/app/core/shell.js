@@ -24,6 +24,8 @@ import {watchForUpgrade} from './upgrade.js'
 const ROLES = ['admin', 'supervisor', 'operator', 'viewer', 'agent']
 /** The destination whose navigation item shows the number of alarms. */
 const ALARMS_HREF = '/floor'
+/** The groups of the navigation, in order. */
+const GROUPS = ['live', 'history', 'outbound', 'manage']
 /** How many destinations fit into a phone's bottom bar, beside "More". */
 const PHONE_ITEMS_MAX = 4
 
@@ -86,15 +88,33 @@ function navItem({href, label, icon: name, standalone, atFoot}, index) {
   )
 }
 
+/** Builds the items under their groups' headings. @param {Destination[]} all In their order on a phone. */
+function navItems(all) {
+  const items = (/** @type {(destination: Destination) => unknown} */ matches) =>
+    all.flatMap((it, index) => (matches(it) ? [navItem(it, index)] : []))
+  const groups = GROUPS.map(name => {
+    const members = items(({group}) => group === name)
+    const heading = h(
+      'div',
+      {key: name, class: 'nav__group hide-sm'},
+      h('span', {class: 'sidebar__text'}, t(`nav-group-${name}`)),
+    )
+    return members.length > 0 && [all.length > PHONE_ITEMS_MAX && heading, members]
+  })
+  return [items(({standalone, atFoot}) => standalone && !atFoot), groups, items(({atFoot}) => atFoot)]
+}
+
 /** @param {User} user @returns {MenuItem[]} */
 function accountMenu(user) {
   const screenItems = [...accountItems].flatMap(items => items())
   const canCreateWallboard = user.roles.includes('admin') && location.pathname !== '/'
   const createWallboard = () => import('../screens/wall/create.js').then(module => module.createWallboard(), toastError)
+  const changePassword = () => import('./password.js').then(module => module.changePassword(user.person), toastError)
   return [
     {title: user.name},
     ...screenItems,
     canCreateWallboard && {label: t('wallboard-create'), icon: 'screen', run: createWallboard},
+    !user.renewed && {label: t('password-change'), icon: 'lock', run: changePassword},
     {label: t('shortcuts-title'), icon: 'help', run: showHelp},
     '-',
     {title: t('account-language')},
@@ -128,12 +148,7 @@ function sidebarContent(user) {
     h(
       'nav',
       {class: 'nav', 'aria-label': t('nav-main')},
-      all.map(navItem),
-      h(
-        'button',
-        {type: 'button', class: 'nav__item hide-sm', title: t('shortcuts-title'), onclick: showHelp},
-        itemContent('help', t('shortcuts-title')),
-      ),
+      navItems(all),
       menu({
         label: t('nav-more'),
         class: `nav__item nav__more${overflow.some(({href}) => href === currentEntry()?.href) ? ' nav__more--current' : ''}`,
@@ -222,7 +237,7 @@ export function createShell(user, hasRail) {
     setDocumentTitle(text)
   }
   const render = () => {
-    patch(sidebar, sidebarContent(user))
+    patch(sidebar, sidebarContent(store.state.user ?? user))
     patch(banners, statusBanners())
   }
   store.watch(render)

@@ -5,7 +5,7 @@ import {button} from '../components/widgets.js'
 import {h, icon, setText} from './dom.js'
 import {LANGUAGES, language, setLanguage, t} from './i18n.js'
 
-const PASSWORD_LENGTH_MIN = 12
+export const PASSWORD_LENGTH_MIN = 12
 const INPUT_LENGTH_MAX = 256
 /** The reasons that the gateway gives for a failed single sign-on. */
 const SSO_ERRORS = ['no', 'nobody', 'later']
@@ -35,7 +35,7 @@ function showCard(card, title, beforeReload) {
 }
 
 /** @param {unknown} error @param {string} rejected The text for wrong credentials. */
-function describeFailure(error, rejected) {
+export function describeFailure(error, rejected) {
   if (!(error instanceof Refusal)) return t('error-unreachable')
   if (error.status === 401) return rejected
   if (error.status === 400) return t('sign-in-weak-password')

@@ -102,3 +102,7 @@ commands-name-dnc-delete = Delete do-not-call list
 commands-name-inbox-delete = Delete inbox
 commands-name-service-retire = Retire gateway
 commands-name-message-release = Release message
+commands-name-channel-put = Save channel
+commands-name-channel-delete = Delete channel
+commands-name-channel-set-secret = Set channel credentials
+commands-name-gateway-enrol = Enrol gateway

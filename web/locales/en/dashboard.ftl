@@ -478,3 +478,4 @@ dashboard-figure-missed = Missed (RONA)
 dashboard-figure-dialled = Outbound calls
 dashboard-more-teams = More teams: { $count }
 dashboard-more-teams-hint = Use the team filter
+dashboard-no-agents-yet = No agents yet

@@ -102,3 +102,7 @@ commands-name-dnc-delete = Удаление стоп-листа
 commands-name-inbox-delete = Удаление ящика
 commands-name-service-retire = Вывод шлюза из эксплуатации
 commands-name-message-release = Передача отложенного сообщения
+commands-name-channel-put = Сохранение канала
+commands-name-channel-delete = Удаление канала
+commands-name-channel-set-secret = Изменение учётных данных канала
+commands-name-gateway-enrol = Регистрация шлюза

@@ -467,3 +467,4 @@ dashboard-figure-missed = Пропущено (RONA)
 dashboard-figure-dialled = Исходящие звонки
 dashboard-more-teams = Ещё команд: { $count }
 dashboard-more-teams-hint = Выберите в фильтре
+dashboard-no-agents-yet = Операторов ещё нет

@@ -102,3 +102,7 @@ commands-name-dnc-delete = Видалення стоп-листа
 commands-name-inbox-delete = Видалення скриньки
 commands-name-service-retire = Виведення шлюзу з експлуатації
 commands-name-message-release = Передавання відкладеного повідомлення
+commands-name-channel-put = Збереження каналу
+commands-name-channel-delete = Видалення каналу
+commands-name-channel-set-secret = Зміна облікових даних каналу
+commands-name-gateway-enrol = Реєстрація шлюзу

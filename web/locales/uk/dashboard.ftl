@@ -467,3 +467,4 @@ dashboard-figure-missed = Пропущено (RONA)
 dashboard-figure-dialled = Вихідні дзвінки
 dashboard-more-teams = Ще команд: { $count }
 dashboard-more-teams-hint = Оберіть у фільтрі
+dashboard-no-agents-yet = Операторів ще немає

@@ -11,12 +11,16 @@ import {downloadConfig} from './config/export.js'
 /** @typedef {import('./section.js').SectionContext} SectionContext */
 /** @typedef {import('./section.js').SectionLocation} SectionLocation */
 /** @typedef {{mount: (context: SectionContext) => unknown}} SectionModule */
-/** @typedef {{id: string, load: () => Promise<SectionModule>, adminOnly?: boolean}} Section */
+/**
+ * @typedef {{id: string, load: () => Promise<SectionModule>, adminOnly?: boolean, isStandalone?: boolean}} Section
+ *   A standalone section has its own navigation entry instead of a tab.
+ */
 
 /** @type {Section[]} */
 const SECTIONS = [
   {id: 'people', load: () => import('./people/index.js')},
   {id: 'queues', load: () => import('./queues/index.js')},
+  {id: 'channels', load: () => import('./channels/index.js'), isStandalone: true},
   {id: 'skills', load: () => import('./skills/index.js')},
   {id: 'hours', load: () => import('./hours/index.js')},
   {id: 'flows', load: () => import('./flows/index.js')},
@@ -28,6 +32,8 @@ const SECTIONS = [
   {id: 'audit', load: () => import('./audit/index.js')},
   {id: 'erasure', load: () => import('./erasure/index.js'), adminOnly: true},
   {id: 'configuration', load: () => import('./configuration/index.js')},
+  {id: 'sites', load: () => import('./sites/index.js'), isStandalone: true},
+  {id: 'setup', load: () => import('./setup/index.js'), adminOnly: true, isStandalone: true},
 ]
 
 /** @param {import('../../core/router.js').ScreenContext} context */
@@ -81,12 +87,14 @@ export function mount({root, toolbar, signal, user, onLocation}) {
     const section = sections.find(section => section.id === id)
     if (!section) return navigate('/admin/people', {replace: true})
     location = {segments, query}
-    const items = sections.map(({id}) => ({
-      label: t(`admin-section-${id}`),
-      href: `/admin/${id}`,
-      current: id === section.id,
-    }))
-    patch(bar, tabs(t('admin-sections'), items))
+    const items = sections
+      .filter(({isStandalone}) => !isStandalone)
+      .map(({id}) => ({
+        label: t(`admin-section-${id}`),
+        href: `/admin/${id}`,
+        current: id === section.id,
+      }))
+    patch(bar, !section.isStandalone && tabs(t('admin-sections'), items))
     bar.querySelector('[aria-current]')?.scrollIntoView({block: 'nearest', inline: 'nearest'})
     if (open?.section !== section) show(section)
     else for (const listener of open.listeners) listener(location)

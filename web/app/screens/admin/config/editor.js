@@ -22,6 +22,7 @@ import {markRemainingErrors, reviewChanges} from './review.js'
  *   fields that the form edits, with `undefined` for defaults. Adds invalid controls to `errors`.
  * @property {(field: string) => string} [controlOf] Names the control for a field of the entry.
  * @property {string[]} [omits] The fields of the entry that saving the form removes.
+ * @property {(form: HTMLFormElement) => boolean} [hasOtherInput] Whether there is unsaved input beyond the entry.
  */
 
 /**
@@ -58,7 +59,7 @@ function identityFields(entry) {
  */
 export function createEditor({kind, entry, buildForm, config, user, signal, onDiscard, onSaved}) {
   const isEditable = canEdit(config, user, kind)
-  const {content, read, controlOf, omits = []} = buildForm(entry ?? {}, config)
+  const {content, read, controlOf, omits = [], hasOtherInput} = buildForm(entry ?? {}, config)
   const remove = entry && isEditable && button(t(`config-delete-${kind}`), {onclick: deleteObject})
   const fields = h(
     'fieldset',
@@ -82,7 +83,7 @@ export function createEditor({kind, entry, buildForm, config, user, signal, onDi
 
   function isDirty() {
     const errors = new Map()
-    return !isEqual(initial, readAll(errors)) || errors.size > 0
+    return !isEqual(initial, readAll(errors)) || errors.size > 0 || Boolean(hasOtherInput?.(form))
   }
 
   function showFooter() {
@@ -102,7 +103,8 @@ export function createEditor({kind, entry, buildForm, config, user, signal, onDi
     isBusy = true
     const subtitle = edit.entry?.name ?? entry?.name
     try {
-      if (await reviewChanges({config, edits: [edit], subtitle, form, fieldName, signal})) {
+      const isEntryUnchanged = entry && edit.entry && isEqual(initial, readAll())
+      if (isEntryUnchanged || (await reviewChanges({config, edits: [edit], subtitle, form, fieldName, signal}))) {
         await onSaved()
       }
     } catch (error) {

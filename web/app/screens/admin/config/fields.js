@@ -1,6 +1,7 @@
 // Describes the changed fields of plans and audit entries in the terms of the forms.
 
 import {language, t} from '../../../core/i18n.js'
+import {describeChannelField} from '../channels/model.js'
 import {describeFlowField} from '../flows/labels.js'
 import {describeScriptField} from '../scripts/labels.js'
 import {nameIn} from './model.js'
@@ -144,7 +145,7 @@ function describeValue(field, toml, config) {
 }
 
 /** The kinds whose fields have names of their own. @type {Record<string, typeof describeFlowField>} */
-const FIELD_DESCRIBERS = {flow: describeFlowField, script: describeScriptField}
+const FIELD_DESCRIBERS = {channel: describeChannelField, flow: describeFlowField, script: describeScriptField}
 
 /**
  * Describes changed fields, whose values are as in centre.toml.

@@ -6,13 +6,14 @@ import {h} from '../../../core/dom.js'
 import {language, t} from '../../../core/i18n.js'
 
 /** @typedef {import('../section.js').SectionContext['user']} User */
-/** @typedef {'skill' | 'calendar' | 'queue' | 'flow' | 'script' | 'agent' | 'break' | 'disposition' | 'principal'} Kind */
+/** @typedef {'skill' | 'calendar' | 'queue' | 'flow' | 'script' | 'channel' | 'agent' | 'break' | 'disposition' | 'principal'} Kind */
 /** @typedef {{id: string, [field: string]: any}} Entry An absent field has its default value. */
 /** @typedef {{revision: number, entry: Entry}} ConfigObject */
 
 /**
  * @typedef {Record<`${Kind | 'site'}s`, ConfigObject[]> & {
- *   owners: Record<Kind, 'file' | 'web'>, time_zone: string | null, feature_level: number
+ *   owners: Record<Kind, 'file' | 'web'>, time_zone: string | null, feature_level: number,
+ *   name: string | null, country: string | null
  * }} Config
  */
 
@@ -24,6 +25,8 @@ import {language, t} from '../../../core/i18n.js'
  * @property {boolean} [isNew] Whether the id must be unused.
  */
 
+/** The feature level of channels and of the guided set-up. */
+export const CHANNELS_LEVEL = 6
 const ID_LENGTH_MAX = 63
 /** Cyrillic letters, each followed by its Latin form. */
 const TRANSLITERATION = new Map(
@@ -54,7 +57,7 @@ export function findObject(config, kind, id) {
 export const nameIn = (config, kind, id) => findObject(config, kind, id)?.entry.name ?? id
 
 /** @param {Kind} kind */
-const roleFor = kind => (kind === 'principal' ? 'admin' : 'supervisor')
+const roleFor = kind => (kind === 'principal' || kind === 'channel' ? 'admin' : 'supervisor')
 
 /**
  * @param {Config} config
@@ -62,7 +65,8 @@ const roleFor = kind => (kind === 'principal' ? 'admin' : 'supervisor')
  * @param {Kind} kind
  */
 export function canEdit(config, user, kind) {
-  return config.owners[kind] === 'web' && user.roles.includes(roleFor(kind))
+  // Channels have no owner.
+  return (kind === 'channel' || config.owners[kind] === 'web') && user.roles.includes(roleFor(kind))
 }
 
 /**

@@ -7,6 +7,7 @@ import {ApiError, post} from '../../../core/api.js'
 import {h, icon, patch} from '../../../core/dom.js'
 import {joinParts} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
+import {refreshUser} from '../../../core/session.js'
 import {callout, inputValue} from '../section.js'
 import {changeRows} from './fields.js'
 import {isEqual, merge} from './merge.js'
@@ -241,6 +242,7 @@ export async function reviewChanges(options) {
     type: 'textarea',
     hint: t('config-reason-hint'),
     rows: 3,
+    value: new URLSearchParams(location.search).has('setup') ? t('setup-reason') : '',
     required: true,
     autofocus: true,
   })
@@ -255,6 +257,8 @@ export async function reviewChanges(options) {
     onSubmit: apply,
     signal,
   })
+  // Users who change their own roles see the new navigation at once.
+  if (isApplied) refreshUser()
   if (isApplied) toast(t('config-applied', {count: done + countChanges(plan)}), {tone: 'good'})
   return isApplied
 }

@@ -24,11 +24,12 @@ const OWNERSHIP_LEVEL = 5
 
 /**
  * Confirms and makes a change of ownership.
- * @param {Kind} kind
+ * @param {Kind | 'all'} kind
  * @param {'file' | 'web'} owner
  * @param {AbortSignal} signal
+ * @param {string} [reason] The proposed audit reason.
  */
-function changeOwner(kind, owner, signal) {
+export function changeOwner(kind, owner, signal, reason) {
   const before = t(owner === 'web' ? 'config-owner-file' : 'config-owner-web')
   const change = {label: t(`config-title-${kind}`), before, after: t(`config-owner-${owner}`)}
   const hint = t('config-reason-hint')
@@ -40,7 +41,7 @@ function changeOwner(kind, owner, signal) {
       {class: 'stack config-review'},
       changeTable([change]),
       callout(t(`config-hand-to-${owner}-effect`), owner === 'web' ? 'accent' : 'warn'),
-      field({label: t('config-reason'), name: 'reason', hint, required: true, autofocus: true}),
+      field({label: t('config-reason'), name: 'reason', value: reason, hint, required: true, autofocus: true}),
     ),
     submitLabel: t('config-change-owner'),
     async onSubmit(form) {
@@ -70,16 +71,16 @@ function exportCard() {
 
 /** @param {import('../section.js').SectionContext} context */
 export async function mount({page, signal}) {
-  let config = await loadConfig()
+  const config = await loadConfig()
   const rows = h('tbody', null)
   const isUpgraded = config.feature_level >= OWNERSHIP_LEVEL
   const canChange = hasRole('admin') && isUpgraded
 
-  /** @param {Kind} kind @param {'file' | 'web'} owner */
+  /** @param {Kind | 'all'} kind @param {'file' | 'web'} owner */
   async function handOver(kind, owner) {
     if (!(await changeOwner(kind, owner, signal))) return
     toast(t('config-owner-changed'), {tone: 'good'})
-    config = {...config, owners: {...config.owners, [kind]: owner}}
+    for (const changed of kind === 'all' ? KINDS : [kind]) config.owners[changed] = owner
     render()
   }
 
@@ -99,7 +100,14 @@ export async function mount({page, signal}) {
     )
   }
 
-  const render = () => patch(rows, ...KINDS.map(row))
+  const unlock = button(t('config-hand-all'), {onclick: () => handOver('all', 'web')})
+  function render() {
+    patch(rows, ...KINDS.map(row))
+    unlock.toggleAttribute(
+      'disabled',
+      KINDS.every(kind => config.owners[kind] === 'web'),
+    )
+  }
   render()
   const heads = h(
     'tr',
@@ -111,7 +119,12 @@ export async function mount({page, signal}) {
   )
   const limit = isUpgraded ? 'config-owner-needs-admin' : 'config-owner-needs-upgrade'
   const ownership = card(
-    {title: t('config-ownership'), subtitle: t('config-ownership-help'), class: 'admin-card config-card'},
+    {
+      title: t('config-ownership'),
+      subtitle: t('config-ownership-help'),
+      actions: canChange && unlock,
+      class: 'admin-card config-card',
+    },
     h('table', {class: 'table config-owners'}, h('thead', null, heads), rows),
     h(
       'div',

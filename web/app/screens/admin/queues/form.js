@@ -23,7 +23,7 @@ const TO_QUEUE = 'queue:'
 
 /** The values that the form proposes for a new queue. */
 const NEW_QUEUE = {
-  channels: ['voice', 'callback'],
+  channels: ['voice', 'callback', 'chat', 'email', 'message'],
   target: {percent: 80, within: '20s'},
   strategy: 'longest-idle',
   offer_timeout: '20s',

@@ -1,5 +1,7 @@
 /** Agents by team, with filters and each agent's state timeline. */
+
 import {stateBar} from '../../../charts/bars.js'
+import {setupStep} from '../../../components/next-step.js'
 import {dataTable} from '../../../components/table.js'
 import {button, emptyState, searchBox} from '../../../components/widgets.js'
 import {h, patch} from '../../../core/dom.js'
@@ -93,7 +95,10 @@ export function mount(context) {
     keyOf: ({agent}) => agent,
     sort: {id: 'team', descending: false},
     rowAttributes: ({agent, state}) => ({'data-agent': agent, 'data-state': state}),
-    empty: emptyState({icon: 'search', title: t('dashboard-no-agents'), detail: t('dashboard-change-filters')}),
+    empty: () =>
+      live.current.agents.length
+        ? emptyState({icon: 'search', title: t('dashboard-no-agents'), detail: t('dashboard-change-filters')})
+        : emptyState({icon: 'agents', title: t('dashboard-no-agents-yet'), action: setupStep()}),
   })
   const search = searchBox({
     label: t('dashboard-search-agents'),

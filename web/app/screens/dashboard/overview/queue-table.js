@@ -1,5 +1,7 @@
 /** The table of queues, coloured by backlog and longest wait as well as by service level. */
+
 import {meter} from '../../../charts/bars.js'
+import {setupStep} from '../../../components/next-step.js'
 import {dataTable} from '../../../components/table.js'
 import {badge, emptyState} from '../../../components/widgets.js'
 import {h, icon} from '../../../core/dom.js'
@@ -59,7 +61,7 @@ export function queueTable() {
     class: 'queue-table',
     keyOf: (/** @type {Queue} */ {queue}) => queue,
     rowAttributes: queue => ({'data-queue': queue.queue, 'data-status': queueStatus(queue).id}),
-    empty: emptyState({icon: 'phone', title: t('dashboard-no-queues')}),
+    empty: emptyState({icon: 'phone', title: t('dashboard-no-queues'), action: setupStep()}),
     columns: [
       {id: 'name', label: t('dashboard-queue'), header: true, sortBy: ({name}) => name, cell: nameCell},
       {

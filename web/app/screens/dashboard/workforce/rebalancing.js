@@ -1,5 +1,6 @@
 /** Each queue's demand and capacity, and the options to rebalance them. */
 
+import {setupStep} from '../../../components/next-step.js'
 import {badge, button, card, emptyState, loadingState} from '../../../components/widgets.js'
 import {get} from '../../../core/api.js'
 import {h, icon, patch} from '../../../core/dom.js'
@@ -88,6 +89,8 @@ export function mountRebalancing(context) {
 
   /** @param {Rebalancing} rebalancing */
   function optionsCard({queue, options, automatic, as_of: asOf}) {
+    if (!live.current.queues.length)
+      return card({}, emptyState({icon: 'phone', title: t('dashboard-no-queues'), action: setupStep()}))
     const title = queue
       ? t('dashboard-options-for', {queue: isolate(queueName(live.current, queue))})
       : t('dashboard-recommendations')
