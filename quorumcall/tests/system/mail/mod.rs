@@ -4,6 +4,7 @@ mod ingestion;
 mod login;
 mod replies;
 mod review;
+mod served_sites;
 pub mod servers;
 
 use std::path::PathBuf;

@@ -6,4 +6,4 @@ pub mod chat;
 mod chat_bench;
 mod supervisor;
 mod telegram;
-mod telegram_mock;
+pub mod telegram_mock;

@@ -3,6 +3,7 @@
 mod callback;
 pub mod cross_site;
 mod dial_plan;
+mod dialled_numbers;
 pub mod external_parties;
 mod ivr;
 mod one_call;

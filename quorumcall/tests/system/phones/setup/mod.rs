@@ -4,6 +4,7 @@ mod demo;
 mod freepbx;
 mod migration;
 mod password;
+mod serve;
 mod softphone;
 
 use std::process::Command;
