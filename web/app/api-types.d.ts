@@ -505,6 +505,25 @@ export type CampaignSuspension = {
   site: string
 }
 
+/** The state of the channels beyond their configuration. `/v1/services` has their health. */
+export type ChannelOverview = {
+  /** The time at which this data was current. */
+  as_of?: string | null
+  /** The origins of the servers that provide `/widgets/ID/widget.js`, this site's first. */
+  chat_servers: string[]
+  /** Pass this to `/v1/events` as `since` to receive all later changes. Null if the data comes from a site in island mode. */
+  last_event_id?: string | null
+  /** The ids of the channels that have a password or token. */
+  with_secret: string[]
+}
+
+/** The result of a connection test. */
+export type ChannelTest = {
+  /** Where customers reach the channel, or why the test failed. Plain text. */
+  detail: string
+  passed: boolean
+}
+
 /** A closed contact: all fields of `Record`, and its amendments. */
 export type ClosedContact = {
   /** Last agent who handled the contact. */
@@ -625,6 +644,31 @@ export type CloudEvent = {
   type: string
 }
 
+/** A node of the cluster. */
+export type ClusterNode = {
+  address: string
+  id: number
+  is_witness: boolean
+  site: string
+  /** `joining`, `catching-up`, `ready`, `leaving` or `unreachable`. */
+  state: string
+}
+
+/** The cluster's nodes, and what their placement survives. */
+export type ClusterNodes = {
+  /** The time at which this data was current. */
+  as_of?: string | null
+  /** The sites whose loss would stop the cluster now. */
+  critical_sites: string[]
+  /** Whether all nodes have loopback addresses, so that no other machine can join. */
+  is_local: boolean
+  /** Pass this to `/v1/events` as `since` to receive all later changes. Null if the data comes from a site in island mode. */
+  last_event_id?: string | null
+  nodes: ClusterNode[]
+  /** `any-site` if the reachable voters survive the loss of any one site. Otherwise `one-site`, `two-sites`, or `degraded` with three or more. */
+  tolerance: string
+}
+
 /** The use of one column. */
 export type ColumnAccount = {
   /** The column's first distinct values. */
@@ -653,7 +697,7 @@ export type ConfigEdit = {
   /** The object's whole table in `centre.toml`, or null to remove the object. */
   entry: {[key: string]: any} | null
   id: string
-  /** `skill`, `calendar`, `queue`, `flow`, `script`, `agent`, `break`, `disposition` or `principal`. */
+  /** `skill`, `calendar`, `queue`, `flow`, `script`, `channel`, `agent`, `break`, `disposition` or `principal`. */
   kind: string
   /** The revision on which the edit is based, or 0 for a new object. */
   revision: number
@@ -709,11 +753,16 @@ export type Configuration = {
   as_of?: string | null
   breaks: ConfigObject[]
   calendars: ConfigObject[]
+  channels: ConfigObject[]
+  /** The country calling code of the default numbering plan, if there is one. */
+  country: string | null
   dispositions: ConfigObject[]
   feature_level: number
   flows: ConfigObject[]
   /** Pass this to `/v1/events` as `since` to receive all later changes. Null if the data comes from a site in island mode. */
   last_event_id?: string | null
+  /** The centre's name, if the settings have one. */
+  name: string | null
   /** For each kind that the web app can edit, its owner: `file` or `web`. */
   owners: {[key: string]: string}
   principals: ConfigObject[]
@@ -1996,6 +2045,14 @@ export type IvrOutcomes = {
   voicemail: number
 }
 
+/** How to add a site. */
+export type JoinCommand = {
+  /** The command for the new machine, which works once, within an hour. Null for a retry, because the token is not stored. */
+  command: string | null
+  /** The DNS name that must lead to the new machine, if the command obtains a certificate. */
+  host: string | null
+}
+
 /** An API key to revoke. */
 export type KeyRevocation = {
   id: string
@@ -2170,6 +2227,26 @@ export type NewCampaign = {
   settings: CampaignSettingsPatch
 }
 
+/** The centre's basic settings. */
+export type NewCentreProfile = {
+  /** The country calling code, such as `380`. */
+  country: string
+  name: string
+  /** Reason for the audit log. */
+  reason?: string | null
+  /** An IANA name, such as `Europe/Kyiv`. */
+  time_zone: string
+}
+
+/** A mailbox's password or a bot's token, which no request returns. */
+export type NewChannelSecret = {
+  /** The reason for a change, which the audit log records: 1 to 200 bytes. */
+  reason: string
+  /** The channel's revision, so that the secret goes only to the servers that the user has seen. */
+  revision: number
+  secret: string
+}
+
 /** A new contact submitted by a client. */
 export type NewContact = {
   /** Custom data attached to the contact, at most 4,096 bytes in total. `from` and `customer` link it to the customer's earlier contacts. */
@@ -2245,7 +2322,7 @@ export type NewMessage = {
 
 /** A change of ownership. */
 export type NewOwner = {
-  /** A kind of object, as in an edit. */
+  /** A kind of object, as in an edit, or `all`. */
   kind: string
   /** `file` or `web`. */
   owner: string
@@ -2276,6 +2353,15 @@ export type NewReviewComment = {
   part?: number | null
   /** Plain text of 1 to 2,000 bytes. */
   text: string
+}
+
+/** A site to add. */
+export type NewSite = {
+  /** The reason for a change, which the audit log records: 1 to 200 bytes. */
+  reason: string
+  site: string
+  /** Whether the site only votes. */
+  witness?: boolean
 }
 
 /** The desired configuration of a webhook. */
@@ -3025,6 +3111,13 @@ export type ScriptResult = {
   revision: number
   /** First unanswered step. Null if the script was finished. */
   stopped_at_step: string | null
+}
+
+/** What the centre has done in the last 7 days. A field is null if a brief search was inconclusive. */
+export type SetupProgress = {
+  has_handled_call: boolean | null
+  has_handled_contact: boolean | null
+  has_verified_backup: boolean | null
 }
 
 /** The use of one sheet. */
