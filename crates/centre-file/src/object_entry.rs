@@ -35,6 +35,9 @@ const FLATTENED_TABLES: [&str; 10] = [
     "weekly",
 ];
 
+/// The tables of a channel, which are flattened too.
+const CHANNEL_TABLES: [&str; 4] = ["chat", "mailbox", "phone", "telegram"];
+
 /// The keys of a calendar's weekly hours.
 pub(crate) const WEEKDAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
 
@@ -106,6 +109,12 @@ impl ObjectEntry {
         for (name, value) in &self.0 {
             match value {
                 Value::Table(table) if FLATTENED_TABLES.contains(&&**name) => {
+                    flatten(&mut fields, name, table);
+                }
+                // An agent also has a `phone`, but no `queue`.
+                Value::Table(table)
+                    if self.0.contains_key("queue") && CHANNEL_TABLES.contains(&&**name) =>
+                {
                     flatten(&mut fields, name, table);
                 }
                 Value::Table(replies) if name == "canned_replies" => {

@@ -61,6 +61,9 @@ const TRANSLATED_ON_RECEIPT_DIRS: [&str; 8] = [
     "node/src",
     "proto/src",
 ];
+/// The sources of the errors of a channel's connection test, which the gateway translates.
+const CONNECTION_TEST_DIRS: [&str; 3] =
+    ["crates/gateway/src", "crates/http-api/src/api/admin", "crates/messaging/src/telegram"];
 /// Source files that define user-facing errors.
 const ERROR_FILES: [&str; 8] = [
     "acd/src/values/rejection/mod.rs",
@@ -188,8 +191,12 @@ fn translated_on_receipt_sources(root: &Path) -> Vec<(String, Vec<Token>)> {
 
 /// Returns the path and tokens of each source file that contains user-facing text.
 fn user_facing_sources() -> Vec<(String, Vec<Token>)> {
+    sources_in(&USER_FACING_DIRS)
+}
+
+fn sources_in(dirs: &[&str]) -> Vec<(String, Vec<Token>)> {
     let mut all = BTreeMap::new();
-    USER_FACING_DIRS.iter().for_each(|dir| collect_sources(&workspace_root().join(dir), &mut all));
+    dirs.iter().for_each(|dir| collect_sources(&workspace_root().join(dir), &mut all));
     all.into_iter().map(|(path, source)| (path, tokenise(&source))).collect()
 }
 
@@ -249,8 +256,8 @@ fn every_alarm_text_is_translated() {
 #[test]
 fn every_message_is_used() {
     let (mut keys, mut written_texts) = (error_ids("crates/http-api/src"), String::new());
-    for text in extract_strings(user_facing_sources()) {
-        keys.insert(text_key(&text));
+    for sources in [user_facing_sources(), sources_in(&CONNECTION_TEST_DIRS)] {
+        keys.extend(extract_strings(sources).iter().map(|text| text_key(text)));
     }
     for text in extract_strings(translated_on_receipt_sources(&workspace_root())) {
         // A prefix or suffix of a text is also looked up on its own.

@@ -59,6 +59,9 @@ pub fn add_channel(guide: &Page<'_>, button: &str, fields: &[(&str, &str)]) {
     guide.screenshot(&format!("serve-{button}"));
     guide.click("button", "Review changes");
     guide.find("button", "Apply 1 change");
+    guide.wait_for_script(
+        "document.querySelector('.config-review').textContent.includes('Automatic reply')",
+    );
     guide.screenshot("serve-channel-plan");
     guide.click("button", "Apply 1 change");
 }
@@ -90,6 +93,7 @@ fn first_chat_is_answered_and_survives_a_kill() {
     admin.click("button", "End chat");
     admin.click("button", "Complete");
     wait_for_step(&guide, "contact");
+    assert!(!site.run("audit list").contains("report contacts"));
     process.stop();
 }
 

@@ -1,11 +1,11 @@
-//! The progress of the guided set-up that the records and the audit log show.
+//! The progress of the guided set-up that the statistics and the audit log show.
 
 use acd::time::Millis;
 use hyper::Response;
 use proto::api::v1 as api;
 use proto::stored::v1::any_command::Command as Group;
 use proto::stored::v1::duty_command::Command::BackupVerified;
-use proto::stored::v1::{Channel, DutyCommand, Outcome};
+use proto::stored::v1::{Channel, DutyCommand};
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -55,21 +55,16 @@ async fn progress(context: RequestContext) -> Result<Response<Body>, Problem> {
     }))
 }
 
+/// Reads statistics, because every read of contact records is audited and the guide polls.
 async fn has_handled(
     context: &RequestContext,
     from_ms: u64,
     channel: Option<Channel>,
 ) -> Result<Option<bool>, Problem> {
-    let (outcomes, channel) = (vec![Outcome::Handled.into()], channel.map(Into::into));
-    let request = api::ListRecordsRequest {
-        from_ms,
-        outcomes,
-        channel,
-        page_size: 1,
-        newest_first: true,
-        ..Default::default()
-    };
-    let page = context.query(request).await?;
-    let is_found = !page.contacts.is_empty();
-    Ok((is_found || (page.next.is_none() && !page.incomplete)).then_some(is_found))
+    let (subject, channel) = (api::ReportSubject::Queues.into(), channel.map(Into::into));
+    let report = context
+        .query(api::GetReportRequest { subject, from_ms, channel, ..Default::default() })
+        .await?;
+    let is_found = report.rows.iter().flat_map(|row| &row.contacts).any(|it| it.handled > 0);
+    Ok((is_found || !report.incomplete).then_some(is_found))
 }

@@ -36,7 +36,10 @@ fn install_console(site: &mut ServedSite, asterisk: &Asterisk) {
 #[test]
 fn guide_ends_with_an_echo_call_in_the_browser() {
     network::run_isolated_alone(async || {
-        let config = freepbx_config().append("modules.conf", "load = res_clioriginate.so\n");
+        // `serve` needs extension 600, which is a ring group in this configuration.
+        let config = freepbx_config()
+            .replace_file("extensions_additional.conf", "[from-internal-additional]\n")
+            .append("modules.conf", "load = res_clioriginate.so\n");
         let (asterisk, mut site) = (Asterisk::start(config), ServedSite::new());
         add_network_interface();
         install_console(&mut site, &asterisk);

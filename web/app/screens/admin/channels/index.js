@@ -67,7 +67,9 @@ export async function mount({page, signal, user, onLocation}) {
   /** @param {Entry} entry */
   function row(entry) {
     const [{id, name}, type, servers] = [entry, typeOf(entry), overview.chat_servers]
-    const [{state, failures}, result] = [healthOf(entry, services), tests.get(id)]
+    const [health, result] = [healthOf(entry, services), tests.get(id)]
+    const state = result?.tone === 'bad' ? 'failing' : health.state
+    const failures = health.failures.filter(({last_error: error}) => !error || !result?.text.includes(error))
     const source = entry.mailbox?.address ?? entry.phone?.number ?? entry.chat?.origins?.join(', ')
     const action = (/** @type {string} */ label, /** @type {() => unknown} */ onclick) =>
       button(label, {small: true, 'aria-label': `${label}: ${name}`, onclick})
@@ -106,6 +108,7 @@ export async function mount({page, signal, user, onLocation}) {
         'div',
         {class: 'setup-row__notes', role: 'status'},
         result && callout(result.text, result.tone),
+        entry.mailbox && state === 'failing' && h('small', null, t('channels-mailbox-advice')),
         TYPES[type].needsSecret && !overview.with_secret.includes(id)
           ? callout(t('channels-secret-missing'), 'bad')
           : failures.map(failure =>
@@ -170,6 +173,7 @@ export async function mount({page, signal, user, onLocation}) {
     const type = entry ? typeOf(entry) : TYPE_NAMES.find(name => isEditable && name === query.get('new'))
     page.classList.toggle('page--with-drawer', Boolean(type))
     const hasSecret = overview.with_secret.includes(entry?.id ?? '')
-    if (type) openChannelEditor({type, entry, hasSecret, config, user, signal: drawer.signal, onClose: select, onSaved})
+    if (type)
+      openChannelEditor({type, entry, hasSecret, config, user, signal: drawer.signal, onClose: () => select(), onSaved})
   })
 }

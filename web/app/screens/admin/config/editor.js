@@ -77,13 +77,14 @@ export function createEditor({kind, entry, buildForm, config, user, signal, onDi
   }
 
   const readAll = (errors = new Map()) => ({name: inputValue(form, 'name'), ...read(form, errors)})
-  const initial = readAll()
+  const initialErrors = new Map()
+  const initial = readAll(initialErrors)
   const fieldName = (/** @type {{field: string | null}} */ error) => controlOf?.(error.field ?? '')
   let isBusy = false
 
   function isDirty() {
     const errors = new Map()
-    return !isEqual(initial, readAll(errors)) || errors.size > 0 || Boolean(hasOtherInput?.(form))
+    return !isEqual(initial, readAll(errors)) || errors.size > initialErrors.size || Boolean(hasOtherInput?.(form))
   }
 
   function showFooter() {

@@ -25,7 +25,7 @@ import {describeTolerance} from '../sites/index.js'
 
 const TEST_CALL = 'sudo asterisk -rx "channel originate Local/600@quorumcall-callers/n application Echo"'
 const BACKUP = `test -e backup.secret || (umask 077; openssl rand -base64 24 >backup.secret)
-quorumcall snapshot save "backup-$(date +%F).qc" --passphrase-file backup.secret`
+quorumcall snapshot save "backup-$(date +%F).qc" --encrypt --passphrase-file backup.secret`
 
 /** @param {string} label @param {string} href @param {string} [target] */
 const link = (label, href, target) => h('a', {class: 'btn btn--sm', href, target}, label)
