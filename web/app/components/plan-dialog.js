@@ -22,10 +22,11 @@ const REASON_BYTES_MAX = 200
  * @param {string} options.submitLabel
  * @param {boolean} [options.danger]
  * @param {boolean} [options.reasonRequired]
+ * @param {string} [options.defaultReason]
  * @param {string} [options.done] The text of a toast after the change.
  * @param {AbortSignal} [options.signal]
  */
-export async function confirmPlan({fields, plan, apply, reasonRequired = false, done, ...options}) {
+export async function confirmPlan({fields, plan, apply, reasonRequired = false, defaultReason, done, ...options}) {
   const view = h('div', {class: 'callout is-accent stack plan', role: 'status'}, t('state-loading'))
   const notice = h('p', {class: 'callout is-warn', role: 'alert', hidden: true}, t('plan-changed'))
   const reasonField = field({
@@ -34,6 +35,7 @@ export async function confirmPlan({fields, plan, apply, reasonRequired = false, 
     hint: t('plan-reason-hint'),
     autocomplete: 'off',
     required: reasonRequired,
+    value: defaultReason,
   })
   /** The text of the latest plan. @type {Promise<string | null>} */
   let latest = Promise.resolve(null)

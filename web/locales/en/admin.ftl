@@ -36,6 +36,7 @@ admin-discard = Discard
 admin-copy = Copy
 admin-copied = Copied
 admin-copy-failed = The browser denied access to the clipboard. Copy the selected text yourself.
+admin-link-local = Links work only on this machine. To invite colleagues, first restart with: quorumcall serve --domain YOUR-DOMAIN
 admin-shown-once = This is shown only once. Save it before you close this dialog.
 admin-secret-lost = The change was applied, but the response with the secret was lost. Create a new secret.
 admin-change-filters = Change the filters to see more.

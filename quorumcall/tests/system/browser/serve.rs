@@ -151,4 +151,17 @@ fn guide_names_the_centre_and_connects_a_bot() {
     guide.wait_for_all(&["The connection test passed: http"]);
     guide.screenshot("serve-channels");
     assert!(site.run("audit list").contains("Guided set-up") && !process.log().contains(TOKEN));
+
+    guide.click("link", "Set-up");
+    guide.click("link", "Add person");
+    guide.fill("textbox", "Display name", "Night shift");
+    guide.click("button", "Review changes");
+    guide.wait_for_script(
+        "document.querySelector('.config-review').textContent.includes('Customer support')",
+    );
+    let submit = "[...document.querySelectorAll('dialog[open] [type=submit]')].at(-1).click()";
+    guide.evaluate(submit);
+    guide.wait_for_all(&["The link works once"]);
+    guide.evaluate(submit);
+    guide.wait_for_all(&["Links work only on this machine"]);
 }

@@ -40,11 +40,11 @@ export function secretField(label, value) {
 
 /**
  * Shows a new secret. `secret` is null if the response that carried it was lost in a failover.
- * @param {{title: string, label: string, secret: string | null, usage: string}} options
+ * @param {{title: string, label: string, secret: string | null, usage: string, warning?: string | false}} options
  */
-export function showSecret({title, label, secret, usage}) {
+export function showSecret({title, label, secret, usage, warning}) {
   const parts = secret
     ? [secretField(label, secret), h('p', null, usage), callout(t('admin-shown-once'), 'warn')]
     : [callout(t('admin-secret-lost'), 'warn')]
-  return openDialog({title, body: h('div', {class: 'stack'}, ...parts)})
+  return openDialog({title, body: h('div', {class: 'stack'}, ...parts, warning && callout(warning, 'warn'))})
 }

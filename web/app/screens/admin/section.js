@@ -104,3 +104,6 @@ export function saveFile(name, text, type) {
   h('a', {href: url, download: name}).click()
   setTimeout(() => URL.revokeObjectURL(url), 60_000)
 }
+
+/** Returns the audit reason of a screen that the guided set-up has opened. */
+export const setupReason = () => (new URLSearchParams(location.search).has('setup') ? t('setup-reason') : '')

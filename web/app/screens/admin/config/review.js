@@ -8,7 +8,7 @@ import {h, icon, patch} from '../../../core/dom.js'
 import {joinParts} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
 import {refreshUser} from '../../../core/session.js'
-import {callout, inputValue} from '../section.js'
+import {callout, inputValue, setupReason} from '../section.js'
 import {changeRows} from './fields.js'
 import {isEqual, merge} from './merge.js'
 import {loadConfig, nameIn} from './model.js'
@@ -242,7 +242,7 @@ export async function reviewChanges(options) {
     type: 'textarea',
     hint: t('config-reason-hint'),
     rows: 3,
-    value: new URLSearchParams(location.search).has('setup') ? t('setup-reason') : '',
+    value: setupReason(),
     required: true,
     autofocus: true,
   })

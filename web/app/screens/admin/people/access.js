@@ -11,7 +11,7 @@ import {t} from '../../../core/i18n.js'
 import {accountPath, loadAccount, loadAccounts} from '../accounts.js'
 import {toCsv} from '../csv.js'
 import {shareableUrl, showSecret} from '../secret.js'
-import {callout, facts, planOf, saveFile} from '../section.js'
+import {callout, facts, planOf, saveFile, setupReason} from '../section.js'
 import {statusOf} from './model.js'
 
 /** @typedef {import('./model.js').Person} Person */
@@ -87,9 +87,10 @@ async function send(action, {id, account}, reason) {
 function showInvitations(invitations) {
   const [{person, link}] = invitations
   const title = t('admin-invitations-created', {count: invitations.length})
+  const warning = /^http:\/\/(localhost|127\.0\.0\.1|\[::1\])[:/]/.test(link) && t('admin-link-local')
   if (invitations.length === 1) {
     const usage = t('admin-invitation-usage', {name: isolate(person.name)})
-    return showSecret({title, label: t('admin-invitation-link'), secret: link, usage})
+    return showSecret({title, label: t('admin-invitation-link'), secret: link, usage, warning})
   }
   const rows = invitations.map(({person, link}) => [person.id, person.name, link]).sort()
   const head = [t('admin-login'), t('admin-name'), t('admin-invitation-link')]
@@ -101,7 +102,10 @@ function showInvitations(invitations) {
   })
   const usage = h('p', null, t('admin-invitations-usage'))
   const once = callout(t('admin-shown-once'), 'warn')
-  return openDialog({title, body: h('div', {class: 'stack'}, usage, h('div', null, download), once)})
+  return openDialog({
+    title,
+    body: h('div', {class: 'stack'}, usage, h('div', null, download), once, warning && callout(warning, 'warn')),
+  })
 }
 
 /**
@@ -158,7 +162,15 @@ export async function changeAccess(action, people, self) {
 
   const title = t(`admin-${action}`)
   const danger = action === 'deactivate'
-  await confirmPlan({title, plan, apply, submitLabel: title, danger, reasonRequired: true})
+  await confirmPlan({
+    title,
+    plan,
+    apply,
+    submitLabel: title,
+    danger,
+    reasonRequired: true,
+    defaultReason: setupReason(),
+  })
   if (invitations.length) await showInvitations(invitations)
   else if (done.size) toast(t(`admin-${action}-done`, {count: done.size}), {tone: 'good'})
 }

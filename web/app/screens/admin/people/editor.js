@@ -11,7 +11,7 @@ import {hasRole} from '../../../core/store.js'
 import {historyOf} from '../audit/history.js'
 import {canEdit} from '../config/model.js'
 import {markRemainingErrors, reviewChanges} from '../config/review.js'
-import {facts} from '../section.js'
+import {facts, setupReason} from '../section.js'
 import {appliesTo, changeAccess, statusBadge} from './access.js'
 import {countChanges, draftOf, editsOf, removalEdits} from './model.js'
 import {profilePanel, rolesPanel} from './panels.js'
@@ -55,6 +55,7 @@ export function startEdition(person, config, user) {
   const sites = config.sites.map(({entry}) => entry.id)
   const draft = draftOf(person, sites.find(site => site === user.site) ?? sites[0] ?? '')
   if (!person) draft.isAgent = canEdit(config, user, 'agent')
+  if (!person && setupReason() && config.queues.length === 1) draft.queues = {[config.queues[0].entry.id]: 1}
   const tab = person && !person.agent ? 'access' : 'profile'
   return {person, config, draft, saved: structuredClone(draft), tab}
 }

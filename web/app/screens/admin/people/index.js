@@ -152,7 +152,7 @@ export async function mount(context) {
         editions.delete(id)
         await reload()
         const saved = data.people.get(savedId)
-        if (savedId !== id || !saved) navigate(saved ? `${LIST}/${savedId}` : LIST, {replace: true})
+        if (savedId !== id || !saved) navigate(saved ? `${LIST}/${savedId}${location.search}` : LIST, {replace: true})
         if (id === NEW && saved && hasRole('admin')) {
           await after(changeAccess('invite', [saved], user.person))
         }

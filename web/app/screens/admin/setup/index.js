@@ -37,7 +37,7 @@ const row = ({id, isDone, detail, actions, command}, index) =>
       h('small', null, detail),
     ),
     h('div', {class: 'row setup-row__actions'}, actions),
-    !isDone && command && h('pre', {class: 'boxed config-commands setup-row__notes'}, command),
+    command && h('pre', {class: 'boxed config-commands setup-row__notes'}, command),
   )
 
 /** @param {import('../section.js').SectionContext} context */

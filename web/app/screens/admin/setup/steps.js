@@ -92,7 +92,7 @@ export function stepsOf({config, progress, cluster, services, chatServers, isAge
       isDone: progress.has_handled_call,
       detail: t(works('pbx') ? 'setup-call-help' : 'setup-no-pbx'),
       actions: [works('pbx') && workspace()],
-      command: works('pbx') ? TEST_CALL : undefined,
+      command: works('pbx') && !progress.has_handled_call ? TEST_CALL : undefined,
     },
   ]
 }
