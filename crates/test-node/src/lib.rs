@@ -6,6 +6,7 @@
 
 mod administration;
 mod boards;
+mod channels;
 mod floor;
 mod health;
 mod identities;

@@ -13,6 +13,7 @@ use acd::text::Label;
 use acd::time::LogTime;
 use api::administration_server::AdministrationServer;
 use api::boards_server::BoardsServer;
+use api::channels_server::ChannelsServer;
 use api::identities_server::IdentitiesServer;
 use api::islands_server::IslandsServer;
 use api::ivr_server::IvrServer;
@@ -55,6 +56,7 @@ pub(super) fn serve(
         .add_service(HealthServer::new(service.clone()))
         .add_service(IdentitiesServer::new(service.clone()))
         .add_service(IslandsServer::new(service.clone()))
+        .add_service(ChannelsServer::new(service.clone()))
         .add_service(ScriptsServer::new(service.clone()))
         .add_service(IvrServer::new(service.clone()))
         .add_service(QualityServer::new(service.clone()))
