@@ -1,13 +1,15 @@
 //! `--asterisk`: runs `quorumcall gateway setup` as root for the site's gateway.
 
 use std::env;
+use std::io::{BufRead, BufReader};
 use std::net::IpAddr;
-use std::process::Command;
+use std::process::{Child, Command, ExitStatus, Stdio};
 
 use cli::Failure;
 use i18n::{Language, tr};
 use node::program::say;
 use rustix::process::geteuid;
+use tokio::task::spawn_blocking;
 
 use super::directory::SiteDirectory;
 use super::failure;
@@ -47,12 +49,20 @@ pub async fn connect(dir: &SiteDirectory, media_address: Option<IpAddr>) -> Resu
     let words = &words[usize::from(geteuid().is_root())..];
     let command = shlex::try_join(words.iter().map(String::as_str)).unwrap_or_default();
     say(&tr!("serve-asterisk-running", command));
-    let why = match Command::new(&words[0]).args(&words[1..]).spawn() {
-        Ok(child) => match wait_for_exit(child).await? {
+    let why = match Command::new(&words[0]).args(&words[1..]).stdout(Stdio::piped()).spawn() {
+        Ok(child) => match relay_output(child).await? {
             status if status.success() => return Ok(()),
             status => status.to_string(),
         },
         Err(error) => format!("{}: {}", words[0], system_failure(error).why),
     };
     Err(failure(tr!("serve-asterisk-failed", why), tr!("serve-asterisk-failed-remedy")))
+}
+
+/// Prints the child's output in the format of this process's log, until the child exits.
+async fn relay_output(mut child: Child) -> Result<ExitStatus, Failure> {
+    let lines = child.stdout.take().into_iter().flat_map(|output| BufReader::new(output).lines());
+    let relay = spawn_blocking(move || lines.map_while(Result::ok).for_each(|line| say(&line)));
+    relay.await.map_err(|error| system_failure(error.into()))?;
+    wait_for_exit(child).await
 }

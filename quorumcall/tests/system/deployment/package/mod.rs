@@ -3,6 +3,7 @@
 mod asterisk;
 mod paused_audio;
 mod runbooks;
+mod serve;
 
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
