@@ -106,7 +106,13 @@ async fn lists_support_filters_pagination_and_totals() {
     let anna = api::GetAgentRequest { linearizable: true, agent: "anna".into() };
     let anna = with_retry(async || reads.clone().get_agent(anna.clone()).await).await;
     let anna = anna.agent.unwrap();
-    assert_eq!(anna, all.agents[0]);
+    let mut listed = all.agents[0].clone();
+    let interval = |agent: &api::AgentStatus| agent.metrics.as_ref().unwrap().interval_start_ms;
+    // A quarter of an hour may have ended between the two reads.
+    if interval(&listed) < interval(&anna) {
+        listed = agents(api::ListAgentsRequest::default()).await.agents.remove(0);
+    }
+    assert_eq!(anna, listed);
     assert_eq!(anna.session.unwrap().site, "kyiv");
     let work = api::agent_status::AgentWork {
         contact: "call-1".into(),

@@ -205,7 +205,7 @@ fn check_diagnosis(bot: &BotCentre) {
     bot.check(&bot.table, false, "deleteWebhook");
     bot.telegram.state().webhook.clear();
     bot.set_token("4711:wrong-and-never-logged");
-    bot.check(&bot.table, false, "check the token");
+    bot.check(&bot.table, false, "check the bot's token");
     assert_eq!(bot.telegram.state().polls, 0, "a check must not disturb the lease holder");
 }
 
