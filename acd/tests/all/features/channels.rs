@@ -42,7 +42,7 @@ fn mailbox(change: impl FnOnce(&mut MailboxChannel)) -> Command {
 fn put_queue(channels: &[Channel]) -> ConfigCommand {
     let mut config = queue_config("shop");
     config.channels = Channels::of(channels);
-    ConfigCommand::PutQueue { config: config, expected: None }
+    ConfigCommand::PutQueue { config, expected: None }
 }
 
 fn scene() -> Scene {
