@@ -2,7 +2,7 @@
 
 import {FieldError, openDialog} from '../../../components/dialog.js'
 import {field} from '../../../components/field.js'
-import {post} from '../../../core/api.js'
+import {compute} from '../../../core/api.js'
 import {h} from '../../../core/dom.js'
 import {t} from '../../../core/i18n.js'
 import {inputErrors} from '../config/review.js'
@@ -33,10 +33,11 @@ export function editCentre({name, time_zone: zone, country}, signal) {
     submitLabel: t('setup-save'),
     async onSubmit(form) {
       try {
-        await post(
+        // The first country makes the gateway load all numbering plans.
+        await compute(
           '/v1/config/centre',
           {...Object.fromEntries(new FormData(form)), reason: t('setup-reason')},
-          {slow: true},
+          signal,
         )
       } catch (error) {
         const [invalid] = inputErrors(error)
