@@ -87,7 +87,7 @@ async function send(action, {id, account}, reason) {
 function showInvitations(invitations) {
   const [{person, link}] = invitations
   const title = t('admin-invitations-created', {count: invitations.length})
-  const warning = /^http:\/\/(localhost|127\.0\.0\.1|\[::1\])[:/]/.test(link) && t('admin-link-local')
+  const warning = /^http:\/\/(localhost|127[.\d]+|\[::1\])[:/]/.test(link) && t('admin-link-local')
   if (invitations.length === 1) {
     const usage = t('admin-invitation-usage', {name: isolate(person.name)})
     return showSecret({title, label: t('admin-invitation-link'), secret: link, usage, warning})
