@@ -191,7 +191,7 @@ fn translated_on_receipt_sources(root: &Path) -> Vec<(String, Vec<Token>)> {
 
 /// Returns the path and tokens of each source file that contains user-facing text.
 fn user_facing_sources() -> Vec<(String, Vec<Token>)> {
-    sources_in(&USER_FACING_DIRS)
+    sources_in(USER_FACING_DIRS)
 }
 
 fn sources_in(dirs: &[&str]) -> Vec<(String, Vec<Token>)> {
