@@ -5,8 +5,8 @@
  */
 
 const worker = /** @type {ServiceWorkerGlobalScope & {manifest: Manifest}} */ (/** @type {unknown} */ (self))
-/** @typedef {{version: string, files: string[], routes: string[]}} Manifest */
-const {version, files, routes} = worker.manifest
+/** @typedef {{version: string, routes: string[]}} Manifest */
+const {version, routes} = worker.manifest
 
 /** A gateway that takes longer to send a document counts as down. */
 const DOCUMENT_TIMEOUT_MS = 700
@@ -15,6 +15,11 @@ const PARALLEL_DOWNLOADS = 3
 /** The failover scripts load their timer from this unversioned URL. */
 const TIMER_PATH = '/pages/ticks.js'
 const ASSETS_PATH = `/assets/${version}/`
+/** All assets in one response, which saves hundreds of requests and cache entries. */
+const BUNDLE_PATH = `${ASSETS_PATH}bundle.json`
+
+/** The cached bundle, by asset name. @type {Promise<Record<string, {type: string, text: string}>> | undefined} */
+let bundle
 
 /** @param {Response} response */
 const isOwnVersion = response => response.ok && Boolean(response.headers.get('etag')?.includes(version))
@@ -22,12 +27,11 @@ const isOwnVersion = response => response.ok && Boolean(response.headers.get('et
 /** Fails unless all files are of this version. The previous worker then stays in control. */
 async function precache() {
   const cache = await caches.open(version)
-  const pending = [...routes, TIMER_PATH, ...files.map(name => ASSETS_PATH + name)]
+  const pending = [...routes, TIMER_PATH, BUNDLE_PATH]
   const download = async () => {
     for (let path = pending.pop(); path; path = pending.pop()) {
       const response = await fetch(path)
-      if (!(path.startsWith(ASSETS_PATH) ? response.ok : isOwnVersion(response)))
-        throw new Error(`${path} is unavailable`)
+      if (!(path === BUNDLE_PATH ? response.ok : isOwnVersion(response))) throw new Error(`${path} is unavailable`)
       await cache.put(path, response)
     }
   }
@@ -42,6 +46,17 @@ async function deleteOtherVersions() {
 
 /** @param {string} path */
 const cached = path => caches.match(path, {cacheName: version, ignoreVary: true})
+
+/** Responds from the bundle, or from the gateway if the cache is gone. @param {Request} request @param {string} name */
+async function loadAsset(request, name) {
+  bundle ??= cached(BUNDLE_PATH)
+    .then(response => response?.json() ?? {})
+    .catch(() => ({}))
+  const assets = await bundle
+  const asset = Object.hasOwn(assets, name) && assets[name]
+  if (!asset) return fetch(request)
+  return new Response(asset.text, {headers: {'content-type': asset.type, 'x-content-type-options': 'nosniff'}})
+}
 
 /** Responds with the gateway's document if it arrives in time. @param {FetchEvent} event @param {string} route */
 async function loadDocument(event, route) {
@@ -67,7 +82,6 @@ worker.addEventListener('fetch', event => {
   if (request.method !== 'GET' || origin !== location.origin) return
   const route = routes.find(path => path === `/${pathname.split('/')[1]}`)
   if (route && request.mode === 'navigate') event.respondWith(loadDocument(event, route))
-  else if (pathname.startsWith(ASSETS_PATH) || pathname === TIMER_PATH) {
-    event.respondWith(cached(pathname).then(response => response ?? fetch(request)))
-  }
+  else if (pathname.startsWith(ASSETS_PATH)) event.respondWith(loadAsset(request, pathname.slice(ASSETS_PATH.length)))
+  else if (pathname === TIMER_PATH) event.respondWith(cached(pathname).then(response => response ?? fetch(request)))
 })

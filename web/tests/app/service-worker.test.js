@@ -12,7 +12,7 @@ globalThis.caches = {
   keys: async () => [...stored.keys()],
   delete: async name => stored.delete(name),
 }
-const manifest = {version: 'v1', files: ['app/main.js'], routes: ['/', '/floor']}
+const manifest = {version: 'v1', routes: ['/', '/floor']}
 globalThis.self = {manifest, addEventListener, skipWaiting() {}, clients: {claim() {}}}
 await import('../../sw.js')
 mock.timers.enable({apis: ['setTimeout']})
@@ -20,7 +20,9 @@ mock.timers.enable({apis: ['setTimeout']})
 const lifecycle = name => new Promise(waitUntil => happens[name]({waitUntil}))
 
 function serve(text, etag, status = 200) {
-  globalThis.fetch = async () => new Response(text, {status, headers: {etag}})
+  const bundle = JSON.stringify({'app/main.js': {type: 'text/javascript', text}})
+  globalThis.fetch = async path =>
+    new Response(path === '/assets/v1/bundle.json' ? bundle : text, {status, headers: {etag}})
 }
 
 /** Returns the response's text, or undefined if the worker leaves the request to the browser. */
@@ -47,6 +49,12 @@ test('documents and assets come from the cache while the site hangs', async () =
   mock.timers.tick(700)
   assert.equal(await page, 'cached')
   for (const path of ['/assets/v1/app/main.js', '/pages/ticks.js']) assert.equal(await request(path, 'cors'), 'cached')
+})
+
+test('an asset that the bundle lacks is requested from the gateway', async () => {
+  serve('not found', 'v1-a', 404)
+  for (const name of ['missing.js', 'constructor'])
+    assert.equal(await request(`/assets/v1/${name}`, 'cors'), 'not found')
 })
 
 test('only a document of the same version replaces the cached one', async () => {

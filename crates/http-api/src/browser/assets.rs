@@ -11,7 +11,7 @@ use flate2::write::GzEncoder;
 use hyper::body::Bytes;
 use ring::digest;
 use serde::Deserialize;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::source_text::{static_imports, strip_script_comments, strip_style_comments};
 use super::web_dir;
@@ -23,6 +23,10 @@ const ROUTES: &str = "app/routes.json";
 const ICONS: &str = "icons.svg";
 const SERVICE_WORKER: &str = "sw.js";
 const ENTRY_MODULE: &str = "app/main.js";
+/// All assets as one JSON object, by name. The service worker downloads it instead of each file.
+const BUNDLE: &str = "bundle.json";
+/// Above this size, the best compression would stall the runtime noticeably.
+const BEST_COMPRESSION_BYTES_MAX: usize = 256 << 10;
 /// How many bytes of the files' SHA-256 hash form the version.
 const VERSION_BYTES: usize = 6;
 
@@ -48,6 +52,17 @@ pub(super) fn version_of(sources: &Sources) -> String {
     HEXLOWER.encode(&hash.finish().as_ref()[..VERSION_BYTES])
 }
 
+/// Returns the `Content-Type` of a file other than an HTML document.
+pub(super) fn content_type(path: &str) -> &'static str {
+    match path.rsplit_once('.') {
+        Some((_, "css")) => "text/css; charset=utf-8",
+        Some((_, "js")) => "text/javascript; charset=utf-8",
+        Some((_, "json")) => "application/json",
+        Some((_, "svg")) => "image/svg+xml",
+        _ => "text/plain; charset=utf-8",
+    }
+}
+
 /// A response body, which is compressed when it is first requested.
 pub struct Asset {
     text: Bytes,
@@ -65,7 +80,9 @@ impl Asset {
 
     pub fn gzip(&self) -> Bytes {
         let compress = || {
-            let mut encoder = GzEncoder::new(Vec::new(), Compression::best());
+            let is_small = self.text.len() <= BEST_COMPRESSION_BYTES_MAX;
+            let level = if is_small { Compression::best() } else { Compression::default() };
+            let mut encoder = GzEncoder::new(Vec::new(), level);
             // Writing to memory cannot fail.
             let _ = encoder.write_all(&self.text);
             encoder.finish().unwrap_or_default().into()
@@ -119,7 +136,6 @@ impl Assets {
         });
         let manifest = json!({
             "version": version,
-            "files": sources.keys().collect::<Vec<_>>(),
             "routes": routes.iter().map(|route| &route.path).collect::<Vec<_>>(),
         });
         let service_worker = Asset::new(format!("self.manifest = {manifest};{worker}"));
@@ -130,6 +146,11 @@ impl Assets {
             (route, Asset::new(html.replace("/assets/VERSION/", &format!("/assets/{version}/"))))
         });
         let documents = documents.collect();
+        let bundle: Value = sources
+            .iter()
+            .map(|(name, text)| (name, json!({ "type": content_type(name), "text": text })))
+            .collect();
+        sources.insert(BUNDLE.to_owned(), bundle.to_string());
         let files = sources.into_iter().map(|(name, text)| (name, Asset::new(text))).collect();
         Self { version, service_worker, files, documents }
     }

@@ -11,7 +11,7 @@ use hyper::header::{
 };
 use hyper::{Response, StatusCode};
 
-use super::assets::{self, Asset, Assets};
+use super::assets::{self, Asset, Assets, content_type};
 use super::origin::WebAppConfig;
 use crate::protocol::responses::{Body, build_response, whole};
 
@@ -39,17 +39,6 @@ const RETIRED_FILES: [(&str, &str); 11] = [
     ("/texts/ru.ftl", "\n"),
     ("/texts/uk.ftl", "\n"),
 ];
-
-/// Returns the `Content-Type` of a file other than an HTML document.
-fn content_type(path: &str) -> &'static str {
-    match path.rsplit_once('.') {
-        Some((_, "css")) => "text/css; charset=utf-8",
-        Some((_, "js")) => "text/javascript; charset=utf-8",
-        Some((_, "json")) => "application/json",
-        Some((_, "svg")) => "image/svg+xml",
-        _ => "text/plain; charset=utf-8",
-    }
-}
 
 /// Returns whether the client accepts gzip (RFC 9110, section 12.5.3).
 fn accepts_gzip(headers: &HeaderMap) -> bool {
@@ -257,6 +246,20 @@ mod tests {
         }
         let other_version = "/assets/000000000000/app/main.js";
         assert!(files.respond(other_version, &HeaderMap::new(), String::new).is_none());
+    }
+
+    #[tokio::test]
+    async fn bundle_holds_the_assets_as_they_are_served() {
+        let files = static_files();
+        let directory = format!("/assets/{}/", files.current(false).version);
+        let (_, bundle) = get(&files, &format!("{directory}bundle.json"), "").await;
+        let bundle: serde_json::Value = serde_json::from_slice(&bundle).expect("JSON");
+        for link in linked_assets(&files, "/").await {
+            let (headers, body) = get(&files, &link, "").await;
+            let entry = &bundle[&link[directory.len()..]];
+            assert_eq!(entry["type"], headers["content-type"].to_str().expect("ASCII"), "{link}");
+            assert_eq!(entry["text"], str::from_utf8(&body).expect("UTF-8"), "{link}");
+        }
     }
 
     #[test]
