@@ -304,23 +304,7 @@ impl Call {
                     self.finish();
                 }
             },
-            Command::Bridged(bridged) => match result {
-                Ok(_) if bridged.contact == self.contact => self.mark_served_confirmed(),
-                Ok(_) => {}
-                Err(error) if is_final(&error) => {
-                    if bridged.contact != self.contact || !self.withdraw_if_served() {
-                        self.actions.push(CallAction::Claim);
-                    }
-                }
-                // The conversation continues regardless of the cluster. Retry until the cluster
-                // responds.
-                Err(_)
-                    if self.bridged_token() == Some(bridged.token) || self.asks(bridged.token) =>
-                {
-                    self.submit(Command::Bridged(bridged));
-                }
-                Err(_) => {}
-            },
+            Command::Bridged(bridged) => self.on_bridged_result(bridged, result.err()),
             Command::BridgeFailedBecause(failed) => match result {
                 // The cluster's feature level does not support failure reasons.
                 Err(ClientError::Refused { code, .. }) if code == "needs-upgrade" => {

@@ -185,6 +185,9 @@ pub struct Call {
     customer: Customer,
     contact_state: ContactState,
     pending_confirmation: PendingConfirmation,
+    /// The offer whose conversation ended while no connector ran, until the cluster has responded to
+    /// the report of its bridge.
+    unreported_bridge: Option<u64>,
     kind: CallKind,
     campaign: CampaignState,
     /// Whether the carrier has yet to show progress on the call to the customer.
@@ -241,6 +244,7 @@ impl Call {
             customer,
             contact_state: ContactState::NotEnqueued,
             pending_confirmation: PendingConfirmation::Nothing,
+            unreported_bridge: None,
             kind: CallKind::Inbound,
             campaign: CampaignState::default(),
             is_trunk_suspect: false,

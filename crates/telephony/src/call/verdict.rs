@@ -3,12 +3,14 @@
 use std::time::Duration;
 
 use acd::reply::Verdict;
+use client::ClientError;
 use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{BridgeFailed, Bridged, Command};
 use proto::stored::v1::contact_event::{Accepted, Event as Happened, OfferEnded, Ring};
 use proto::stored::v1::transfer_target::Target;
 use proto::stored::v1::work_command as work;
 
+use super::arrival::is_final;
 use super::customer::Customer;
 use super::hold::Hold;
 use super::leg::{Leg, LegStage};
@@ -58,6 +60,7 @@ impl Call {
                     // The previous connector may have exited before reporting the bridge, in which
                     // case the customer would be offered to another agent.
                     let (contact, token) = (self.contact.clone(), token.0);
+                    self.unreported_bridge = Some(token);
                     self.submit(Command::Bridged(Bridged { contact, token }));
                 }
                 match self.is_customer_alone(&self.contact) {
@@ -83,6 +86,27 @@ impl Call {
                 self.return_to_dialplan("handled");
                 self.finish();
             }
+        }
+    }
+
+    /// Handles the cluster's response to the report of a bridge.
+    pub(super) fn on_bridged_result(&mut self, bridged: Bridged, error: Option<ClientError>) {
+        let token = bridged.token;
+        if error.as_ref().is_some_and(|error| !is_final(error)) {
+            // The conversation does not depend on the cluster. Retry until the cluster responds.
+            if [self.bridged_token(), self.unreported_bridge].contains(&Some(token))
+                || self.asks(token)
+            {
+                self.submit(Command::Bridged(bridged));
+            }
+            return;
+        }
+        self.unreported_bridge.take_if(|unreported| *unreported == token);
+        let is_own = bridged.contact == self.contact;
+        if error.is_none() && is_own {
+            self.mark_served_confirmed();
+        } else if error.is_some() && !(is_own && self.withdraw_if_served()) {
+            self.actions.push(CallAction::Claim);
         }
     }
 
@@ -199,6 +223,10 @@ impl Call {
     /// event, the connector does not know which phone to ring.
     pub(super) fn on_offer_event_timeout(&mut self, token: u64) {
         let Some(contact) = self.expected_offers.remove(&token) else { return };
+        // A failure that overtook the report of the bridge would requeue a customer who was served.
+        if self.unreported_bridge == Some(token) {
+            return self.await_offer_event(token, contact);
+        }
         match contact == self.contact && self.is_awaiting_callback() {
             // Without a reason this would count as a failed attempt, although the customer was
             // never dialled.

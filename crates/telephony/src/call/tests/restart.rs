@@ -59,6 +59,14 @@ fn caller_is_recovered_if_agent_hung_up_during_restart() {
     assert_eq!(scenario.take_actions(), ["tell bridged", "lookupagentlesshandling(7)"]);
     scenario.call.on_agentless_customer(7, None);
     assert_eq!(scenario.take_actions(), ["wake nophoneevent"]);
+    // An election delays the report of the bridge, which the failure must not overtake.
+    scenario.call.on_timer(CallTimer::NoPhoneEvent(7));
+    assert_eq!(scenario.take_actions(), ["wake nophoneevent"]);
+    let bridged =
+        || Command::Bridged(stored::contact_command::Bridged { contact: CALLER.into(), token: 7 });
+    scenario.call.on_command_result(bridged(), Err(ClientError::Unknown { last: String::new() }));
+    assert_eq!(scenario.take_actions(), ["tell bridged"]);
+    scenario.call.on_command_result(bridged(), Ok(committed()));
     scenario.call.on_timer(CallTimer::NoPhoneEvent(7));
     assert_eq!(scenario.take_actions(), ["tell bridge-failed"]);
     let failed = stored::contact_command::BridgeFailed { contact: CALLER.into(), token: 7 };

@@ -285,7 +285,11 @@ impl LoadTracker {
                 state.has_died(site, call.started) && call.connected_agents.iter().any(is_at_site)
             });
             if call.connected_agents.len() > 1 && !has_lost {
-                faults.push(format!("caller {caller} was answered by {:?}", call.connected_agents));
+                let since = |at: Instant| at.saturating_duration_since(call.started);
+                let rings: Vec<_> =
+                    call.rings.iter().map(|ring| (&ring.agent, since(ring.started))).collect();
+                let failures: Vec<_> = state.failures.iter().map(|(at, _)| since(*at)).collect();
+                faults.push(format!("caller {caller} was answered by {:?}; rings: {rings:?}; failures: {failures:?}", call.connected_agents));
             }
             // A ringing phone is not notified when the caller's Asterisk dies.
             let is_known = |ring: &&Ring| !state.has_died(call.site, ring.started);
