@@ -88,21 +88,27 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 && !jumped
                 && self.peer_probes.has_clock_quorum(self.node, &self.voters())
                 && let Some(to) = self.clock.correction(wall_ms)
-                && !self.state.view().centre().is_replay()
+                && self.can_set_time()
             {
-                let answer = self.submit_as_leader(ClusterCommand::SetTime { to }).await;
-                // A new cluster gets its time from the bootstrap.
-                if !matches!(&answer, Answer::Rejected { code, .. } if code == "not-initialised") {
-                    tracing::warn!(
+                match self.submit_as_leader(ClusterCommand::SetTime { to }).await {
+                    Answer::Rejected { code, .. } => {
+                        tracing::warn!(%code, "failed to advance log time")
+                    }
+                    _ => tracing::info!(
                         to_ms = to.0,
-                        ?answer,
                         "log time was far behind the wall clock; advancing it"
-                    );
+                    ),
                 }
             }
             let is_new = self.clock.is_new();
             RT::sleep(if is_new { INITIAL_PROBE_INTERVAL } else { PROBE_INTERVAL }).await;
         }
+    }
+
+    /// A new cluster gets its time from the bootstrap, and a replay from its input.
+    fn can_set_time(&self) -> bool {
+        let view = self.state.view();
+        view.centre().cluster().is_some() && !view.centre().is_replay()
     }
 
     /// Deletes the CA key from a removed node, unless it may be the last copy.
@@ -123,12 +129,11 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
     }
 
     /// Warns once about each peer whose round-trip time is too long for this node's Raft timing.
-    /// Late heartbeat responses make the cluster consider the leader lost.
+    /// Late heartbeat responses make the cluster consider the leader lost. An alarm tracks the
+    /// current state.
     fn warn_of_slow_peers(&self, warned_peers: &mut BTreeSet<NodeId>) {
         for (node, reading) in self.peer_probes.readings() {
-            if reading.round_trip <= self.round_trip_max {
-                warned_peers.remove(&node);
-            } else if warned_peers.insert(node) {
+            if reading.round_trip > self.round_trip_max && warned_peers.insert(node) {
                 tracing::warn!(
                     node,
                     round_trip_ms = reading.round_trip.as_millis() as u64,
