@@ -391,7 +391,10 @@ impl Planner<'_> {
             self.plan.summary.push(tr!("setup-file-kept", path = path.display()));
             return Ok(());
         }
-        self.plan.summary.push(tr!("setup-rtp-filter", ports));
+        self.plan.summary.push(match rtp_filter::is_loaded_by_service(&path) {
+            true => tr!("setup-rtp-filter", ports),
+            false => tr!("setup-rtp-filter-manual", ports, path = path.display()),
+        });
         if !rtp_filter::is_nft_installed() {
             self.plan.warnings.push(tr!("setup-rtp-filter-needs-nft").to_owned());
         }

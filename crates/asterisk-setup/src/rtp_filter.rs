@@ -15,6 +15,11 @@ pub(crate) fn path(layout: &Layout) -> PathBuf {
     layout.gateway_dir.join("stale-rtp.nft")
 }
 
+/// Returns whether `path` is the file that `quorumcall-stale-rtp.service` loads.
+pub(crate) fn is_loaded_by_service(path: &Path) -> bool {
+    path == Path::new("/etc/quorumcall/stale-rtp.nft")
+}
+
 /// Returns whether the program that `quorumcall-stale-rtp.service` runs is installed.
 pub(crate) fn is_nft_installed() -> bool {
     Path::new("/usr/sbin/nft").exists()

@@ -7,9 +7,9 @@ use messaging::InboxError;
 /// A failed mailbox operation. Contains no secrets and no text of a mail.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum MailError {
-    #[error("failed to connect to {server}: {reason}")]
+    #[error("failed to connect to {server}: {why}", why = .reason)]
     Connect { server: String, reason: String },
-    #[error("{server} rejected the login, so check the user and credentials: {reason}")]
+    #[error("{server} rejected the login, so check the user and credentials: {why}", why = .reason)]
     Login { server: String, reason: String },
     #[error("authentication failed: {0}")]
     Credentials(String),

@@ -62,8 +62,13 @@ const TRANSLATED_ON_RECEIPT_DIRS: [&str; 8] = [
     "proto/src",
 ];
 /// The sources of the errors of a channel's connection test, which the gateway translates.
-const CONNECTION_TEST_DIRS: [&str; 3] =
-    ["crates/gateway/src", "crates/http-api/src/api/admin", "crates/messaging/src/telegram"];
+const CONNECTION_TEST_DIRS: [&str; 5] = [
+    "crates/gateway/src",
+    "crates/http-api/src/api/admin",
+    "crates/mail/src",
+    "crates/messaging/src/telegram",
+    "crates/upstream/src/outbound",
+];
 /// Source files that define user-facing errors.
 const ERROR_FILES: [&str; 8] = [
     "acd/src/values/rejection/mod.rs",

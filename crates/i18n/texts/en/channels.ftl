@@ -3,13 +3,17 @@
 apply-object-channel = channel { $id }
 apply-removed-channels = { $gone } of { $all } channels
 channel-address-invalid = a mailbox needs an e-mail address
+channel-address-not-allowed = { $address } is a private address and is not on the allow list
+channel-connect-failed = failed to connect to { $server }: { $why }
 channel-has-no-secret = only mailboxes and bots have a secret
+channel-host-unresolved = failed to resolve the host name: { $error }
 channel-imap-invalid = the IMAP server must be imaps://HOST[:PORT], or imap:// for STARTTLS
 channel-kind-fixed = the kind of a channel cannot change
 channel-kind-missing = a channel needs exactly one of chat, mailbox, telegram and phone
 channel-limit-addresses = private addresses of a channel
 channel-limit-origins = web sites of a widget
 channel-limit-template = bytes of an automatic text
+channel-login-rejected = { $server } rejected the login, so check the user and credentials: { $why }
 channel-no-chat-server = no gateway serves widgets: set `chat.address` in gateway.toml
 channel-no-pbx = no site has a working Asterisk
 channel-number-invalid = a dialled number must be digits, with an optional + in front

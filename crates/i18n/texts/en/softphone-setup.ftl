@@ -16,3 +16,4 @@ setup-softphone-srtp-missing = softphones need res_srtp.so, which Asterisk is no
 setup-softphone-transport-missing = Asterisk has no UDP transport that reaches the gateway at { $address }; add one to pjsip.conf (docs/softphone.md)
 setup-rtp-filter = The gateway's service loads a packet filter that drops crashed calls' audio on UDP ports { $ports }.
 setup-rtp-filter-needs-nft = install nftables; without it, a new call can receive the audio of a call that was lost in a crash of Asterisk
+setup-rtp-filter-manual = To drop crashed calls' audio on UDP ports { $ports }, run as root now and at every boot: nft --file { $path }

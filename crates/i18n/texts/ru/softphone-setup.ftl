@@ -14,3 +14,4 @@ setup-softphone-srtp-missing = софтфонам нужен res_srtp.so, кот
 setup-softphone-transport-missing = у Asterisk нет UDP-транспорта, с которого доступен шлюз { $address }; добавьте его в pjsip.conf (docs/softphone.md)
 setup-rtp-filter = Служба шлюза загружает пакетный фильтр, который отбрасывает звук аварийно прерванных звонков на UDP-портах { $ports }.
 setup-rtp-filter-needs-nft = установите nftables; иначе новый звонок может получить звук звонка, потерянного при сбое Asterisk
+setup-rtp-filter-manual = Чтобы отбрасывать звук аварийно прерванных звонков на UDP-портах { $ports }, выполняйте от root сейчас и после каждой загрузки: nft --file { $path }

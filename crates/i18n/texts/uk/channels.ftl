@@ -3,13 +3,17 @@
 apply-object-channel = канал { $id }
 apply-removed-channels = каналів — { $gone } із { $all }
 channel-address-invalid = скриньці потрібна адреса електронної пошти
+channel-address-not-allowed = { $address } — приватна адреса, якої немає в списку дозволених
+channel-connect-failed = не вдалося з’єднатися з { $server }: { $why }
 channel-has-no-secret = секрет мають лише скриньки й боти
+channel-host-unresolved = не вдалося визначити адресу хоста: { $error }
 channel-imap-invalid = сервер IMAP має вигляд imaps://HOST[:PORT] або imap:// для STARTTLS
 channel-kind-fixed = тип каналу не можна змінити
 channel-kind-missing = канал повинен мати рівно одну з таблиць chat, mailbox, telegram і phone
 channel-limit-addresses = приватних адрес каналу
 channel-limit-origins = сайтів віджета
 channel-limit-template = байтів автоматичного тексту
+channel-login-rejected = { $server } відхилив вхід, тож перевірте користувача та облікові дані: { $why }
 channel-no-chat-server = жоден шлюз не обслуговує віджети: задайте `chat.address` у gateway.toml
 channel-no-pbx = на жодному майданчику немає робочого Asterisk
 channel-number-invalid = набраний номер має складатися з цифр, можливо з + на початку

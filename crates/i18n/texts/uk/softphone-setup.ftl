@@ -14,3 +14,4 @@ setup-softphone-srtp-missing = софтфонам потрібен res_srtp.so, 
 setup-softphone-transport-missing = Asterisk не має UDP-транспорту, з якого доступний шлюз { $address }; додайте його до pjsip.conf (docs/softphone.md)
 setup-rtp-filter = Служба шлюзу завантажує пакетний фільтр, який відкидає звук аварійно перерваних дзвінків на UDP-портах { $ports }.
 setup-rtp-filter-needs-nft = встановіть nftables; інакше новий дзвінок може отримати звук дзвінка, втраченого під час збою Asterisk
+setup-rtp-filter-manual = Щоб відкидати звук аварійно перерваних дзвінків на UDP-портах { $ports }, виконуйте від root зараз і після кожного завантаження: nft --file { $path }
