@@ -4,6 +4,7 @@ use test_support::ClusterPermit;
 
 use super::agent::answer;
 use super::chromium::Browser;
+use super::conversations::wait_for_transcript;
 use super::messaging::chat::widget::{ROOT, Widget, agent_transcript, reply};
 use super::messaging::telegram_mock::{TOKEN, TelegramMock};
 use super::page::Page;
@@ -88,12 +89,14 @@ fn first_chat_is_answered_and_survives_a_kill() {
     assert_eq!(agent_transcript(&admin, 3), ["Are you open?", "Yes", "Still there?"]);
     reply(&admin, "Still here");
     assert_eq!(visitor.transcript(4)[3], "Still here");
-    agent_transcript(&admin, 4);
+    // A chat with an unread message cannot be ended.
+    wait_for_transcript(&admin, &["Are you open?", "Yes", "Still there?", "Still here"]);
     admin.screenshot("serve-first-chat");
+    // The guide's polling reads no records. The workspace's recent contacts will, after the chat.
+    assert!(!site.run("audit list").contains("report contacts"));
     admin.click("button", "End chat");
     admin.click("button", "Complete");
     wait_for_step(&guide, "contact");
-    assert!(!site.run("audit list").contains("report contacts"));
     process.stop();
 }
 

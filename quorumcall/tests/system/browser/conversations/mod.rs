@@ -57,7 +57,7 @@ fn start_centre(name: &str) -> WebFixture {
 }
 
 /// Waits until the selected conversation shows exactly `texts`, all of them stored and read.
-fn wait_for_transcript(page: &Page<'_>, texts: &[&str]) {
+pub fn wait_for_transcript(page: &Page<'_>, texts: &[&str]) {
     page.wait_for_script(&format!(
         "JSON.stringify([...document.querySelectorAll('.panel--selected .message__text')].map(it => it.textContent))
             === JSON.stringify({})
