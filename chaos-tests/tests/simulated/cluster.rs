@@ -181,6 +181,30 @@ fn log_time_is_set_once_after_full_cluster_outage() {
 }
 
 #[test]
+fn first_command_after_full_cluster_outage_has_the_current_time() {
+    for sites in [&["kyiv"][..], &["kyiv", "lviv", "dnipro"]] {
+        run(4, move |world: World| async move {
+            let cluster = bootstrap_cluster(&world, sites).await;
+            let hosts: Vec<_> = cluster.nodes().into_iter().map(Host::Node).collect();
+            world.power_cut(&hosts);
+            Runtime::sleep(Duration::from_secs(600)).await;
+            for number in cluster.nodes() {
+                FaultTarget::start(&*cluster, number).await;
+            }
+            for attempt in 0.. {
+                match submit_as_operator(&world, &cluster, 1, put_skill("after")).await {
+                    Answer::Committed { .. } => break,
+                    answer => assert!(attempt < 1_000, "{answer:?}"),
+                }
+                Runtime::sleep(Duration::from_millis(10)).await;
+            }
+            let latest_ms = cluster.nodes().into_iter().map(|number| now(&cluster, number)).max();
+            assert!(latest_ms > Some(START_MS + 600_000), "{sites:?}");
+        });
+    }
+}
+
+#[test]
 fn follower_outage_is_gap_even_within_one_term() {
     run(5, |world: World| async move {
         let cluster = bootstrap_cluster(&world, &["kyiv", "lviv", "dnipro"]).await;

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use acd::Centre;
 use acd::command::ClusterCommand;
 use openraft_rt::{AsyncRuntime, Instant as _};
 
@@ -21,6 +22,11 @@ const INITIAL_PROBE_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Delay after a failed leadership transfer. Writes are blocked during each attempt.
 const TRANSFER_RETRY_DELAY: Duration = Duration::from_secs(10);
+
+/// A new cluster gets its time from the bootstrap, and a replay from its input.
+pub(super) fn can_set_time(centre: &Centre) -> bool {
+    centre.cluster().is_some() && !centre.is_replay()
+}
 
 impl<RT: AsyncRuntime> LeaderTasks<RT> {
     /// Polls the peers' clocks. A leader with a wrong clock transfers leadership, and a leader
@@ -78,6 +84,11 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                     self.pulse.set_eligible(may_stand);
                 }
             }
+            let is_agreed =
+                fit && !jumped && self.peer_probes.has_clock_quorum(self.node, &self.voters());
+            if is_agreed {
+                self.clock.record_agreed_wall(wall_ms);
+            }
             if self.is_leader() && !fit {
                 if let Some(to) = self.leadership.successor()
                     && !self.leadership.transfer_to(to, 2 * self.lease).await
@@ -85,10 +96,11 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                     RT::sleep(TRANSFER_RETRY_DELAY).await;
                 }
             } else if self.is_leader()
-                && !jumped
-                && self.peer_probes.has_clock_quorum(self.node, &self.voters())
+                && is_agreed
+                // The start of the term makes the first correction.
+                && !self.clock.is_resuming()
                 && let Some(to) = self.clock.correction(wall_ms)
-                && self.can_set_time()
+                && can_set_time(self.state.view().centre())
             {
                 match self.submit_as_leader(ClusterCommand::SetTime { to }).await {
                     Answer::Rejected { code, .. } => {
@@ -103,12 +115,6 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             let is_new = self.clock.is_new();
             RT::sleep(if is_new { INITIAL_PROBE_INTERVAL } else { PROBE_INTERVAL }).await;
         }
-    }
-
-    /// A new cluster gets its time from the bootstrap, and a replay from its input.
-    fn can_set_time(&self) -> bool {
-        let view = self.state.view();
-        view.centre().cluster().is_some() && !view.centre().is_replay()
     }
 
     /// Deletes the CA key from a removed node, unless it may be the last copy.

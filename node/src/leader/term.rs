@@ -4,7 +4,8 @@
 //! elected ─▶ TermStarted (length of the gap) ─▶ Suspect (unresponsive sites) ─▶ commands
 //! ```
 //!
-//! The same sequence runs after a quorum outage within a term.
+//! The same sequence runs after a quorum outage within a term. After a restart of the whole cluster
+//! or a restore, `SetTime` also precedes the commands.
 
 use std::pin::pin;
 use std::time::Duration;
@@ -17,6 +18,7 @@ use bytes::Bytes;
 use openraft::raft::responder::OneshotResponder;
 use openraft_rt::{AsyncRuntime, Instant as _, Select2};
 
+use super::clock_check::can_set_time;
 use super::quorum::last_quorum_response;
 use super::sites::sites_without_response;
 use crate::log_time::LogClock;
@@ -32,6 +34,9 @@ const BEGIN_RETRY_INTERVAL: Duration = Duration::from_millis(5);
 /// Minimum time that a new leader waits for a site's first response, unless the heartbeat interval
 /// is shorter. Leaves room for scheduling delays.
 const FIRST_RESPONSE_WAIT_MIN: Duration = Duration::from_millis(60);
+/// How long commands wait for a comparison of wall clocks after a restart. If the clocks disagree,
+/// routing resumes with the old log time.
+const CLOCK_AGREEMENT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Writes the first entries of each term that this node leads, on behalf of the batcher.
 pub struct TermStarter<RT: AsyncRuntime> {
@@ -87,6 +92,12 @@ impl<RT: AsyncRuntime> BeginTerm for TermStarter<RT> {
             _ => self.progress.elected.insert((leader, RT::Instant::now())).1,
         };
         if self.progress.started == Some(leader) && !self.clock.has_gap(self.lease) {
+            if self.clock.is_resuming() {
+                self.correct_resumed_time(leader).await;
+                self.clock.finish_resuming();
+                // Leadership or the quorum may have been lost meanwhile.
+                return TermStart::NotReady;
+            }
             return TermStart::Started;
         }
         self.progress.started = None;
@@ -141,6 +152,46 @@ impl<RT: AsyncRuntime> TermStarter<RT> {
         #[cfg(any(debug_assertions, feature = "mutations"))]
         let gap = if self.hides_gaps { acd::time::Millis::ZERO } else { gap };
         let command = ClusterCommand::TermStarted { leader: acd::ids::NodeId(self.node), gap };
+        let outcome = self.write_entry(leader, stamp, command).await;
+        if let WriteOutcome::Written(_) = outcome {
+            tracing::info!(
+                term = leader.term,
+                gap_ms = gap.0,
+                "leader term started; attended time resumes"
+            );
+            self.clock.on_term_begun(leader);
+        }
+        outcome
+    }
+
+    /// Steps log time past an outage. Otherwise the contacts that ingresses have buffered would be
+    /// dated before it. If this fails, the periodic clock check makes the correction.
+    async fn correct_resumed_time(&self, leader: LeaderId) {
+        if self.clock.correction(self.clock.wall_ms()).is_none()
+            || !can_set_time(self.state.view().centre())
+        {
+            return;
+        }
+        let deadline = RT::Instant::now() + CLOCK_AGREEMENT_TIMEOUT;
+        while self.clock.agreed_wall_ms().is_none() && RT::Instant::now() < deadline {
+            RT::sleep(BEGIN_RETRY_INTERVAL).await;
+        }
+        if let Some(to) =
+            self.clock.agreed_wall_ms().and_then(|wall_ms| self.clock.correction(wall_ms))
+        {
+            tracing::info!(to_ms = to.0, "advancing log time after an outage");
+            self.write_entry(leader, self.clock.next_timestamp(), ClusterCommand::SetTime { to })
+                .await;
+        }
+    }
+
+    /// Writes `command` in an entry of its own, and waits until it is applied.
+    async fn write_entry(
+        &self,
+        leader: LeaderId,
+        stamp: LogTime,
+        command: ClusterCommand,
+    ) -> WriteOutcome {
         let submission = Submission::new(self.principal.clone(), command.into());
         let commands: [Bytes; 1] = [encode_submission(&submission).into()];
         let entry = EntryBytes(encode_entry(stamp, commands).into());
@@ -154,15 +205,7 @@ impl<RT: AsyncRuntime> TermStarter<RT> {
             RT::select2(shutdown, outcome).await
         };
         match outcome {
-            Select2::Second(Ok(Ok(_))) => {
-                tracing::info!(
-                    term = leader.term,
-                    gap_ms = gap.0,
-                    "leader term started; attended time resumes"
-                );
-                self.clock.on_term_begun(leader);
-                WriteOutcome::Written(stamp)
-            }
+            Select2::Second(Ok(Ok(_))) => WriteOutcome::Written(stamp),
             // A new leader cannot write until a quorum has responded.
             Select2::Second(Ok(Err(_))) => WriteOutcome::RetryLater,
             Select2::Second(Err(_)) | Select2::First(()) => WriteOutcome::Stopped,

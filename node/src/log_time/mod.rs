@@ -63,6 +63,10 @@ struct ClockState<I> {
     last_conversion: Option<(I, LogTime)>,
     /// Time without a quorum that this leader has not yet recorded in the log.
     gap: Duration,
+    /// See [`LogClock::is_resuming`].
+    is_resuming: bool,
+    /// The latest wall-clock time that agreed with a quorum, in ms, and when it was read.
+    agreed_wall: Option<(u64, I)>,
 }
 
 /// Tracks quorum responses since the submission of an entry that records a leaderless period. They
@@ -96,6 +100,8 @@ impl<RT: AsyncRuntime> LogClock<RT> {
             confirmed_at: None,
             last_conversion: None,
             gap: Duration::ZERO,
+            is_resuming: true,
+            agreed_wall: None,
         };
         let base = Mutex::new(base);
         Self { shared: Arc::new(ClockInner { wall_clock, base }) }
@@ -151,6 +157,7 @@ impl<RT: AsyncRuntime> LogClock<RT> {
             return;
         }
         base.attended_at = base.attended_at.max(Some(since));
+        base.is_resuming = false;
         // Any gap that this node left unrecorded as leader has been recorded by its successor.
         base.gap = Duration::ZERO;
     }
@@ -308,6 +315,28 @@ impl<RT: AsyncRuntime> LogClock<RT> {
             base.started_term = Some(leader);
             base.gap = Duration::ZERO;
         }
+    }
+
+    /// Returns whether this node has neither followed a leader nor accepted commands since startup.
+    /// Its log time may then be as old as an outage or a backup.
+    pub fn is_resuming(&self) -> bool {
+        self.lock_state().is_resuming
+    }
+
+    /// Records that this leader is about to accept commands.
+    pub fn finish_resuming(&self) {
+        self.lock_state().is_resuming = false;
+    }
+
+    /// Records that the current wall-clock time, `wall_ms`, agrees with a quorum.
+    pub fn record_agreed_wall(&self, wall_ms: u64) {
+        self.lock_state().agreed_wall = Some((wall_ms, RT::Instant::now()));
+    }
+
+    /// Extrapolates the last agreed wall-clock time monotonically, so that a later jump has no effect.
+    pub fn agreed_wall_ms(&self) -> Option<u64> {
+        let (wall_ms, at) = self.lock_state().agreed_wall?;
+        Some(wall_ms + RT::Instant::now().saturating_duration_since(at).as_millis() as u64)
     }
 
     /// Returns the time to which log time must be stepped, or `None` if it is not too far behind
