@@ -8,9 +8,11 @@ use acd::features::channels::{ChannelKind, secret_scope};
 use acd::ids::InboxId;
 use client::{Client, ClientError, Identity};
 use futures::future::BoxFuture;
+use i18n::error_text;
 use mail::{Mailbox, MailboxConfig};
 use messaging::{Inboxes, TelegramBot, TelegramConfig};
 use proto::api::v1::{ChannelStatus, GetChannelSecretRequest, ListChannelsRequest};
+use proto::error_text::ErrorText;
 use tokio::sync::watch;
 use tokio::time::sleep;
 use upstream::channels::{ChannelDirectory, ChannelListing, InboxTester};
@@ -112,7 +114,7 @@ impl ChannelFollower {
                         if channel.has_secret && !matches!(state, Some(InboxState::Failed { .. })) {
                             tracing::warn!(
                                 channel = id,
-                                error,
+                                %error,
                                 "failed to start a channel; retrying"
                             );
                         }
@@ -143,13 +145,17 @@ impl ChannelFollower {
         &self,
         channel: &ChannelStatus,
         inboxes: &Inboxes,
-    ) -> Result<(), (FailureKind, String)> {
+    ) -> Result<(), (FailureKind, ErrorText)> {
         let config = channel.config.clone().unwrap_or_default();
         let request =
             GetChannelSecretRequest { channel: config.id.clone(), revision: channel.revision };
-        let secret = self.client().ask(request).await.map_err(|error| match error {
-            ClientError::Failed { message, .. } => (FailureKind::Credentials, message),
-            error => (FailureKind::Unreachable, error.to_string()),
+        let secret = self.client().ask(request).await.map_err(|error| {
+            // The client has already translated a node's error for the current HTTP request.
+            let (kind, error) = match error {
+                ClientError::Failed { message, .. } => (FailureKind::Credentials, message),
+                error => (FailureKind::Unreachable, error.to_string()),
+            };
+            (kind, error_text!("channel-external-error", error))
         })?;
         let added = match &config.kind {
             Some(ChannelKind::Mailbox(mailbox)) => {
@@ -158,24 +164,21 @@ impl ChannelFollower {
             }
             Some(ChannelKind::Telegram(bot)) => TelegramConfig::from_channel(&config, bot, secret)
                 .map(|it| inboxes.add(TelegramBot::new(it))),
-            _ => Err("only mailboxes and bots have a secret".to_owned()),
+            _ => Err(error_text!("channel-has-no-secret")),
         };
         added.map_err(|error| (FailureKind::Rejected, error))
     }
 }
 
 impl InboxTester for ChannelFollower {
-    fn test<'a>(&'a self, channel: &'a ChannelStatus) -> BoxFuture<'a, Result<String, String>> {
+    fn test<'a>(&'a self, channel: &'a ChannelStatus) -> BoxFuture<'a, Result<String, ErrorText>> {
         Box::pin(async move {
             if channel.config.as_ref().is_some_and(|config| self.is_overridden(&config.id)) {
-                return Err(
-                    "gateway.toml has an inbox with this name, which takes precedence".to_owned()
-                );
+                return Err(error_text!("channel-overridden"));
             }
             let trial = Inboxes::default();
             self.add_inbox(channel, &trial).await.map_err(|(_, error)| error)?;
-            let check = trial.check().await.pop().expect("an inbox was added");
-            check.result.map_err(|error| error.to_string())
+            trial.check().await.pop().expect("an inbox was added").result
         })
     }
 }

@@ -6,8 +6,10 @@ use std::{fmt, fs, io};
 
 use acd::ids::{InboxId, QueueId};
 use hyper::Uri;
+use i18n::error_text;
 use lettre::message::Mailbox as NamedAddress;
 use proto::api::v1::ChannelSecret;
+use proto::error_text::ErrorText;
 use proto::stored::v1::{ChannelConfig, MailboxChannel};
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
@@ -98,7 +100,7 @@ impl MailboxConfig {
         channel: &ChannelConfig,
         mailbox: &MailboxChannel,
         password: ChannelSecret,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, ErrorText> {
         let MailboxChannel {
             address,
             imap,
@@ -123,7 +125,10 @@ impl MailboxConfig {
         };
         // The cluster has validated the addresses.
         let private_allowlist = Some(private_addresses.iter().flat_map(|it| it.parse()).collect());
-        Ok(Self { private_allowlist, ..table.into_config(Path::new(""), Some(password))? })
+        let config = table
+            .into_config(Path::new(""), Some(password))
+            .map_err(|text| error_text!("channel-settings-invalid", text))?;
+        Ok(Self { private_allowlist, ..config })
     }
 
     pub(crate) async fn resolve(&self, server: &Endpoint) -> io::Result<Vec<SocketAddr>> {

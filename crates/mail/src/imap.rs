@@ -14,6 +14,7 @@ use async_imap::imap_proto::{
 };
 use async_imap::{Authenticator, Client, Session};
 use data_encoding::BASE64_NOPAD;
+use i18n::error_text;
 use jiff::Timestamp;
 use rustls::ClientConfig;
 use rustls::pki_types::ServerName;
@@ -22,6 +23,7 @@ use tokio::time::{Instant, sleep, timeout_at};
 use tokio_io_timeout::TimeoutReader;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
+use upstream::outbound::io_error_text;
 
 use crate::account::{Account, LoginSecret};
 use crate::config::MailboxConfig;
@@ -106,7 +108,7 @@ impl ImapConnection {
         };
         connection.run(&examine, read_codes).await?;
         connection.uid_validity =
-            validity.ok_or_else(|| MailError::Imap("the folder has no UIDVALIDITY".to_owned()))?;
+            validity.ok_or_else(|| MailError::Imap(error_text!("channel-imap-no-uidvalidity")))?;
         connection.last_uid = match next_uid {
             Some(next) => next.saturating_sub(1),
             None => connection.search("UID *").await?.pop().unwrap_or(0),
@@ -118,7 +120,7 @@ impl ImapConnection {
     pub async fn reopen(&mut self, account: &Account) -> Result<(), MailError> {
         let reopened = Self::open(account).await?;
         if reopened.uid_validity != self.uid_validity {
-            return Err(MailError::Imap("the folder's UIDVALIDITY changed".to_owned()));
+            return Err(MailError::Imap(error_text!("channel-imap-uidvalidity-changed")));
         }
         *self = Self { has_new_mail: true, ..reopened };
         Ok(())
@@ -316,9 +318,9 @@ impl From<ImapError> for MailError {
             }
             // Parse errors quote the receive buffer, which may hold a mail.
             ImapError::Io(error) if error.kind() == io::ErrorKind::Other => {
-                "invalid response".to_owned()
+                error_text!("channel-invalid-response")
             }
-            error => error.to_string(),
+            error => error_text!("channel-server-reply", reply = error),
         })
     }
 }
@@ -332,7 +334,7 @@ async fn log_in(account: &Account, secret: LoginSecret) -> Result<Session<ImapSt
                 MailError::TimedOut(COMMAND_TIMEOUT)
             }
             Err(error) => {
-                MailError::Connect { server: server.to_string(), reason: error.to_string() }
+                MailError::Connect { server: server.to_string(), why: io_error_text(&error) }
             }
         })?;
     let session = match secret {
@@ -353,9 +355,8 @@ async fn log_in(account: &Account, secret: LoginSecret) -> Result<Session<ImapSt
             // Extract the server's words from `async_imap`'s debug formatting.
             let words = reason.split('"').nth(1).unwrap_or(&reason);
             Err(match classify_imap(words) {
-                MailError::Credentials(reason) | MailError::Imap(reason) => {
-                    account.on_login_rejected(server, reason).await
-                }
+                MailError::Credentials(reason) => account.on_login_rejected(server, reason).await,
+                MailError::Imap(why) => account.on_login_rejected(server, why.message).await,
                 other => other,
             })
         }
@@ -372,7 +373,10 @@ async fn connect(config: &MailboxConfig) -> io::Result<Client<ImapStream>> {
         let mut client = Client::new(stream);
         check_greeting(client.read_response().await?.as_ref().map(|data| data.parsed()))?;
         let upgrade = client.run_command_and_check_ok("STARTTLS", None).await;
-        upgrade.map_err(|error| io::Error::other(format!("STARTTLS failed: {error}")))?;
+        upgrade.map_err(|reply| {
+            let why = error_text!("channel-starttls-failed", reply);
+            io::Error::other(MailError::Connect { server: server.to_string(), why })
+        })?;
         stream = client.into_inner();
     }
     let mut roots = upstream::outbound::system_roots();

@@ -4,6 +4,7 @@ use std::convert::Infallible;
 
 use acd::ids::{InboxId, QueueId};
 use messaging::{InboxError, InboxSink, InboxSource, OutgoingReply};
+use proto::error_text::ErrorText;
 use proto::stored::v1::Channel;
 use tokio::sync::{Mutex, Semaphore};
 use upstream::originals::{OriginalError, OriginalPart};
@@ -73,9 +74,9 @@ impl InboxSource for Mailbox {
         original::fetch(&self.account, locator, part).await
     }
 
-    async fn check(&self) -> Result<String, InboxError> {
-        ImapConnection::open(&self.account).await?;
-        smtp::check(&self.account).await?;
+    async fn check(&self) -> Result<String, ErrorText> {
+        ImapConnection::open(&self.account).await.map_err(|error| error.text())?;
+        smtp::check(&self.account).await.map_err(|error| error.text())?;
         Ok(self.account.config.address.email.to_string())
     }
 }

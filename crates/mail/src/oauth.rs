@@ -137,7 +137,7 @@ impl OAuthConfig {
                 PostError::TimedOut => MailError::TimedOut(REQUEST_TIMEOUT),
                 error => MailError::Connect {
                     server: "the OAuth token endpoint".to_owned(),
-                    reason: error.to_string(),
+                    why: error.text(),
                 },
             })?;
         // A body that is not JSON is reported by its status.

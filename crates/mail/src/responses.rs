@@ -91,7 +91,7 @@ pub(crate) fn classify_imap(text: &str) -> MailError {
     } else if contains_any(&text, IMAP_DEFECTS) {
         MailError::Damaged(reason)
     } else {
-        MailError::Imap(reason)
+        MailError::imap(&reason)
     }
 }
 

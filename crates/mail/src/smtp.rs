@@ -4,6 +4,7 @@ use std::error::Error as _;
 use std::net::SocketAddr;
 use std::time::Duration;
 
+use i18n::error_text;
 use lettre::Message;
 use lettre::address::Envelope;
 use lettre::transport::smtp::Error as SmtpError;
@@ -12,6 +13,7 @@ use lettre::transport::smtp::client::{AsyncSmtpConnection, Certificate, TlsParam
 use lettre::transport::smtp::commands::{Data, Mail, Rcpt};
 use lettre::transport::smtp::extension::{ClientId, Extension, MailBodyParameter, MailParameter};
 use lettre::transport::smtp::response::Response;
+use upstream::outbound::io_error_text;
 
 use crate::account::{Account, LoginSecret};
 use crate::config::MailboxConfig;
@@ -119,11 +121,12 @@ async fn quit(mut connection: AsyncSmtpConnection) {
 
 async fn log_in(account: &Account) -> Result<AsyncSmtpConnection, MailError> {
     let config = &account.config;
-    let unreachable = |reason| MailError::Connect { server: config.smtp.to_string(), reason };
+    let unreachable = |why| MailError::Connect { server: config.smtp.to_string(), why };
     let addresses =
-        config.resolve(&config.smtp).await.map_err(|error| unreachable(error.to_string()))?;
+        config.resolve(&config.smtp).await.map_err(|error| unreachable(io_error_text(&error)))?;
     let mut connection = connect(config, &addresses).await.map_err(|error| {
-        rejection(SmtpStage::Greeting, &error).unwrap_or_else(|| unreachable(error.to_string()))
+        rejection(SmtpStage::Greeting, &error)
+            .unwrap_or_else(|| unreachable(error_text!("channel-external-error", error)))
     })?;
     let Some((user, method)) = &config.smtp_login else { return Ok(connection) };
     let (mechanisms, secret) = match account.secret(method).await? {

@@ -87,9 +87,9 @@ impl InboxService {
 
     /// Clears a failure once `check` succeeds, if no delivery is left that would do so. Runs until
     /// the future is dropped.
-    pub async fn probe_while_idle<T, F>(&self, check: impl Fn() -> F)
+    pub async fn probe_while_idle<T, E, F>(&self, check: impl Fn() -> F)
     where
-        F: Future<Output = Result<T, InboxError>>,
+        F: Future<Output = Result<T, E>>,
     {
         let needs_probe = || self.is_failing() && self.backlog.load(Relaxed) == 0;
         loop {

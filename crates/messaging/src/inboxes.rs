@@ -9,7 +9,9 @@ use acd::features::conversations::InboxId;
 use acd::text::Label;
 use client::{Client, ClientError, Identity};
 use futures::future::{BoxFuture, join_all};
+use i18n::error_text;
 use monitoring::MetricsWriter;
+use proto::error_text::ErrorText;
 use proto::stored::v1::Channel;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
@@ -43,7 +45,7 @@ pub struct InboxCheck {
     pub name: InboxId,
     pub is_mailbox: bool,
     /// The address to which customers write.
-    pub result: Result<String, InboxError>,
+    pub result: Result<String, ErrorText>,
 }
 
 impl Inboxes {
@@ -175,7 +177,7 @@ impl<S: InboxSource> ErasedSource for S {
             InboxCheck {
                 name: self.name().clone(),
                 is_mailbox: S::CHANNEL == Channel::Email,
-                result: result.unwrap_or_else(|elapsed| Err(elapsed.into())),
+                result: result.unwrap_or_else(|_| Err(error_text!("client-no-response"))),
             }
         })
     }

@@ -8,6 +8,7 @@ use acd::ids::QueueId;
 use acd::rejection::Rejection;
 use client::ClientError;
 use proto::api::v1 as api;
+use proto::error_text::ErrorText;
 use proto::stored::v1 as stored;
 use upstream::originals::{OriginalError, OriginalPart};
 
@@ -47,7 +48,7 @@ pub trait InboxSource: Send + Sync + 'static {
 
     /// Verifies the connection and credentials without disturbing the lease holder, and returns
     /// the address to which customers write.
-    fn check(&self) -> impl Future<Output = Result<String, InboxError>> + Send;
+    fn check(&self) -> impl Future<Output = Result<String, ErrorText>> + Send;
 }
 
 /// A message from a source.

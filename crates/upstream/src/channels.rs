@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use futures::future::BoxFuture;
 use proto::api::v1::{ChannelStatus, GatewayAddresses};
+use proto::error_text::ErrorText;
 use proto::stored::v1::ChannelConfig;
 use tokio::sync::watch;
 
@@ -52,5 +53,5 @@ impl Eq for ChannelDirectory {}
 pub trait InboxTester: Send + Sync {
     /// Logs in with the stored secret. Returns the address to which customers write, or an error
     /// without secrets.
-    fn test<'a>(&'a self, channel: &'a ChannelStatus) -> BoxFuture<'a, Result<String, String>>;
+    fn test<'a>(&'a self, channel: &'a ChannelStatus) -> BoxFuture<'a, Result<String, ErrorText>>;
 }

@@ -4,6 +4,8 @@ use std::time::Duration;
 
 use hyper::body::Bytes;
 use hyper::header::{CONTENT_TYPE, HeaderMap, HeaderValue};
+use i18n::error_text;
+use proto::error_text::ErrorText;
 use serde_json::{Value, json};
 use upstream::originals::OriginalError;
 use upstream::outbound::{OutboundClient, Post, PostError};
@@ -18,6 +20,19 @@ const CALL_TIMEOUT: Duration = Duration::from_secs(LONG_POLL_SECS + 10);
 const TRANSFER_TIMEOUT: Duration = Duration::from_secs(90);
 /// The Bot API's limit for downloads. Also ample for 100 updates.
 const RESPONSE_BYTES_MAX: usize = 20 << 20;
+
+/// A failed call, as the runner and as a connection test report it.
+#[derive(Debug)]
+struct CallError {
+    error: InboxError,
+    text: Box<ErrorText>,
+}
+
+impl CallError {
+    fn new(classify: impl FnOnce(String) -> InboxError, text: ErrorText) -> Self {
+        Self { error: classify(text.to_string()), text: Box::new(text) }
+    }
+}
 
 pub(super) struct BotApi {
     pub config: TelegramConfig,
@@ -36,7 +51,14 @@ impl BotApi {
 
     /// Calls a method and returns its result.
     pub async fn call(&self, method: &str, parameters: Value) -> Result<Value, InboxError> {
-        self.post(method, &HeaderMap::new(), &parameters.to_string().into(), CALL_TIMEOUT).await
+        let (headers, body) = (HeaderMap::new(), Bytes::from(parameters.to_string()));
+        self.post(method, &headers, &body, CALL_TIMEOUT).await.map_err(|failed| failed.error)
+    }
+
+    /// Calls a method without parameters, for a connection test.
+    pub async fn probe(&self, method: &str) -> Result<Value, ErrorText> {
+        let (headers, body) = (HeaderMap::new(), Bytes::from_static(b"{}"));
+        self.post(method, &headers, &body, CALL_TIMEOUT).await.map_err(|failed| *failed.text)
     }
 
     /// Calls `getUpdates`. No error is final, and a batch without ids could never be confirmed.
@@ -72,7 +94,8 @@ impl BotApi {
         let body = [head.as_bytes(), file, format!("\r\n--{boundary}--\r\n").as_bytes()].concat();
         let form = HeaderValue::try_from(format!("multipart/form-data; boundary={boundary}"));
         let headers = HeaderMap::from_iter([(CONTENT_TYPE, form.expect("the value is ASCII"))]);
-        self.post("sendDocument", &headers, &body.into(), TRANSFER_TIMEOUT).await.map(drop)
+        let sent = self.post("sendDocument", &headers, &body.into(), TRANSFER_TIMEOUT).await;
+        sent.map(drop).map_err(|failed| failed.error)
     }
 
     /// Downloads a customer's file. Its path expires after an hour, so each download requests one.
@@ -109,8 +132,10 @@ impl BotApi {
         headers: &HeaderMap,
         body: &Bytes,
         timeout: Duration,
-    ) -> Result<Value, InboxError> {
-        let token = self.config.read_token().map_err(InboxError::Credentials)?;
+    ) -> Result<Value, CallError> {
+        let token = self.config.read_token().map_err(|error| {
+            CallError::new(InboxError::Credentials, error_text!("channel-external-error", error))
+        })?;
         let post = Post {
             url: &format!("{}/bot{token}/{method}", self.config.api_url),
             private_allowlist: self.config.private_allowlist.as_slice(),
@@ -121,15 +146,19 @@ impl BotApi {
         };
         match self.http.post(post).await {
             Ok(response) => parse_response(response.status.as_u16(), &response.body, &token),
-            Err(error @ PostError::TimedOut) => {
-                Err(InboxError::TimedOut(format!("Telegram: {error}")))
+            Err(error) => {
+                let classify = match error {
+                    PostError::TimedOut => InboxError::TimedOut,
+                    _ => InboxError::Temporary,
+                };
+                let why = error.text();
+                Err(CallError::new(classify, error_text!("channel-telegram-failed"; why)))
             }
-            Err(error) => Err(InboxError::Temporary(format!("Telegram: {error}"))),
         }
     }
 }
 
-fn parse_response(status: u16, body: &[u8], token: &str) -> Result<Value, InboxError> {
+fn parse_response(status: u16, body: &[u8], token: &str) -> Result<Value, CallError> {
     // A proxy's error page is not JSON, and may quote the URL.
     let mut response = parse_lossy(body);
     if response["ok"] == true {
@@ -137,28 +166,36 @@ fn parse_response(status: u16, body: &[u8], token: &str) -> Result<Value, InboxE
     }
     let status = response["error_code"].as_u64().unwrap_or(status.into());
     let retry_after = response["parameters"]["retry_after"].as_u64().map(Duration::from_secs);
+    let throttled = |reason| InboxError::Throttled { reason, retry_after };
     if status == 429 || retry_after.is_some() {
-        let reason = "Telegram: too many requests".to_owned();
-        return Err(InboxError::Throttled { reason, retry_after });
+        return Err(CallError::new(throttled, error_text!("channel-telegram-throttled")));
     }
     if status == 413 {
-        return Err(InboxError::Undeliverable("Telegram: the file is too large".to_owned()));
+        let text = error_text!("channel-telegram-file-too-large");
+        return Err(CallError::new(InboxError::Undeliverable, text));
     }
     let Some(description) = response["description"].as_str() else {
-        return Err(InboxError::Rejected(format!("Telegram: unexpected response (HTTP {status})")));
+        let text = error_text!("channel-telegram-unexpected", status);
+        return Err(CallError::new(InboxError::Rejected, text));
     };
     let secret = token.rsplit(':').next().unwrap_or(token);
-    let reason = format!("Telegram: {}", description.replace(secret, "[redacted]"));
+    let reply = description.replace(secret, "[redacted]");
+    let text = error_text!("channel-telegram-rejected", reply);
     let mentions =
         |phrases: &[&str]| phrases.iter().any(|it| description.to_lowercase().contains(it));
     Err(match status {
         // These rejections concern the bot or the server, not the recipient.
-        400 | 403 if mentions(&["flood"]) => InboxError::Throttled { reason, retry_after },
-        400 | 403 if mentions(&["logged out", "frozen"]) => InboxError::Credentials(reason),
-        400 if mentions(&["temporarily", "internal"]) => InboxError::Rejected(reason),
-        400 | 403 => InboxError::Undeliverable(reason),
-        401 | 404 => InboxError::Credentials(format!("{reason}; check the bot's token")),
-        _ => InboxError::Rejected(reason),
+        400 | 403 if mentions(&["flood"]) => CallError::new(throttled, text),
+        400 | 403 if mentions(&["logged out", "frozen"]) => {
+            CallError::new(InboxError::Credentials, text)
+        }
+        400 if mentions(&["temporarily", "internal"]) => CallError::new(InboxError::Rejected, text),
+        400 | 403 => CallError::new(InboxError::Undeliverable, text),
+        401 | 404 => {
+            let text = error_text!("channel-telegram-token-rejected", reply);
+            CallError::new(InboxError::Credentials, text)
+        }
+        _ => CallError::new(InboxError::Rejected, text),
     })
 }
 
@@ -186,9 +223,19 @@ mod tests {
             (500, "Internal Server Error: restart", "Rejected"),
         ] {
             let body = json!({ "ok": false, "error_code": code, "description": description });
-            let error = parse_response(code, body.to_string().as_bytes(), "1:s3cret").unwrap_err();
+            let error = parse_response(code, body.to_string().as_bytes(), "1:s3cret");
+            let error = error.unwrap_err().error;
             assert!(format!("{error:?}").starts_with(expected), "{error:?}");
         }
+    }
+
+    #[test]
+    fn rejection_is_translated_and_quotes_telegram() {
+        let body = br#"{"ok":false,"error_code":401,"description":"Unauthorized"}"#;
+        let text = parse_response(401, body, "1:s3cret").unwrap_err().text;
+        assert_eq!(text.message, "Telegram: Unauthorized; check the bot's token");
+        let translated = i18n::Language::Ukrainian.scope(|| i18n::localise_error(&text));
+        assert_eq!(translated.unwrap(), "Telegram: «Unauthorized»; перевірте токен бота");
     }
 
     #[test]
@@ -205,7 +252,7 @@ mod tests {
             (502, r#"{"description":"no route to /bot1%3As3cret/getMe"}"#),
             (200, "[]"),
         ] {
-            let error = parse_response(status, body.as_bytes(), "1:s3cret").unwrap_err();
+            let error = parse_response(status, body.as_bytes(), "1:s3cret").unwrap_err().error;
             assert!(
                 matches!(&error, InboxError::Rejected(why) if !why.contains("s3cret")),
                 "{error}"

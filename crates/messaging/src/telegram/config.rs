@@ -6,7 +6,9 @@ use std::path::{Path, PathBuf};
 use acd::features::conversations::InboxId;
 use acd::ids::QueueId;
 use hyper::Uri;
+use i18n::error_text;
 use proto::api::v1::ChannelSecret;
+use proto::error_text::ErrorText;
 use proto::stored::v1::{ChannelConfig, TelegramChannel};
 use serde::Deserialize;
 
@@ -112,16 +114,17 @@ impl TelegramConfig {
         channel: &ChannelConfig,
         bot: &TelegramChannel,
         token: ChannelSecret,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, ErrorText> {
         if !is_token(token.value.trim()) {
-            return Err("the secret must be only the token from @BotFather".to_owned());
+            return Err(error_text!("channel-token-invalid"));
         }
         let api_url = bot.api_url.as_deref().unwrap_or(DEFAULT_API_URL).trim_end_matches('/');
-        validate_url(api_url)?;
+        validate_url(api_url).map_err(|_| error_text!("channel-telegram-url-invalid"))?;
+        let invalid = |text: String| error_text!("channel-settings-invalid", text);
         let text = |text: &Option<String>| text.clone().filter(|text| !text.trim().is_empty());
         Ok(Self {
-            name: InboxId::new(&channel.id).map_err(|why| why.to_string())?,
-            queue: QueueId::new(&channel.queue).map_err(|why| why.to_string())?,
+            name: InboxId::new(&channel.id).map_err(|why| invalid(why.to_string()))?,
+            queue: QueueId::new(&channel.queue).map_err(|why| invalid(why.to_string()))?,
             token: BotToken::Stored(token),
             api_url: api_url.to_owned(),
             // The cluster has validated the addresses.

@@ -15,6 +15,8 @@ use std::convert::Infallible;
 use acd::features::conversations::InboxId;
 use acd::ids::QueueId;
 use data_encoding::HEXLOWER;
+use i18n::error_text;
+use proto::error_text::ErrorText;
 use proto::stored::v1::Channel;
 use ring::digest::{SHA256, digest};
 use serde_json::{Value, json};
@@ -136,13 +138,12 @@ impl InboxSource for TelegramBot {
         }
     }
 
-    async fn check(&self) -> Result<String, InboxError> {
+    async fn check(&self) -> Result<String, ErrorText> {
         // `getUpdates` would interrupt the lease holder's poll.
-        let bot = self.api.call("getMe", json!({})).await?;
-        let webhook = self.api.call("getWebhookInfo", json!({})).await?;
+        let bot = self.api.probe("getMe").await?;
+        let webhook = self.api.probe("getWebhookInfo").await?;
         if webhook["url"].as_str().is_some_and(|url| !url.is_empty()) {
-            let why = "a webhook receives the bot's messages; remove it with deleteWebhook";
-            return Err(InboxError::Temporary(why.to_owned()));
+            return Err(error_text!("channel-telegram-webhook"));
         }
         Ok(format!("@{}", bot["username"].as_str().unwrap_or_default()))
     }

@@ -9,6 +9,7 @@
 
 mod address_filter;
 mod connection;
+mod error;
 mod proxy;
 mod route;
 mod signature;
@@ -17,7 +18,6 @@ pub(crate) mod tests;
 mod trust;
 
 use std::collections::HashMap;
-use std::error::Error;
 use std::io;
 use std::net::IpAddr;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -32,13 +32,13 @@ use tokio_rustls::TlsConnector;
 
 pub use self::connection::ByteStream;
 use self::connection::{Connection, RemoteServer};
+pub use self::error::{PostError, io_error_text};
 use self::proxy::ProxySettings;
 use self::route::Route;
 pub use self::route::resolve_permitted;
 pub use self::signature::Secret;
 use self::trust::TlsClient;
 pub use self::trust::{extra_roots, system_roots};
-use crate::service_health::FailureKind;
 
 /// The maximum number of idle connections pooled per external server. Pooling saves the three round
 /// trips of a new connection, which matters for a distant CRM.
@@ -80,42 +80,6 @@ pub struct Post<'a> {
 pub struct PostResponse {
     pub status: StatusCode,
     pub body: Bytes,
-}
-
-/// The reason why an outbound `POST` request produced no usable response.
-#[derive(Debug, thiserror::Error)]
-pub enum PostError {
-    #[error("no response before the timeout")]
-    TimedOut,
-    #[error("the URL has no host")]
-    InvalidUrl,
-    #[error("failed to resolve the host name: {error}")]
-    Unresolved { error: io::Error },
-    #[error("{address} is a private address and is not on the allow list")]
-    PrivateAddress { address: IpAddr },
-    #[error("{address} is not a valid server address")]
-    SpecialAddress { address: IpAddr },
-    #[error("{address} is not on the allow list for plain HTTP")]
-    PlainHttp { address: IpAddr },
-    #[error("failed to connect: {error}")]
-    Unreachable { error: io::Error },
-    #[error("HTTPS_PROXY: {reason}")]
-    Proxy { reason: String },
-    #[error("connection lost: {error}")]
-    Broken { error: Box<dyn Error + Send + Sync> },
-    #[error("the response exceeds {max} bytes")]
-    ResponseTooLarge { max: usize },
-}
-
-impl PostError {
-    /// Classifies the error for the service's health report.
-    pub fn failure_kind(&self) -> FailureKind {
-        match self {
-            Self::TimedOut => FailureKind::Timeout,
-            Self::ResponseTooLarge { .. } => FailureKind::Rejected,
-            _ => FailureKind::Unreachable,
-        }
-    }
 }
 
 type Pool = Mutex<HashMap<RemoteServer, Vec<Connection>>>;

@@ -88,7 +88,8 @@ pub async fn resolve_permitted(
     private_allowlist: Option<&[IpAddr]>,
 ) -> io::Result<Vec<SocketAddr>> {
     let (mut permitted, mut rejection) = (Vec::new(), None);
-    for address in lookup_host((host, port)).await? {
+    let unresolved = |error| io::Error::other(PostError::Unresolved { error });
+    for address in lookup_host((host, port)).await.map_err(unresolved)? {
         match private_allowlist.map(|list| check_address(address.ip(), list, true)) {
             Some(Err(error)) => rejection = Some(io::Error::other(error)),
             _ => permitted.push(address),

@@ -8,14 +8,15 @@ use acd::features::channels::ChannelKind;
 use axum::extract::State;
 use futures::future::try_join_all;
 use hyper::{HeaderMap, Response, Uri};
-use i18n::localise_or_quote;
+use i18n::{error_text, localise_error};
 use proto::api::v1 as api;
 use proto::api::v1::channels_client::ChannelsClient;
+use proto::error_text::ErrorText;
 use proto::stored::v1::{ServiceKind, ServiceState};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tokio::time::timeout;
-use upstream::outbound::{OutboundClient, resolve_permitted};
+use upstream::outbound::{OutboundClient, io_error_text, resolve_permitted};
 
 use super::{ADMIN_ROLES, Reason};
 use crate::cluster::request_context::RequestContext;
@@ -160,54 +161,51 @@ async fn test(
             }
             (Some(ChannelKind::Phone(_)), _) => test_number(&context).await,
             (_, Some(tester)) => tester.test(channel).await,
-            (_, None) => Err("the inbox is not configured on this gateway".to_owned()),
+            (_, None) => Err(error_text!("channel-inboxes-disabled")),
         }
     };
-    let result = timeout(TEST_TIMEOUT, run)
-        .await
-        .unwrap_or_else(|_| Err("no response before the timeout".to_owned()));
+    let result =
+        timeout(TEST_TIMEOUT, run).await.unwrap_or_else(|_| Err(error_text!("client-no-response")));
     let passed = result.is_ok();
     let detail = result.unwrap_or_else(|error| {
-        language_of(&headers).scope(|| localise_or_quote(&error).to_string())
+        language_of(&headers).scope(|| localise_error(&error)).unwrap_or(error.message)
     });
     Ok(ok(&ChannelTest { passed, detail }))
 }
 
 /// Downloads the widget from every chat server, which checks their DNS records and certificates.
-async fn test_widget(id: &str, servers: &[String]) -> Result<String, String> {
+async fn test_widget(id: &str, servers: &[String]) -> Result<String, ErrorText> {
     if servers.is_empty() {
-        return Err("no gateway serves widgets: set `chat.address` in gateway.toml".to_owned());
+        return Err(error_text!("channel-no-chat-server"));
     }
     let http = &OutboundClient::new();
     let downloads = servers.iter().map(|server| async move {
         let url = format!("{server}/widgets/{id}/widget.js");
-        download(http, &url).await.map_err(|error| format!("{url}: {error}"))
+        download(http, &url).await.map_err(|why| error_text!("channel-download-failed", url; why))
     });
     try_join_all(downloads).await.map(|_| servers.join(", "))
 }
 
-async fn download(
-    http: &OutboundClient,
-    url: &str,
-) -> Result<(), Box<dyn std::error::Error + Send + Sync>> {
+async fn download(http: &OutboundClient, url: &str) -> Result<(), ErrorText> {
+    let uri: Uri = url.parse().map_err(|_| error_text!("channel-url-invalid"))?;
+    let host = uri.host().unwrap_or_default().trim_matches(['[', ']']);
     // The operator of a gateway chose this address, so it may be private.
-    let addresses = resolve_permitted(
-        url.parse::<Uri>()?.host().unwrap_or_default().trim_matches(['[', ']']),
-        0,
-        None,
-    )
-    .await?;
+    let addresses =
+        resolve_permitted(host, 0, None).await.map_err(|error| io_error_text(&error))?;
     let allowlist: Vec<_> = addresses.iter().map(|address| address.ip()).collect();
-    let status = http.get(url, &allowlist, TEST_TIMEOUT, SCRIPT_BYTES_MAX).await?.status;
-    if status.is_success() { Ok(()) } else { Err(status.to_string().into()) }
+    let response = http.get(url, &allowlist, TEST_TIMEOUT, SCRIPT_BYTES_MAX).await;
+    match response.map_err(|error| error.text())?.status {
+        status if status.is_success() => Ok(()),
+        reply => Err(error_text!("channel-server-reply", reply)),
+    }
 }
 
 /// Returns the sites whose Asterisk is connected. Only a call can test the carrier's side.
-async fn test_number(context: &RequestContext) -> Result<String, String> {
+async fn test_number(context: &RequestContext) -> Result<String, ErrorText> {
     let listed = context
         .query(api::ListServicesRequest::default())
         .await
-        .map_err(|error| error.to_string())?;
+        .map_err(|error| error_text!("channel-external-error", error))?;
     let services = listed
         .gateways
         .into_iter()
@@ -217,9 +215,5 @@ async fn test_number(context: &RequestContext) -> Result<String, String> {
         .filter(|it| it.kind() == ServiceKind::Pbx && it.state() == ServiceState::Healthy)
         .map(|it| it.name)
         .collect();
-    if sites.is_empty() {
-        Err("no site has a working Asterisk".to_owned())
-    } else {
-        Ok(sites.join(", "))
-    }
+    if sites.is_empty() { Err(error_text!("channel-no-pbx")) } else { Ok(sites.join(", ")) }
 }
