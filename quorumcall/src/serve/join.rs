@@ -1,9 +1,10 @@
 //! `--join`: creates the site's node with `quorumcall node join`.
 
-use std::io::{self, Write};
+use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, ToSocketAddrs, UdpSocket};
 use std::path::Path;
 use std::process::Stdio;
+use std::thread;
 
 use acd::features::sign_in::gateway_principal;
 use cli::Failure;
@@ -14,6 +15,7 @@ use node::identity::Identity;
 use node::joining::Token;
 use node::program::{read_token_text, say};
 use proto::stored::v1::NodeRole;
+use serde::Deserialize;
 
 use super::directory::{SiteDirectory, has_files};
 use super::node_process::{system_failure, wait_for_exit};
@@ -79,7 +81,7 @@ impl JoinRequest {
         Ok(())
     }
 
-    /// Joins the cluster. The child process reports its own errors.
+    /// Joins the cluster, or fails with the cause that the child process reports.
     pub async fn run(&self, dir: &mut SiteDirectory) -> Result<(), Failure> {
         let settings = &dir.settings;
         say(&tr!(
@@ -94,11 +96,18 @@ impl JoinRequest {
                 .arg(dir.node_dir());
             command.args(settings.address.iter().flat_map(|address| ["--address", address]));
             command.args(["--log", "warn", "--lang", Language::current().code()]);
+            command.args(["--log-format", "json"]).stderr(Stdio::piped());
             let mut child = command.stdin(Stdio::piped()).stdout(Stdio::null()).spawn()?;
             child.stdin.take().map_or(Ok(()), |mut input| input.write_all(self.text.as_bytes()))?;
-            Ok(child)
+            let log = child.stderr.take();
+            let reader = thread::Builder::new().spawn(move || log.and_then(read_fatal_error))?;
+            Ok((child, reader))
         };
-        let status = wait_for_exit(spawn().map_err(system_failure)?).await?;
+        let (child, reader) = spawn().map_err(system_failure)?;
+        let status = wait_for_exit(child).await?;
+        if let Ok(Some(error)) = reader.join() {
+            return Err(error.into());
+        }
         // An interrupted join also exits with 0.
         if !status.success() || dir.node_dir().join(node::joining::PENDING_FILE).exists() {
             return Err(failure(tr!("serve-join-incomplete"), tr!("serve-join-remedy")));
@@ -106,6 +115,40 @@ impl JoinRequest {
         dir.confirm_addresses();
         dir.set_stage(SetupStage::Complete)
     }
+}
+
+/// The fields of the JSON log event with which the child process ends.
+#[derive(Deserialize)]
+struct FatalError {
+    code: String,
+    message: String,
+    why: String,
+    remedy: String,
+}
+
+impl From<FatalError> for Failure {
+    fn from(FatalError { code, message, why, remedy }: FatalError) -> Self {
+        // In every language, the cause includes the rejection's code, such as `token-used`.
+        let needs_token = code == "E-JOIN-REFUSED" && why.contains("token-");
+        let remedy = if needs_token { tr!("serve-token-remedy").to_owned() } else { remedy };
+        failure(format!("{message}: {why}"), remedy)
+    }
+}
+
+/// Reads the child's log to its end and returns its fatal error. Other lines go to standard error.
+fn read_fatal_error(log: impl Read) -> Option<FatalError> {
+    #[derive(Deserialize)]
+    struct LogEvent {
+        fields: FatalError,
+    }
+    let mut fatal = None;
+    for line in BufReader::new(log).lines().map_while(Result::ok) {
+        match serde_json::from_str::<LogEvent>(&line) {
+            Ok(event) => fatal = Some(event.fields),
+            Err(_) => eprintln!("{line}"),
+        }
+    }
+    fatal
 }
 
 /// Returns this machine's address on the route to `peer`. Sends nothing.

@@ -36,16 +36,13 @@ impl Admin {
         (process, admin)
     }
 
-    fn request(&self, request: &str, body: &str) -> HttpResponse {
+    fn headers(&self) -> String {
         let Self { web, cookie } = self;
-        send(
-            web,
-            request,
-            &format!(
-                "Origin: http://{web}\r\nContent-Type: application/json\r\nCookie: {cookie}\r\n"
-            ),
-            body,
-        )
+        format!("Origin: http://{web}\r\nContent-Type: application/json\r\nCookie: {cookie}\r\n")
+    }
+
+    fn request(&self, request: &str, body: &str) -> HttpResponse {
+        send(&self.web, request, &self.headers(), body)
     }
 
     fn get(&self, path: &str) -> Value {
@@ -114,13 +111,18 @@ fn site_and_witness_join_and_outlast_the_first_site() {
     // The same command resumes the site, although its token is used up.
     drop(joined);
     let _joined = second.start(&join);
-    witness.spawn(&[&join[..], &witness.ports()].concat()).wait_for_log("has not joined");
+    let rejected = witness.spawn(&[&join[..], &witness.ports()].concat());
+    rejected.wait_for_log("copy a new command");
+    let log = rejected.log();
+    assert!(log.contains("token-used") && log.matches("\"remedy\"").count() == 1, "{log}");
+    rejected.expect_exit(3);
     assert_fails(&witness, &[], "has not joined");
 
     let line = first.run("cluster join-token --serve --site cloud --role witness");
     let join: Vec<_> = line.split_whitespace().skip(2).collect();
     let _witness = witness.spawn(&[&join[..], &["--listen", &witness.node]].concat());
     wait_until("three voters", || admin.get("/v1/admin/nodes")["tolerance"] == "any-site");
+    assert_eq!(admin.get("/v1/config")["witness_sites"], json!(["cloud"]));
     wait_until("the second web app", || {
         admin.get("/seat/me")["gateways"][1] == format!("http://{}", second.web)
     });
@@ -162,6 +164,9 @@ fn mailbox_secret_is_write_only_and_survives_a_restore() {
         json!({ "secret": SECRET, "revision": admin.mailbox_revision(), "reason": "New" }),
     );
     assert!(admin.test_mailbox().contains("not on the allow list"));
+    let headers = format!("{}Accept-Language: uk\r\n", admin.headers());
+    let tested = send(&admin.web, "POST /v1/admin/channels/mail/test", &headers, "{}").json();
+    assert!(tested["detail"].to_string().contains("приватна адреса"), "{tested}");
     listener.set_nonblocking(true).unwrap();
     assert_eq!(listener.accept().unwrap_err().kind(), ErrorKind::WouldBlock);
 
