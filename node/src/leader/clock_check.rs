@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use acd::Centre;
 use acd::command::ClusterCommand;
+use acd::time::LogTime;
 use openraft_rt::{AsyncRuntime, Instant as _};
 
 use super::tasks::LeaderTasks;
@@ -26,6 +27,23 @@ const TRANSFER_RETRY_DELAY: Duration = Duration::from_secs(10);
 /// A new cluster gets its time from the bootstrap, and a replay from its input.
 pub(super) fn can_set_time(centre: &Centre) -> bool {
     centre.cluster().is_some() && !centre.is_replay()
+}
+
+/// Logs the outcome of a command that advances log time to `to`.
+fn log_correction(to: LogTime, answer: &Answer) {
+    let to_ms = to.0;
+    match answer {
+        Answer::Committed { .. } => {
+            tracing::info!(to_ms, "log time was far behind the wall clock; advanced it")
+        }
+        Answer::Rejected { code, .. } => tracing::warn!(to_ms, %code, "failed to advance log time"),
+        Answer::Unavailable { message: error, .. } => {
+            tracing::warn!(to_ms, %error, "failed to advance log time")
+        }
+        Answer::Unknown { message: error } => {
+            tracing::warn!(to_ms, %error, "the outcome of advancing log time is unknown")
+        }
+    }
 }
 
 impl<RT: AsyncRuntime> LeaderTasks<RT> {
@@ -102,15 +120,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 && let Some(to) = self.clock.correction(wall_ms)
                 && can_set_time(self.state.view().centre())
             {
-                match self.submit_as_leader(ClusterCommand::SetTime { to }).await {
-                    Answer::Rejected { code, .. } => {
-                        tracing::warn!(%code, "failed to advance log time")
-                    }
-                    _ => tracing::info!(
-                        to_ms = to.0,
-                        "log time was far behind the wall clock; advancing it"
-                    ),
-                }
+                log_correction(to, &self.submit_as_leader(ClusterCommand::SetTime { to }).await);
             }
             let is_new = self.clock.is_new();
             RT::sleep(if is_new { INITIAL_PROBE_INTERVAL } else { PROBE_INTERVAL }).await;
@@ -147,6 +157,25 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                      slower profile on every node"
                 );
             }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    #[test]
+    fn unknown_outcome_of_a_correction_is_a_warning() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let log = tracing_subscriber::fmt().with_writer(file.reopen().unwrap()).finish();
+        let answer = Answer::Unknown { message: "leadership was lost".to_owned() };
+        tracing::subscriber::with_default(log, || log_correction(LogTime(7), &answer));
+        let line = fs::read_to_string(file.path()).unwrap();
+        for part in ["WARN", "is unknown", "leadership was lost"] {
+            assert!(line.contains(part), "{line}");
         }
     }
 }

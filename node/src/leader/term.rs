@@ -176,12 +176,24 @@ impl<RT: AsyncRuntime> TermStarter<RT> {
         while self.clock.agreed_wall_ms().is_none() && RT::Instant::now() < deadline {
             RT::sleep(BEGIN_RETRY_INTERVAL).await;
         }
-        if let Some(to) =
-            self.clock.agreed_wall_ms().and_then(|wall_ms| self.clock.correction(wall_ms))
-        {
-            tracing::info!(to_ms = to.0, "advancing log time after an outage");
-            self.write_entry(leader, self.clock.next_timestamp(), ClusterCommand::SetTime { to })
-                .await;
+        let Some(wall_ms) = self.clock.agreed_wall_ms() else {
+            return tracing::warn!(
+                timeout_ms = CLOCK_AGREEMENT_TIMEOUT.as_millis() as u64,
+                "no quorum confirmed this node's wall clock in time; commands use the log time \
+                 from before the outage until it is corrected. Check time synchronisation"
+            );
+        };
+        let Some(to) = self.clock.correction(wall_ms) else { return };
+        let command = ClusterCommand::SetTime { to };
+        match self.write_entry(leader, self.clock.next_timestamp(), command).await {
+            WriteOutcome::Written(_) => {
+                tracing::info!(to_ms = to.0, "advanced log time after an outage")
+            }
+            WriteOutcome::RetryLater | WriteOutcome::Stopped => tracing::warn!(
+                to_ms = to.0,
+                "the correction of log time after an outage was not confirmed; the leader's clock \
+                 check repeats it if necessary"
+            ),
         }
     }
 
