@@ -1,6 +1,6 @@
 //! Views of queues, agents and sites.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use client::counters::{AgentCounts, QueueCounters, Target, share};
 use client::labels::not_ready;
@@ -313,6 +313,16 @@ pub(crate) fn site(site: &api::SiteStatus, alarms: &[stored::Alarm]) -> Site {
     }
 }
 
+/// Returns the sites that have only witnesses, and so serve no agents. Sorted by id.
+pub(crate) fn witness_sites(nodes: &[api::NodeStatus]) -> Vec<String> {
+    let sites = |is_witness: bool| -> BTreeSet<&str> {
+        let matching =
+            nodes.iter().filter(|it| (it.role() == stored::NodeRole::Witness) == is_witness);
+        matching.map(|node| node.site.as_str()).collect()
+    };
+    sites(true).difference(&sites(false)).map(|site| (*site).to_owned()).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use serde_json::{Value, json};
@@ -579,6 +589,18 @@ mod tests {
         assert_eq!(shown["revision"], 5);
         status.moved = None;
         assert_eq!(json!(agent_detail(&status))["moved"], Value::Null);
+    }
+
+    #[test]
+    fn site_with_another_node_is_not_a_witness_site() {
+        let node = |site: &str, role: stored::NodeRole| api::NodeStatus {
+            site: site.to_owned(),
+            role: role.into(),
+            ..Default::default()
+        };
+        let (voter, witness) = (stored::NodeRole::Voter, stored::NodeRole::Witness);
+        let nodes = [node("kyiv", voter), node("kyiv", witness), node("cloud", witness)];
+        assert_eq!(witness_sites(&nodes), ["cloud"]);
     }
 
     #[test]

@@ -23,7 +23,7 @@ pub(crate) use upstream::contact::{channel, decode_attributes, word};
 
 pub(crate) use self::centre::{
     Agent, Agents, Grade, Queue, Queues, ReasonKind, Site, Sites, WhenClosed, agent, agent_detail,
-    alarm_views, queue, reason_kind_and_text, service_level, site,
+    alarm_views, queue, reason_kind_and_text, service_level, site, witness_sites,
 };
 pub(crate) use self::contacts::{
     Contact, Contacts, Offers, Record, Records, ScreenPop, amendment_view, closed, closed_contact,

@@ -36,6 +36,8 @@ struct Configuration {
     /// The country calling code of the default numbering plan, if there is one.
     country: Option<String>,
     feature_level: u32,
+    /// The sites that have only witnesses, and so serve no agents.
+    witness_sites: Vec<String>,
     #[serde(flatten)]
     lists: ObjectLists,
 }
@@ -136,6 +138,7 @@ async fn compute<T: Send + 'static>(
 
 async fn get_configuration(context: RequestContext) -> Result<Response<Body>, Problem> {
     let running = context.read_configuration().await?;
+    let nodes = context.get_cluster().await?.cluster.unwrap_or_default().nodes;
     compute(move || {
         let list = |kind| {
             let objects = running.of_kind(kind).map(|(_, object)| {
@@ -154,6 +157,7 @@ async fn get_configuration(context: RequestContext) -> Result<Response<Body>, Pr
                 .settings()
                 .and_then(|it| Some(it.options.numbers.as_ref()?.country.clone())),
             feature_level: running.feature_level,
+            witness_sites: views::witness_sites(&nodes),
             lists: ObjectLists(listed_kinds().map(|(kind, name)| (name, list(kind))).collect()),
         };
         Ok(ok(&views::as_of(configuration, Some(&running.freshness))))

@@ -78,6 +78,8 @@ pub(super) struct DashboardSnapshot {
     #[serde(flatten)]
     sites: Sites,
     nodes: Vec<DashboardNode>,
+    /// The sites that have only witnesses, and so serve no agents.
+    witness_sites: Vec<String>,
     /// Today's agent time with at least one contact.
     handling_ms: u64,
     /// Today's agent time spent available.
@@ -210,6 +212,7 @@ fn snapshot(
         island: freshness.island.then(|| freshness.site.clone()),
         queues: queues.queues.iter().map(queue).collect(),
         sites: Sites { sites: site_views, alarms: views::alarm_views(&alarms, drilled), time_zone },
+        witness_sites: views::witness_sites(&nodes),
         nodes: nodes.into_iter().map(node).collect(),
         handling_ms: sites.iter().map(|site| site.handling_ms).sum(),
         available_ms: sites.iter().map(|site| site.available_ms).sum(),

@@ -7,8 +7,10 @@ import {button} from '../../../components/widgets.js'
 import {describeError, post} from '../../../core/api.js'
 import {h} from '../../../core/dom.js'
 import {t} from '../../../core/i18n.js'
+import {homeSiteOptions} from '../../../core/sites.js'
 import {toCsv} from '../csv.js'
 import {saveFile} from '../section.js'
+import {toOptions} from './form.js'
 import {loadConfig} from './model.js'
 import {reviewChanges} from './review.js'
 
@@ -33,8 +35,9 @@ function readBase64(file) {
 }
 
 /** Saves a file with all columns and one example row. @param {Config} config */
-function saveTemplate({sites, queues, skills}) {
-  const [site, queue, skill] = [sites, queues, skills].map(list => list[0]?.entry.name)
+function saveTemplate(config) {
+  const site = homeSiteOptions(toOptions(config.sites), config)[0]?.label
+  const [queue, skill] = [config.queues, config.skills].map(list => list[0]?.entry.name)
   const headings = ['Login', 'Name', 'Site', 'Queues', 'Skills', 'Teams', 'Phone', 'Roles']
   const lists = [queue ? `${queue}:1` : '', skill ? `${skill}:5` : '']
   const example = ['new.agent', 'New Agent', site, ...lists, 'day', '201', 'agent']

@@ -13,7 +13,7 @@ import {language, t} from '../../../core/i18n.js'
 /**
  * @typedef {Record<`${Kind | 'site'}s`, ConfigObject[]> & {
  *   owners: Record<Kind, 'file' | 'web'>, time_zone: string | null, feature_level: number,
- *   name: string | null, country: string | null
+ *   name: string | null, country: string | null, witness_sites: string[]
  * }} Config
  */
 

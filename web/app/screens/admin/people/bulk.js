@@ -4,6 +4,7 @@ import {FieldError, openDialog} from '../../../components/dialog.js'
 import {field} from '../../../components/field.js'
 import {h} from '../../../core/dom.js'
 import {t} from '../../../core/i18n.js'
+import {homeSiteOptions} from '../../../core/sites.js'
 import {canEdit, suggestId} from '../config/model.js'
 import {reviewChanges} from '../config/review.js'
 import {findOption, LEVELS, suggestingField} from '../list-editor.js'
@@ -34,6 +35,7 @@ const OPERATIONS = [
  */
 export function editSeveral(people, config, {user, signal}) {
   const choices = choicesOf(config)
+  choices.site = homeSiteOptions(choices.site, config)
   const operations = OPERATIONS.filter(({kind}) => canEdit(config, user, kind === 'role' ? 'principal' : 'agent'))
   let operation = operations[0]
   const details = h('div', {class: 'field-pair'})

@@ -7,8 +7,10 @@ import {avatar, button, tabs} from '../../../components/widgets.js'
 import {h, patch} from '../../../core/dom.js'
 import {formatDateTime, formatRecent, joinParts} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
+import {homeSiteOptions} from '../../../core/sites.js'
 import {hasRole} from '../../../core/store.js'
 import {historyOf} from '../audit/history.js'
+import {toOptions} from '../config/form.js'
 import {canEdit} from '../config/model.js'
 import {markRemainingErrors, reviewChanges} from '../config/review.js'
 import {facts, setupReason} from '../section.js'
@@ -52,7 +54,7 @@ export const ACCESS_ACTIONS = /** @type {const} */ (['invite', 'reset', 'deactiv
  * @returns {Edition}
  */
 export function startEdition(person, config, user) {
-  const sites = config.sites.map(({entry}) => entry.id)
+  const sites = homeSiteOptions(toOptions(config.sites), config).map(({value}) => value)
   const draft = draftOf(person, sites.find(site => site === user.site) ?? sites[0] ?? '')
   if (!person) draft.isAgent = canEdit(config, user, 'agent')
   if (!person && setupReason() && config.queues.length === 1) draft.queues = {[config.queues[0].entry.id]: 1}

@@ -3,6 +3,7 @@
 import {field} from '../../../components/field.js'
 import {h} from '../../../core/dom.js'
 import {t} from '../../../core/i18n.js'
+import {homeSiteOptions} from '../../../core/sites.js'
 import {canEdit, suggestId} from '../config/model.js'
 import {listEditor} from '../list-editor.js'
 import {GRANTED_ROLES} from './model.js'
@@ -62,7 +63,7 @@ export function profilePanel({draft, saved, isNew, config, user, onChange}) {
     label: t('admin-home-site'),
     name: 'home_site',
     type: 'select',
-    options: choices.site,
+    options: homeSiteOptions(choices.site, config, saved.site),
     value: draft.site,
     oninput: withControl(({value}) => {
       draft.site = value

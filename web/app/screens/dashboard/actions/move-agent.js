@@ -8,6 +8,7 @@ import {change, get} from '../../../core/api.js'
 import {h} from '../../../core/dom.js'
 import {formatRecent, isolate} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
+import {homeSiteOptions} from '../../../core/sites.js'
 import {queueName, siteOptions} from '../centre.js'
 import {hasQueue, managesPermanently} from '../scope.js'
 import {apiPath, formValue} from '../shared.js'
@@ -74,7 +75,8 @@ function placementFields({live, user}, agent, isPermanent) {
         value: String(start.queues[queue] ?? 0),
       }),
     )
-  const sites = siteOptions(live.current).filter(({value}) => allowed.hasSite(value))
+  const permitted = siteOptions(live.current).filter(({value}) => allowed.hasSite(value))
+  const sites = homeSiteOptions(permitted, live.current, start.home_site)
   return [
     h(
       'fieldset',
