@@ -49,7 +49,7 @@
 //! | `connection` | [`Client`], identities, mutual TLS, [`ssh_login`], retries and failover |
 //! | `secrets` | API keys, session secrets, invitations |
 //! | `sections` | the features' parts of an agent's session: [`Sections`] |
-//! | `json` | [`live`], [`counters`], [`period`], [`quality`], [`responses`], [`scores`], [`surveys`], [`record`], [`incident`], [`ivr`], [`rebalancing`], [`labels`] |
+//! | `json` | [`live`], [`counters`], [`period`], [`quality`], [`responses`], [`scores`], [`surveys`], [`record`], [`incident`], [`ivr`], [`rebalancing`], [`resilience`], [`labels`] |
 
 #![warn(missing_docs)]
 
@@ -85,8 +85,8 @@ pub use connection::tls::{CertificateExpired, certificate_expiry_ms};
 pub use connection::translation::{set_error_translator, with_error_translator};
 pub use connection::{ACT_BYTES, Client, answer_bytes_max, new_request, reads};
 pub use json::{
-    counters, incident, ivr, labels, live, period, quality, rebalancing, record, responses, scores,
-    surveys,
+    counters, incident, ivr, labels, live, period, quality, rebalancing, record, resilience,
+    responses, scores, surveys,
 };
 pub use proto::ATTACHMENT_BYTES_MAX;
 pub use secrets::api_key::ApiKey;

@@ -744,6 +744,8 @@ export type ConfigPlan = {
     before: number
     queue: string
   }[]
+  /** The single points of failure that the edits create, as plain text. */
+  warnings: string[]
 }
 
 /** The running configuration. Each list is sorted by ID. */
@@ -773,6 +775,8 @@ export type Configuration = {
   skills: ConfigObject[]
   /** The time zone of reporting days, if one is set. */
   time_zone: string | null
+  /** The sites that have only witnesses, and so serve no agents. */
+  witness_sites: string[]
 }
 
 /** A column that may concern consent. */
@@ -1606,6 +1610,8 @@ export type DashboardSnapshot = {
   sites: Site[]
   /** The centre's time zone, such as Europe/Kyiv; empty for UTC. */
   time_zone: string
+  /** The sites that have only witnesses, and so serve no agents. */
+  witness_sites: string[]
 }
 
 /** The final result of a reply's delivery. */
@@ -1675,6 +1681,20 @@ export type DoNotCallStatus = {
   listed: boolean
   /** The number in E.164. */
   number: string
+}
+
+/** The measurements of a drill. */
+export type DrillMeasurement = {
+  /** The drill's id. */
+  id: number
+  /** The longest gap between log entries. */
+  pause_ms: number
+  /** The time until the site was declared lost. Null if no site was. */
+  recovery_ms: number | null
+  /** The service level during the failure. Null if no wait ended. */
+  service_level: number | null
+  /** When the drill began, in ms since 1970. */
+  started_ms: number
 }
 
 /** A request to switch the emergency message on or off. */
@@ -1761,6 +1781,48 @@ export type ExternalService = {
   site: string
   /** `healthy`, `failing`, or `unknown` if the service is unused or its gateway is silent. */
   state: string
+}
+
+/** The predicted effect of one failure. */
+export type FailureAssessment = {
+  /** The callers whose calls would be disconnected now. */
+  callers_to_rescue: number
+  /** The latest completed drill of this failure. */
+  drill: DrillMeasurement | null
+  /** Whether a quorum remains. */
+  keeps_quorum: boolean
+  /** `site`, `site-and-agents`, `node`, `link`, `gateway`, `pbx` or `site-pair`. Null if unknown. */
+  kind: string | null
+  /** The number of weaknesses that are not listed. */
+  more_weaknesses: number
+  /** The node, for the kind `node`. */
+  node: number | null
+  /** How long routing pauses at all sites. Null if no quorum remains. */
+  pause_ms: number | null
+  /** The same at the forecast peak. */
+  peak_service_level: number | null
+  /** The time until contacts are routed around the failure. Null if no quorum remains. */
+  recovery_ms: number | null
+  /** The service level of all queues after the recovery. Null if it was not predicted. */
+  service_level: number | null
+  /** Two sites for a link or a pair, and otherwise one. */
+  sites: string[]
+  /** `tolerated`, `degraded` or `critical`. Null if unknown. */
+  verdict: string | null
+  /** The number of voters. */
+  voters: number
+  /** The most voters that one remaining voter reaches, including itself. */
+  voters_left: number
+  /** Critical ones first; at most 32. */
+  weaknesses: Weakness[]
+}
+
+/** One failure as plain text. */
+export type FailureText = {
+  name: string
+  verdict: string
+  /** In the order of the failure's `weaknesses`. */
+  weaknesses: WeaknessText[]
 }
 
 /** How an imported file was read. `rows_read` equals `rows_used` plus the rows in `skipped`. */
@@ -2828,6 +2890,18 @@ export type Registered = {
   webhook: string
 }
 
+/** A change that removes a weakness. */
+export type Remedy = {
+  /** The number of agents or sites. */
+  count: number | null
+  /** `add-sites`, `repair-cluster`, `spread-voters`, `enable-island`, `assign-agents`, `give-skill`, `allow-site`, `bring-on-duty`, `duplicate` or `staff`. Null if unknown. */
+  kind: string | null
+  /** The site at which to make the change. */
+  site: string | null
+  /** The queue or skill to change. */
+  subject: string | null
+}
+
 /** Repeat contacts in a queue. Customers are identified by the `customer` attribute, or else by number or address. */
 export type RepeatCounters = {
   /** Resolved / first contacts. */
@@ -2906,6 +2980,35 @@ export type ReportRow = {
 export type RequestedCallback = {
   /** The callback's contact ID. */
   contact: string
+}
+
+/** The predicted effect of each failure, with its description. */
+export type ResilienceReport = {
+  /** The time at which this data was current. */
+  as_of?: string | null
+  /** Ordered by kind, and then by site or node. */
+  failures: FailureAssessment[]
+  /** The period from now that `service_level` covers. Null if nothing was predicted. */
+  horizon_ms: number | null
+  /** Whether the responding node lacks records that another node may have. */
+  incomplete: boolean
+  /** Pass this to `/v1/events` as `since` to receive all later changes. Null if the data comes from a site in island mode. */
+  last_event_id?: string | null
+  /** The start of the next 24 hours' busiest half-hour, in ms since 1970. Null without a forecast. */
+  peak_from_ms: number | null
+  /** The service level in that half-hour without a failure. */
+  peak_service_level: number | null
+  /** The service level of all queues without a failure. Null if no contacts are expected. */
+  service_level: number | null
+  text: ResilienceText
+}
+
+/** The matrix as plain text, in the language of `Accept-Language`. The wording may change. */
+export type ResilienceText = {
+  /** In the order of the matrix's `failures`. */
+  failures: FailureText[]
+  /** The verdict on the centre, which counts only single failures. */
+  summary: string
 }
 
 /** The response times of chats, e-mails and messages, counted when their contacts close. */
@@ -3361,6 +3464,22 @@ export type UploadedList = {
   rows: number
   /** The number of rows that are left out. */
   unusable: number
+}
+
+/** A consequence of a failure, with its remedy. */
+export type Weakness = {
+  /** `quorum`, `isolated-site`, `queue`, `skill`, `inbound-calls`, `outbound-calls`, `inbox`, `web-app`, `integration`, `records`, `assets`, `ca-key`, `recordings`, `below-target` or `below-target-at-peak`. Null if unknown. */
+  kind: string | null
+  /** The smallest change that removes the weakness. */
+  remedy: Remedy
+  /** The affected site, queue, skill, inbox or integration. */
+  subject: string | null
+}
+
+/** One weakness as plain text. */
+export type WeaknessText = {
+  effect: string
+  remedy: string
 }
 
 /** A webhook and its delivery status. */

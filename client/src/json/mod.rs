@@ -9,6 +9,7 @@ pub mod period;
 pub mod quality;
 pub mod rebalancing;
 pub mod record;
+pub mod resilience;
 pub mod responses;
 pub mod scores;
 mod script;

@@ -125,6 +125,7 @@ const EXPECTED_ROLES: &str = "
     POST   /v1/emergency-message           supervisor operator admin
     GET    /v1/rebalancing                 viewer supervisor operator admin gateway
     POST   /v1/rebalancing/preview         viewer supervisor operator admin gateway
+    GET    /v1/resilience                  viewer supervisor operator admin gateway
     POST   /v1/queues/{queue}/reroute
     GET    /v1/staffing-plan               viewer supervisor operator admin gateway
     POST   /v1/what-if                     viewer supervisor operator admin gateway

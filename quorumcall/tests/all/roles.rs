@@ -57,7 +57,7 @@ const DIR_PLACEHOLDER: &str = "FOLDER/";
 /// The roles that may read statistics.
 const STATS_ROLES: &[Role] = &[Viewer, Supervisor, Operator, Admin, Gateway, Wallboard];
 const READ_ROLES: &[Role] = &[Viewer, Supervisor, Operator, Admin, Gateway];
-const READS: [(&str, &[Role]); 21] = [
+const READS: [(&str, &[Role]); 22] = [
     ("recording check", &[Operator, Admin]),
     ("recording search refund", &[Listener]),
     ("review list", READ_ROLES),
@@ -65,6 +65,7 @@ const READS: [(&str, &[Role]); 21] = [
     ("message search refund", READ_ROLES),
     ("incident list", READ_ROLES),
     ("rebalance", READ_ROLES),
+    ("resilience", READ_ROLES),
     ("plan", READ_ROLES),
     ("schedule adherence", READ_ROLES),
     ("announcement list", READ_ROLES),

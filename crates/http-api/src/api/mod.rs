@@ -21,6 +21,7 @@ mod quality;
 mod rebalancing;
 mod recordings;
 mod reports;
+mod resilience;
 mod services;
 pub(crate) mod supervision;
 mod time_series;
@@ -64,6 +65,7 @@ pub(crate) fn routes() -> impl Iterator<Item = Route> {
         rebalancing::routes(),
         recordings::routes(),
         reports::routes(),
+        resilience::routes(),
         services::routes(),
         supervision::routes(),
         time_series::routes(),

@@ -2,6 +2,7 @@
 //! needs more.
 
 mod fixtures;
+mod resilience;
 mod sign_in;
 mod wire;
 
@@ -442,6 +443,11 @@ impl MockNode {
                 let options = vec![api::RebalancingOption { commands, ..Default::default() }];
                 reply(&api::GetRebalancingResponse { options, ..Default::default() })
             }
+            "Workforce/GetResilience" => {
+                let received: api::GetResilienceRequest = messages.next().await.expect("a request");
+                reply(&resilience::matrix(&received))
+            }
+            "Reads/Preview" => reply(&resilience::preview()),
             "Reads/GetReport" => {
                 let dispositions = Some(api::DispositionReport::default());
                 let surveys = Some(api::SurveyReport::default());

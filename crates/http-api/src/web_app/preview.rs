@@ -1,7 +1,8 @@
 //! Previews of supervisor actions for the web app. A node runs the command on a copy of the state.
 
 use client::counters::AgentCounts;
-use hyper::Response;
+use hyper::{HeaderMap, Response};
+use i18n::resilience::describe_new_weakness;
 use proto::api::v1 as api;
 use proto::api::v1::answer::Answer;
 use proto::api::v1::preview_response::fate::State;
@@ -22,6 +23,7 @@ use crate::protocol::parse::parse_time;
 use crate::protocol::problem::Problem;
 use crate::protocol::responses::{Body, ok};
 use crate::routing::{Access, Route};
+use crate::server::language_of;
 use crate::views::{self, WhenClosed};
 
 /// A supervisor action to preview.
@@ -81,12 +83,20 @@ pub(super) fn routes() -> Vec<Route> {
 /// An invalid action is rejected exactly as it would be if executed.
 async fn preview(
     context: RequestContext,
+    headers: HeaderMap,
     PrivateJson(action): PrivateJson<PreviewAction>,
 ) -> Result<Response<Body>, Problem> {
     let commands = vec![stored::AnyCommand { command: Some(action.into_command()?) }];
     let request = api::PreviewRequest { linearizable: true, commands, ..Default::default() };
-    let api::PreviewResponse { answers, fates: effects, staffing, agents, newcomers, .. } =
-        context.query(request).await?;
+    let api::PreviewResponse {
+        answers,
+        fates: effects,
+        staffing,
+        agents,
+        newcomers,
+        weaknesses,
+        ..
+    } = context.query(request).await?;
     let answer = answers.into_iter().next().and_then(|answer| answer.answer);
     if let Some(Answer::Refused(refused)) = answer {
         return Err(refused.into());
@@ -95,7 +105,12 @@ async fn preview(
     let queues: Vec<_> = staffing.into_iter().map(staffing_json).collect();
     let agents: Vec<_> = agents.into_iter().map(agent).collect();
     let newcomers: Vec<_> = newcomers.into_iter().map(arrivals_effect).collect();
-    Ok(ok(&json!({ "fates": effects, "queues": queues, "agents": agents, "newcomers": newcomers })))
+    let warnings: Vec<_> =
+        language_of(&headers).scope(|| weaknesses.iter().map(describe_new_weakness).collect());
+    Ok(ok(&json!({
+        "fates": effects, "queues": queues, "agents": agents, "newcomers": newcomers,
+        "warnings": warnings,
+    })))
 }
 
 fn contact_effect(effect: Fate) -> Value {

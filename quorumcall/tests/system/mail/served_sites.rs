@@ -200,6 +200,16 @@ fn chat_and_mailbox_continue_when_the_first_site_loses_power() {
         assert_eq!(visitor.transcript(2)[1], "Yes");
         guide.screenshot("serve-three-sites");
 
+        guide.click("link", "Resilience");
+        guide.wait_for_all(&["Recovery time", "Remedy:", "drill run site-loss --site lviv"]);
+        guide.wait_for_script(
+            "(table => table.scrollWidth <= table.clientWidth)(document.querySelector('.table-wrap'))",
+        );
+        guide.screenshot("serve-resilience");
+        guide.click("switch", "Include pairs of sites");
+        guide.wait_for_all(&["Lost: 1 of 3"]);
+        guide.click("link", "Nodes");
+
         first_host.block("tcp, udp");
         network::cut_routes([10, 0, 1, 2].into(), &[[10, 0, 2, 2].into(), [10, 0, 3, 2].into()]);
         drop(process);

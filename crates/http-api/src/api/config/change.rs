@@ -12,6 +12,7 @@ use centre_file::reconcile::{
 };
 use client::counters::AgentCounts;
 use hyper::{Response, StatusCode};
+use i18n::resilience::describe_new_weakness;
 use i18n::{Language, format_rejection, tr};
 use proto::api::v1 as api;
 use proto::api::v1::answer::Answer;
@@ -82,6 +83,8 @@ struct ConfigPlan {
     staffing: Vec<StaffingChange>,
     /// The queues whose treatment of new contacts changes.
     arrivals: Vec<ArrivalChange>,
+    /// The single points of failure that the edits create, as plain text.
+    warnings: Vec<String>,
 }
 
 /// The outcome of applying edits.
@@ -219,7 +222,7 @@ impl Editor {
             commands: commands.iter().map(|(_, command)| command_to_stored(command)).collect(),
             ..Default::default()
         };
-        let api::PreviewResponse { answers, staffing, newcomers, .. } =
+        let api::PreviewResponse { answers, staffing, newcomers, weaknesses, .. } =
             self.context.query(request).await?;
         for (answer, (change, _)) in answers.into_iter().zip(&commands) {
             if let Some(Answer::Refused(refused)) = answer.answer {
@@ -237,6 +240,9 @@ impl Editor {
             changes: plan.changes.iter().map(ConfigChange::from).collect(),
             staffing: staffing.filter(|it| it.before != it.after).collect(),
             arrivals: arrivals.collect(),
+            warnings: self
+                .language
+                .scope(|| weaknesses.iter().map(describe_new_weakness).collect()),
         })
     }
 

@@ -1,6 +1,7 @@
 //! Tests of the web app's backend against a mock node.
 
 mod island;
+mod resilience;
 mod roles;
 mod routing;
 mod sign_in;

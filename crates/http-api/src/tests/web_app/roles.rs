@@ -92,6 +92,7 @@ const EXPECTED_ACCESS: &str = "
     POST   /seat/announcements/{announcement}/withdraw supervisor
     GET    /v1/rebalancing                viewer supervisor operator admin
     POST   /v1/rebalancing/preview        viewer supervisor operator admin
+    GET    /v1/resilience                 viewer supervisor operator admin
     POST   /v1/queues/{queue}/reroute     supervisor
     GET    /v1/staffing-plan              viewer supervisor operator admin
     POST   /v1/what-if                    viewer supervisor operator admin

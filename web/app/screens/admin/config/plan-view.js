@@ -15,6 +15,7 @@ import {nameIn} from './model.js'
  * @property {{kind: string, id: string, change: ChangeKind, fields: import('./fields.js').FieldChange[]}[]} changes
  * @property {{queue: string, before: number, after: number}[]} staffing
  * @property {{queue: string, treatment: string | {queue: string}}[]} arrivals
+ * @property {string[]} [warnings] The single points of failure that the plan creates.
  */
 
 /** The most objects that are listed. The others are counted. */
@@ -65,7 +66,7 @@ function objectRows({kind, id, change, fields}, config, hasHeading) {
 }
 
 /** @param {Plan} plan @param {Config} config */
-function effects({staffing, arrivals}, config) {
+function effects({staffing, arrivals, warnings = []}, config) {
   const staffed = staffing.map(({queue, before, after}) => {
     const text = t('config-effect-staffing', {name: nameIn(config, 'queue', queue), before, after})
     return callout(text, after === 0 ? 'warn' : 'accent')
@@ -78,7 +79,7 @@ function effects({staffing, arrivals}, config) {
     const action = describeTreatment(treatment, config)
     return callout(t('config-effect-arrivals', {name, action}), 'warn')
   })
-  return [...staffed, ...treated]
+  return [...warnings.map(text => callout(text, 'warn')), ...staffed, ...treated]
 }
 
 /**

@@ -4,13 +4,13 @@ import {button} from '../../../components/widgets.js'
 import {h} from '../../../core/dom.js'
 import {joinParts} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
-import {describeTolerance} from '../sites/index.js'
+import {describeTolerance} from '../sites/nodes.js'
 
 /**
  * @typedef {object} CentreState
  * @property {import('../config/model.js').Config} config
  * @property {import('../../../api-types.js').SetupProgress} progress
- * @property {import('../sites/index.js').Cluster} cluster
+ * @property {import('../sites/nodes.js').Cluster} cluster
  * @property {import('../channels/model.js').Service[]} services
  * @property {string[]} chatServers
  * @property {boolean} isAgent

@@ -1,6 +1,6 @@
 /** Asks a node to predict an action's effects, and words the parts that all plans share. */
 import {post} from '../../../core/api.js'
-import {h} from '../../../core/dom.js'
+import {h, icon} from '../../../core/dom.js'
 import {t} from '../../../core/i18n.js'
 
 /**
@@ -11,6 +11,7 @@ import {t} from '../../../core/i18n.js'
  * @property {{queue: string, agents_now: number, agents_then: number}[]} [queues]
  * @property {{agent: string, presence: string, once_free?: boolean, left?: number}[]} [agents]
  * @property {ArrivalEffect[]} [newcomers]
+ * @property {string[]} [warnings] The single points of failure that the action creates.
  * @property {boolean} [isUnknown] Set if no node responded. The action is still allowed.
  */
 
@@ -49,7 +50,12 @@ export function cached(request) {
 }
 
 /** @param {(string | false | null | undefined)[]} sentences @param {Preview} [predicted] */
-export function planList(sentences, {isUnknown} = {}) {
+export function planList(sentences, {isUnknown, warnings = []} = {}) {
   const all = [...sentences, isUnknown && t('dashboard-plan-unknown')]
-  return h('ul', {class: 'plan-list'}, ...all.map(text => (text ? h('li', null, text) : null)))
+  return h(
+    'ul',
+    {class: 'plan-list'},
+    ...all.map(text => (text ? h('li', null, text) : null)),
+    ...warnings.map(text => h('li', {class: 'callout is-warn'}, icon('alert'), h('span', null, text))),
+  )
 }
