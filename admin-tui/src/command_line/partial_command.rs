@@ -228,7 +228,8 @@ pub(crate) fn suggestions(
             CONSOLE_COMMANDS.map(|(name, about)| (name.into(), localise_static(about).into())),
         );
         let views = View::MAIN
-            .iter()
+            .into_iter()
+            .chain(View::UNTABBED)
             .map(|view| (view.name().into(), tr!("console-completion-view").into()));
         found.extend(views);
     }

@@ -185,7 +185,7 @@ fn view(name: &str) -> Option<View> {
         name => name,
     };
     let views = View::MAIN.into_iter().chain([View::WallDisplay, View::Timeline, View::Help]);
-    views.into_iter().find(|view| view.name() == name)
+    views.chain(View::UNTABBED).find(|view| view.name() == name)
 }
 
 fn parse_elevate(text: &str) -> Result<PromptLine, String> {

@@ -1,6 +1,7 @@
 //! Short forms of times and percentages.
 
 use acd::metrics::Ratio;
+use cli::Failure;
 use cli::output::{duration, percent, time};
 use i18n::tr;
 
@@ -48,6 +49,11 @@ pub(crate) fn round_trip(us: u64) -> String {
     }
     let hundredths = format!("{:02}", us % 1_000 / 10);
     tr!("duration-fractional-milliseconds", whole = us / 1_000, hundredths)
+}
+
+/// Describes a failed read on one line: what failed, why, and what to do.
+pub(crate) fn failure_text(failure: &Failure) -> String {
+    format!("{}: {}. {}", failure.what, failure.why, capitalise(&failure.remedy)).replace('\n', " ")
 }
 
 /// Returns `text` with an upper-case first letter.

@@ -97,17 +97,13 @@ pub(crate) fn centre_target(dashboard: &Dashboard) -> u32 {
     u32::try_from(targets.checked_div(weights).unwrap_or(80)).unwrap_or(100)
 }
 
+/// Computes the number of waiting contacts. It has no limit of its own, since an acceptable number
+/// depends on the traffic; it is a warning when a contact has waited too long.
 fn waiting(dashboard: &Dashboard) -> Kpi {
     let queues = || dashboard.queues.iter();
     let count: u64 = queues().map(|queue| u64::from(queue.total_waiting())).sum();
-    // Little's law: at this answer rate, this many contacts can wait without exceeding the limit
-    // for the longest wait. Divide the sum, because each small queue would round down to zero.
-    let wait_ms: u64 =
-        queues().map(|queue| u64::from(queue.recent.answered) * queue.target.within_ms).sum();
-    let window_ms = dashboard.window_ms.unwrap_or(acd::limits::INTERVAL.0);
-    let window_ms = window_ms.min(dashboard.active_ms.unwrap_or(u64::MAX)).max(1);
-    let limit = (wait_ms > 0).then(|| round_limit(wait_ms * WAIT_FACTORS[0] / window_ms));
     let is_unserved = queues().any(|queue| queue.unserved > 0);
+    let backlogs = queues().filter(|queue| queue.total_waiting() > 0).count();
     Kpi {
         metric: Metric::Waiting,
         name: tr!("console-kpi-waiting"),
@@ -115,22 +111,17 @@ fn waiting(dashboard: &Dashboard) -> Kpi {
         value: Some(count as f64),
         digits: count.to_string(),
         unit: "",
-        limit: limit.unwrap_or(0) as f64,
-        limit_text: match is_unserved {
-            true => tr!("console-kpi-unserved").into(),
-            false => limit.map(|limit| tr!("console-kpi-limit", limit)).unwrap_or_default(),
+        limit: 0.0,
+        limit_text: match backlogs {
+            _ if is_unserved => tr!("console-kpi-unserved").into(),
+            0 => String::new(),
+            count => tr!("console-kpi-in-queues", count),
         },
         tone: match is_unserved {
             true => Tone::Critical,
-            false => warn_if(limit.is_some_and(|limit| count > limit)),
+            false => warn_if(longest_wait(dashboard).tone.is_problem()),
         },
     }
-}
-
-/// Rounds a limit up to 1, 2 or 5 times a power of ten, so that it does not drift with the traffic.
-fn round_limit(limit: u64) -> u64 {
-    let power = 10_u64.pow(limit.max(1).ilog10());
-    [1, 2, 5].map(|it| it * power).into_iter().find(|it| *it >= limit).unwrap_or(10 * power)
 }
 
 fn longest_wait(dashboard: &Dashboard) -> Kpi {

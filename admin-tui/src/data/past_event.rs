@@ -12,6 +12,7 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::contact_event::Event as OfContact;
 use proto::stored::v1::event::Event;
 
+use super::operational_commands;
 use super::queue_problems::BEHIND_ALARM_PREFIX;
 use super::views::View;
 use crate::components::theme::Tone;
@@ -44,9 +45,23 @@ pub(crate) struct PastEvent {
 struct Action {
     id: String,
     command: &'static str,
+    /// The command's target.
+    subject: String,
     narrative: Narrative,
     /// The handover note of an acknowledgement.
     note: Option<String>,
+}
+
+impl Action {
+    /// Describes an action of `count` commands by the principal `by`.
+    fn sentence(&self, by: &str, count: usize) -> String {
+        let sentence = operational_commands::sentence(by, self.command, &self.subject, count)
+            .unwrap_or_else(|| self.narrative.sentence(by, count));
+        match &self.note {
+            Some(note) => format!("{sentence}: {note}"),
+            None => sentence,
+        }
+    }
 }
 
 /// The event categories that affect filtering, wording and symbols.
@@ -146,10 +161,7 @@ impl PastEvent {
     /// Returns the event as displayed, such as `olena moved 6 agents to sales`.
     pub(crate) fn text(&self) -> String {
         match &self.action {
-            Some(Action { narrative, note, .. }) => {
-                let sentence = narrative.sentence(&self.actor, self.grouped_ids.len() + 1);
-                note.as_ref().map_or_else(|| sentence.clone(), |note| format!("{sentence}: {note}"))
-            }
+            Some(action) => action.sentence(&self.actor, self.grouped_ids.len() + 1),
             None if self.actor.is_empty() => self.description.clone(),
             None => format!("{}: {}", self.actor, self.description),
         }
@@ -343,23 +355,27 @@ fn describe_event(index: u64, event: Event) -> Option<EventDescription> {
             let action = AuditRow::of(entry).ok().filter(|row| !row.is_incident_record())?;
             // An acknowledgement's reason is the handover note.
             let note = action.reason.clone().filter(|_| action.command == "alarm acknowledge");
-            let group = action.action_id().filter(|_| action.refused.is_none()).map(|id| Action {
-                id: id.to_owned(),
+            let summary = Action {
+                id: action.action_id().unwrap_or_default().to_owned(),
                 command: action.command,
+                subject: action.subject.clone(),
                 narrative: action.narrative.clone(),
-                note: note.clone(),
-            });
-            let description = format!("{} {}", action.command, action.subject);
-            let description = match (action.refused, note) {
-                (Some(refused), _) => {
-                    tr!("event-action-rejected", what = description, code = refused.code)
-                }
-                (None, Some(note)) => format!("{description}: {note}"),
-                (None, None) => description,
+                note,
             };
-            let request = action.request.unwrap_or_default();
-            let object = (!request.is_empty()).then(|| audit_page(&request));
-            let (actor, name) = (action.principal, request);
+            let what = format!("{} {}", action.command, action.subject);
+            let (actor, description, group) = match action.refused {
+                Some(refused) => {
+                    let code = refused.code;
+                    (action.principal, tr!("event-action-rejected", what, code), None)
+                }
+                // A command without a request id is an action of its own.
+                None if summary.id.is_empty() => {
+                    (String::new(), summary.sentence(&action.principal, 1), None)
+                }
+                None => (action.principal, what, Some(summary)),
+            };
+            let name = action.request.unwrap_or_default();
+            let object = (!name.is_empty()).then(|| audit_page(&name));
             Some(EventDescription {
                 actor,
                 description,

@@ -1,14 +1,16 @@
-//! Recent site, node, drill, alarm and audit events.
+//! Recent events of sites, nodes, drills and alarms, and operational commands.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use cli::audit_log::AuditRow;
 use client::{Client, ClientError};
 use proto::api::v1 as api;
 use proto::api::v1::watch_request::Kind;
 use proto::stored::v1::event::Event;
 
+use super::operational_commands::is_operational;
 use super::past_event::PastEvent;
 
 /// The maximum number of recent events kept, which is more than fit on a screen.
@@ -68,7 +70,8 @@ impl RecentEvents {
     /// `None`.
     pub(crate) fn merge(&mut self, to_ms: u64, events: Option<Vec<api::PastEvent>>) {
         (self.last_read_failed, self.in_flight) = (events.is_none(), false);
-        let Some(events) = events else { return };
+        let Some(mut events) = events else { return };
+        events.retain(|event| !is_routine(event));
         self.read_ms = Some(to_ms);
         let known_ids: BTreeSet<_> = self
             .events
@@ -86,6 +89,20 @@ impl RecentEvents {
     }
 }
 
+/// Returns whether an event is one of the thousands of daily checkpoints, or an audit entry that
+/// changed neither routing nor availability.
+fn is_routine(past: &api::PastEvent) -> bool {
+    match past.event.as_ref().and_then(|event| event.event.as_ref()) {
+        Some(Event::Checkpoint(_)) => true,
+        Some(Event::Audit(record)) => {
+            let entry = api::AuditEntry { record: Some(record.clone()), ..Default::default() };
+            !AuditRow::of(entry)
+                .is_ok_and(|row| row.refused.is_none() && is_operational(row.command))
+        }
+        _ => false,
+    }
+}
+
 /// Reads events from the cluster, newest first.
 pub(crate) async fn read(
     client: &Client,
@@ -95,15 +112,10 @@ pub(crate) async fn read(
     let kinds = [Kind::Cluster, Kind::Alarm, Kind::Audit].map(Into::into).to_vec();
     let mut request =
         api::ListEventsRequest { from_ms, to_ms, kinds, size: PAGE_SIZE, before: None };
-    // Skip checkpoints, of which there are thousands a day.
-    let is_checkpoint = |past: &api::PastEvent| {
-        let event = past.event.as_ref().and_then(|event| event.event.as_ref());
-        matches!(event, Some(Event::Checkpoint(_)))
-    };
     let mut events = Vec::new();
     for _ in 0..PAGES_MAX {
         let page = client.events(&request).await?;
-        events.extend(page.events.into_iter().filter(|event| !is_checkpoint(event)));
+        events.extend(page.events.into_iter().filter(|event| !is_routine(event)));
         request.before = page.next;
         if request.before.is_none() || events.len() >= EVENTS_MAX {
             break;

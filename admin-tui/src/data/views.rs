@@ -5,6 +5,7 @@ use i18n::{localise_static, tr};
 
 use super::failover::{LAST_DRILL, Loss};
 use super::format::capitalise;
+use super::services::is_service_alarm;
 
 /// A selectable row of the overview: the view that it belongs to, and its id there. An empty id
 /// stands for the whole view. Events belong to the overview itself, and remedies to the help.
@@ -33,6 +34,10 @@ pub(crate) enum View {
     Audit,
     Rebalance,
     Incidents,
+    /// The predicted effect of each failure.
+    Resilience,
+    /// The gateways, external services, recordings and backups.
+    Services,
     /// The overview at a past moment, with the preceding events.
     Timeline,
     /// The phases of a drill or a failover.
@@ -61,6 +66,9 @@ impl View {
         Self::Incidents,
     ];
 
+    /// The lists that have a key but no tab, for which the tab bar has no room.
+    pub(crate) const UNTABBED: [Self; 2] = [Self::Resilience, Self::Services];
+
     /// Returns the name that opens the view at the `:` prompt.
     pub(crate) fn name(&self) -> &'static str {
         match self {
@@ -76,6 +84,8 @@ impl View {
             Self::Audit => "audit",
             Self::Rebalance => "rebalance",
             Self::Incidents => "incidents",
+            Self::Resilience => "resilience",
+            Self::Services => "services",
             Self::Timeline => "timeline",
             Self::Failover(_) => "failover",
             Self::Found(_) => "found",
@@ -170,7 +180,7 @@ impl View {
             "queue" => Some(Self::Contacts(object.into())),
             // Webhooks have no detail page.
             "webhook" => Some(Self::Page(vec![["webhook", "list"].map(str::to_owned).to_vec()])),
-            _ => None,
+            _ => is_service_alarm(id).then_some(Self::Services),
         }
     }
 

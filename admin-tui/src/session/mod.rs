@@ -35,6 +35,7 @@ use self::args::ConsoleArgs;
 use self::worker::{NullTerminal, PendingPrompts, run_search};
 use crate::components::key::KeyDecoder;
 use crate::components::theme::Appearance;
+use crate::data::data_copies::DataCopies;
 use crate::data::views::View;
 use crate::data::{backlog, failover, recent_events, time_series, timeline, wait_reasons};
 use crate::feed;
@@ -377,6 +378,16 @@ impl EffectExecutor {
             }),
             Effect::ReadIncident(request) => self.spawn_read(move |client| async move {
                 Message::Incident(client.ask(request).await.map(Box::new).map_err(Failure::from))
+            }),
+            Effect::ReadResilience(request) => self.spawn_read(move |client| async move {
+                Message::Resilience(client.ask(request).await.map(Box::new).map_err(Failure::from))
+            }),
+            Effect::ReadServices => self.spawn_read(move |client| async move {
+                let response = client.ask(api::ListServicesRequest::default()).await;
+                Message::Services(response.map(Box::new).map_err(Failure::from))
+            }),
+            Effect::ReadDataCopies { now_ms } => self.spawn_read(move |client| async move {
+                Message::DataCopies(DataCopies::read(&client, now_ms).await)
             }),
             Effect::ToggleIsland => self.island_toggle.notify_waiters(),
             Effect::ReadIslands => {

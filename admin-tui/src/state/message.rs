@@ -19,6 +19,7 @@ use proto::stored::v1 as stored;
 use super::demo::{DemoFault, Narration};
 use super::model::CommandPrompt;
 use crate::components::key::KeyPress;
+use crate::data::data_copies::DataCopies;
 use crate::data::failover::{FailoverProgress, Loss};
 use crate::data::time_series::SeriesKey;
 use crate::data::timeline::{Window, WindowHistory};
@@ -82,6 +83,12 @@ pub(crate) enum Message {
     Campaigns(Option<Vec<api::CampaignReport>>),
     /// The balance of demand and capacity.
     Rebalancing(Result<Box<api::GetRebalancingResponse>, Failure>),
+    /// The failure matrix, or only its critical weaknesses.
+    Resilience(Result<Box<api::GetResilienceResponse>, Failure>),
+    /// The gateways and their services.
+    Services(Result<Box<api::ListServicesResponse>, Failure>),
+    /// The evidence of recordings and backups.
+    DataCopies(DataCopies),
     /// The recent incidents.
     Incidents(Result<Box<api::ListIncidentsResponse>, Failure>),
     /// One incident in full.
@@ -184,6 +191,12 @@ pub(crate) enum Effect {
     /// Reads the balance of demand and capacity.
     ReadRebalancing,
     ReadIncident(api::GetIncidentRequest),
+    ReadResilience(api::GetResilienceRequest),
+    ReadServices,
+    /// Reads the evidence of recordings, and of backups before log time `now_ms`.
+    ReadDataCopies {
+        now_ms: u64,
+    },
     /// Switches the snapshot feed from the cluster to a serving island, or back.
     ToggleIsland,
     /// Queries all nodes for sites in island mode.

@@ -27,7 +27,9 @@ use crate::data::outage::OutageTracker;
 use crate::data::queue_problems::QueueProblems;
 use crate::data::rebalancing::Balance;
 use crate::data::recent_events::RecentEvents;
+use crate::data::resilience::Resilience;
 use crate::data::search::SearchResults;
+use crate::data::services::Services;
 use crate::data::time_series::{SeriesCache, SeriesKey};
 use crate::data::timeline::Timeline;
 use crate::data::views::{BY_STATE, OverviewRow, View};
@@ -171,6 +173,8 @@ pub(crate) struct Model {
     pub timeline: Timeline,
     pub incidents: Incidents,
     pub balance: Balance,
+    pub resilience: Resilience,
+    pub services: Services,
     pub backlog: BacklogTracker,
     pub drill_observations: DrillObservations,
     campaigns: Vec<CampaignRow>,
@@ -235,6 +239,8 @@ impl Model {
             timeline: Timeline::default(),
             incidents: Incidents::default(),
             balance: Balance::default(),
+            resilience: Resilience::default(),
+            services: Services::default(),
             backlog: BacklogTracker::default(),
             drill_observations: DrillObservations::default(),
             campaigns: Vec::new(),
@@ -273,6 +279,7 @@ impl Model {
             self.series.get(&SeriesKey::default()).active_ms(dashboard.freshness.now_ms);
         self.backlog.sample(&dashboard);
         self.drill_observations.record(&dashboard);
+        self.resilience.on_snapshot(&dashboard, self.now);
         let has_its_rows = |shown: &Dashboard| {
             let is_of_them = (shown.tag, shown.skipped) == (dashboard.tag, dashboard.skipped);
             self.last_subscription.rows.is_none() || is_of_them
@@ -490,6 +497,8 @@ impl Model {
             View::Found(_) => {
                 (self.search.as_ref().map(|finding| finding.received_at), SEARCH_RESULTS_TTL)
             }
+            View::Resilience => return self.resilience.stale_age(self.now),
+            View::Services => return self.services.stale_age(self.now),
             _ => return None,
         };
         let age = self.now.saturating_sub(read_at?);

@@ -156,7 +156,7 @@ fn failure_is_suggested_once_when_idle() {
     session.wait(Duration::from_secs(19));
     assert!(!session.shows(SUGGESTION), "{}", session.text());
     session.wait(Duration::from_secs(1));
-    assert!(session.shows(SUGGESTION), "{}", session.text());
+    assert!(session.shows(SUGGESTION) && session.shows("B for a surge"), "{}", session.text());
     session.press("j");
     session.wait(Duration::from_secs(60));
     assert!(!session.shows(SUGGESTION), "{}", session.text());

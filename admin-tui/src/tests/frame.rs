@@ -24,7 +24,7 @@ fn status_line_states_verdict_quorum_and_fault_tolerance() {
     for (snapshot, expected) in [
         (
             sample::healthy_snapshot(),
-            ["● HEALTHY", "quorum 5/5", "leader kyiv-1", "tolerates 1 site loss"],
+            ["● HEALTHY", "quorum 5/5", "leader kyiv-1", "quorum tolerates 1 site loss"],
         ),
         (
             sample::snapshot(),

@@ -244,7 +244,7 @@ fn unserved_queue_sorts_first_and_keeps_its_row_for_a_minute() {
 }
 
 #[test]
-fn one_action_is_one_event_and_sign_ins_are_omitted() {
+fn one_action_is_one_event_and_routine_entries_are_omitted() {
     use stored::any_command::Command::{Agent, Duty};
     let audited = |index: u64, command| {
         let request = [[7; 8], index.to_be_bytes()].concat();
@@ -266,7 +266,10 @@ fn one_action_is_one_event_and_sign_ins_are_omitted() {
     };
     let sign_in = stored::duty_command::Command::SignIn(Default::default());
     let sign_in = Duty(stored::DutyCommand { command: Some(sign_in) });
+    let verified = stored::duty_command::Command::BackupVerified(Default::default());
+    let verified = Duty(stored::DutyCommand { command: Some(verified) });
     let events = vec![
+        audited(5, verified),
         audited(4, sign_in),
         audited(3, ready("anna")),
         audited(2, ready("ben")),
@@ -274,9 +277,20 @@ fn one_action_is_one_event_and_sign_ins_are_omitted() {
     ];
     let mut session = overview((120, 36), sample::healthy_snapshot());
     // Consecutive reads overlap.
-    for events in [events[2..].to_vec(), events.clone(), events] {
+    for events in [events[3..].to_vec(), events.clone(), events] {
         session.deliver(Message::Events { to_ms: sample::NOW_MS, events: Ok(events) });
     }
     assert_eq!(session.text().matches("petro").count(), 1, "{}", session.text());
-    assert!(session.shows("» petro: agent ready 3 agents"), "{}", session.text());
+    assert!(session.shows("» petro set 3 agents to ready"), "{}", session.text());
+}
+
+#[test]
+fn waiting_tile_does_not_change_with_the_answer_rate() {
+    let mut answer = sample::healthy_snapshot();
+    for _ in 0..2 {
+        let session = overview((120, 36), answer.clone());
+        assert!(session.shows("in 2 queues"), "{}", session.text());
+        let counters = answer.queues[0].rolling.as_mut().and_then(|it| it.counters.as_mut());
+        counters.expect("counters").answered *= 10;
+    }
 }

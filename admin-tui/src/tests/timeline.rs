@@ -156,8 +156,8 @@ fn timeline_lists_alarm_acknowledgement_with_note() {
     let past = WindowHistory { events: vec![event], ..sample::history() };
     session.deliver(Message::History { number, history: Ok(Box::new(past)) });
     let text = session.model.timeline.events[0].text();
-    assert_eq!(text, "petro: alarm acknowledge site-lost:dnipro: the carrier looks for the break");
-    assert!(session.shows("» petro: alarm acknowledge"), "{}", session.text());
+    assert_eq!(text, "petro acked the alarm for dnipro: the carrier looks for the break");
+    assert!(session.shows("» petro acked the alarm"), "{}", session.text());
 }
 
 #[test]

@@ -49,7 +49,7 @@ pub(super) fn inject_fault(model: &mut Model, fault: DemoFault, effects: &mut Ve
     }
 }
 
-/// Suggests killing a site once the overview has been quiet for a while.
+/// Suggests a site loss or a surge once the overview has been quiet for a while.
 pub(super) fn suggest_fault(model: &mut Model) {
     let is_free = model.notice.is_none() && model.input.is_none() && model.prompts.is_empty();
     let is_first = *model.view() == View::Overview && out_of_service_site(model).is_none();
@@ -59,7 +59,7 @@ pub(super) fn suggest_fault(model: &mut Model) {
         now.saturating_sub(spectacle.updated_at) >= SUGGESTION_DELAY && !spectacle.fault_suggested;
     if is_due && is_free && is_first {
         spectacle.fault_suggested = true;
-        model.say(tr!("console-demo-hint"));
+        model.say(tr!("console-demo-suggestion"));
     }
 }
 

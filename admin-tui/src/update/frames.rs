@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use super::update;
+use crate::data::views::View;
 use crate::state::message::{Effect, Message};
 use crate::state::model::Model;
 use crate::state::refresh::FramePace;
@@ -88,6 +89,9 @@ impl FrameScheduler {
                 true
             }
             Message::WaitReason(_) => now.saturating_sub(model.last_input_at) < RESPONSE_WINDOW,
+            Message::Resilience(_) if *model.view() == View::Resilience => true,
+            Message::Services(_) if model.services.rows.is_none() => true,
+            Message::DataCopies(_) => true,
             Message::Tick => false,
             Message::Snapshot { .. } if model.dashboard().is_some() => FramePace::of(model)
                 .snapshot_delay

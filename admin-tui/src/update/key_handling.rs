@@ -11,7 +11,7 @@ use super::navigation::{
     close_view, go, go_back, move_cursor, navigate_timeline, open, open_selected, open_timeline,
     reject_without_row, row_under_cursor, sort,
 };
-use super::{first_step, incidents, marks, rebalancing};
+use super::{first_step, incidents, marks, rebalancing, resilience};
 use crate::command_line::partial_command;
 use crate::command_line::prompt::{self, PromptLine};
 use crate::components::key::KeyPress;
@@ -364,6 +364,11 @@ fn on_shortcut(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
         }
         KeyAction::ApplyOption => rebalancing::apply_selected(model, effects),
         KeyAction::UndoMove => rebalancing::undo_move(model, effects),
+        KeyAction::Resilience => resilience::open_at_worst_row(model, View::Resilience, effects),
+        KeyAction::Services => resilience::open_at_worst_row(model, View::Services, effects),
+        KeyAction::Rehearse => resilience::rehearse_selected(model, effects),
+        KeyAction::TogglePairs => resilience::toggle_pairs(model),
+        KeyAction::ScrollWeaknesses(rows) => resilience::scroll_weaknesses(model, rows),
         KeyAction::AddNote => incidents::start_note(model),
         KeyAction::MoveIncidentEvent(rows) => model.incidents.move_cursor(rows),
         KeyAction::ToggleIsland => effects.push(Effect::ToggleIsland),

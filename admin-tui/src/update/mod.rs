@@ -13,6 +13,7 @@ mod marks;
 mod mouse;
 mod navigation;
 mod rebalancing;
+mod resilience;
 pub(crate) mod subscription;
 
 use std::time::Duration;
@@ -95,6 +96,8 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
         Message::TaskFinished { task, text, failure } => {
             model.finish_task(task, text, failure);
             model.balance.expire(model.now);
+            model.resilience.expire(now);
+            model.services.expire();
             model.incidents.expire();
             model.recent_events.expire();
         }
@@ -161,6 +164,9 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
                 model.set_list_state(state);
             }
         }
+        Message::Resilience(response) => resilience::on_assessment(model, response),
+        Message::Services(response) => resilience::on_services(model, response),
+        Message::DataCopies(copies) => resilience::on_data_copies(model, copies),
         Message::Incidents(list) => {
             model.incidents.store_list(list.map(|list| *list));
             // The provisional incident is replaced when the quorum returns.
@@ -252,6 +258,7 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
     read_for_selection(model, &mut effects);
     incidents::read(model, &mut effects);
     rebalancing::read(model, &mut effects);
+    resilience::read(model, &mut effects);
     effects
 }
 

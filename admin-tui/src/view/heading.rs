@@ -1,6 +1,7 @@
 //! The open view's title, and the cursor's position in it.
 
 use cli::output::duration;
+use i18n::resilience::{single_points_of_failure, summarise};
 use i18n::tr;
 
 use super::listing;
@@ -31,6 +32,12 @@ pub(super) fn position(model: &Model) -> RichText {
     let qualifier = model.dashboard().and_then(|dashboard| match model.view() {
         View::Nodes => {
             Some(rich(tr!("console-header-term", term = dashboard.freshness.term), Tone::Dim))
+        }
+        View::Resilience => {
+            let failures = &model.resilience.matrix.as_ref()?.response.failures;
+            let is_weak = single_points_of_failure(failures).next().is_some();
+            Some(rich(summarise(failures), if is_weak { Tone::Warning } else { Tone::Good }))
+                .filter(|_| model.overdue_age().is_none())
         }
         View::Contacts(queue) => {
             let queue = dashboard.queue(queue).filter(|queue| !queue.open)?;

@@ -8,10 +8,10 @@ use super::banner::body_area;
 use super::heading::{position, title};
 use super::overview::has_failover;
 use super::panes::{
-    CONTEXT_HEIGHT_MIN, agents, chart, draw_context, events, facts, flows, kpis, phases,
+    CONTEXT_HEIGHT_MIN, agents, chart, draw_context, events, facts, failure, flows, kpis, phases,
     queues as queues_pane,
 };
-use super::tabs::{alarm_details, failover, queues};
+use super::tabs::{alarm_details, failover, queues, resilience};
 use super::{listing, topology};
 use crate::components::canvas::Canvas;
 use crate::components::layout::{
@@ -19,7 +19,10 @@ use crate::components::layout::{
 };
 use crate::components::list::{self, ListState, Listing};
 use crate::components::pane::{Pane, content, interior};
+use crate::components::rich_text::{RichText, rich};
+use crate::components::theme::Tone;
 use crate::components::tile::TALL_TILE_HEIGHT;
+use crate::components::wrap::wrap_paragraph;
 use crate::data::dashboard::{Dashboard, Queue};
 use crate::data::failover::Loss;
 use crate::data::views::View;
@@ -111,6 +114,7 @@ fn details_heights(view: &View, rows: usize) -> (u16, u16) {
         View::Nodes | View::Queues => (9, 23),
         _ if rows == 0 => (0, 0),
         View::Operations => (6, 6),
+        View::Resilience => (9, 14),
         _ => (7, 8),
     }
 }
@@ -138,6 +142,19 @@ pub(super) fn draw(
     listing: &Listing<'_>,
     state: &ListState,
 ) {
+    let (read_failure, note) = match model.view() {
+        View::Resilience => (model.resilience.failure.as_deref(), resilience::note(model)),
+        View::Services => (model.services.failure.as_deref(), RichText::default()),
+        _ => (None, RichText::default()),
+    };
+    if View::UNTABBED.contains(model.view()) && !listing.is_loaded() {
+        let (text, tone) = match read_failure {
+            Some(text) => (text, Tone::Warning),
+            None => (tr!("console-loading"), Tone::Dim),
+        };
+        return draw_placeholder(canvas, model, dashboard, text, tone);
+    }
+    let note = read_failure.map_or(note, |text| rich(Tone::Warning.flag(text), Tone::Warning));
     let layout = Layout::of(model, listing.total);
     let selected = state.selected.as_deref().filter(|_| state.is_selection_loaded(listing));
     if is_compact(model.size) {
@@ -150,7 +167,7 @@ pub(super) fn draw(
         };
         return canvas.clipped(layout.details).region(1, 0, width, height).put_lines(&lines);
     }
-    let pane = Pane::titled(title(model)).summary(position(model)).focused(true);
+    let pane = Pane::titled(title(model)).summary(position(model)).note(note).focused(true);
     list::draw_in_pane(canvas, layout.list, pane, listing, state);
     if !layout.kpis.is_empty() {
         kpis::draw(canvas, layout.kpis, model, dashboard);
@@ -172,6 +189,28 @@ pub(super) fn draw(
     }
     if !layout.context.is_empty() {
         draw_context(canvas, layout.context, model, dashboard);
+    }
+}
+
+/// Explains in place of the open list why it has no rows.
+pub(super) fn draw_placeholder(
+    canvas: &mut Canvas<'_>,
+    model: &Model,
+    dashboard: &Dashboard,
+    text: &str,
+    tone: Tone,
+) {
+    let mut area = body_area(model);
+    if is_compact(model.size) {
+        return canvas.clipped(area).put_lines(&wrap_paragraph(text, area.width, tone));
+    }
+    let lines = wrap_paragraph(text, content(area).width, tone);
+    let height = lines.len() as u16 + 2;
+    let height = if area.height >= height + CONTEXT_HEIGHT_MIN { height } else { area.height };
+    let pane = Pane::titled(title(model)).focused(true);
+    pane.draw(canvas, take_top(&mut area, height)).put_lines(&lines);
+    if !area.is_empty() {
+        draw_context(canvas, area, model, dashboard);
     }
 }
 
@@ -198,6 +237,7 @@ fn draw_details(
         if area.width >= TWO_COLUMN_WIDTH_MIN { two_columns(area) } else { (area, Rect::ZERO) };
     match model.view() {
         View::Agents => agents::draw(canvas, area, dashboard, false),
+        View::Resilience => failure::draw(canvas, area, model, selected),
         View::Sites => {
             let (main, mut side) = if topology::has_diagram(main, dashboard) {
                 (main, side)

@@ -21,8 +21,8 @@ use cli::commands::rebalance::wording::command_line;
 use ratatui::layout::Rect;
 
 use self::tabs::{
-    agents, alarms, audit, contacts, events, failover, nodes, operations, queues, search_results,
-    sites,
+    agents, alarms, audit, contacts, events, failover, nodes, operations, queues, resilience,
+    search_results, services, sites,
 };
 use crate::components::list::{ListState, Listing};
 use crate::data::dashboard::{Dashboard, Queue};
@@ -68,6 +68,8 @@ pub(crate) fn listing<'a>(
         },
         View::Rebalance => rebalancing::listing(model, list_state),
         View::Incidents => incidents::listing(model, list_state),
+        View::Resilience => resilience::listing(model, list_state),
+        View::Services => services::listing(model, list_state),
         View::Timeline => events::listing(model, list_state),
         View::Found(line) => match model.search.as_ref().filter(|it| it.line == *line) {
             Some(SearchResults { found: Some(found), .. }) => {
@@ -158,6 +160,8 @@ pub(crate) fn detail_view(model: &Model, view: &View, id: &str) -> Option<View> 
         View::Timeline | View::Overview => events::find(model, id)?.object.clone()?,
         View::Rebalance => View::for_plan(command_line(model.balance.option(id)?.1)),
         View::Incidents => View::for_incident_report(id),
+        View::Resilience => resilience::detail_view(model, id)?,
+        View::Services => services::detail_view(model, id)?,
         View::Found(_) => search_results::object(model, id)?,
         View::Failover(_) => failover::related_view(model, id)?,
         View::WallDisplay | View::Help | View::Page(_) | View::Outcome(_) => return None,
@@ -178,6 +182,11 @@ fn display_name(model: &Model, view: &View, id: &str) -> Option<String> {
         }
         View::Timeline | View::Overview => {
             Some(events::find(model, id)?.name.clone()).filter(|name| !name.is_empty())
+        }
+        View::Resilience => model.resilience.row(id).map(resilience::name),
+        View::Services => {
+            let row = model.services.row(id)?;
+            Some(if row.name.is_empty() { row.kind.to_owned() } else { row.name.clone() })
         }
         View::Found(_) => search_results::name(model, id),
         View::Failover(_) => failover::name(model, id),

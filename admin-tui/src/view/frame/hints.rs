@@ -194,6 +194,7 @@ fn hint_rank(model: &Model, binding: &KeyBinding) -> Option<u8> {
         Open, Timeline, WallDisplay,
     };
     let is_overview = *model.view() == View::Overview;
+    let has_single_points = model.resilience.single_points(model.now) > Some(0);
     match binding.action {
         // The wall display is unattended.
         _ if *model.view() == View::WallDisplay => None,
@@ -221,7 +222,15 @@ fn hint_rank(model: &Model, binding: &KeyBinding) -> Option<u8> {
         Filter => Some(3),
         CommandLine | Elevate => Some(4),
         Timeline if *model.view() == View::Incidents => Some(2),
-        KeyAction::MoveIncidentEvent(_) => None,
+        KeyAction::MoveIncidentEvent(_) | KeyAction::ScrollWeaknesses(_) => None,
+        KeyAction::Resilience if *model.view() == View::Resilience => None,
+        KeyAction::Resilience if is_overview && has_single_points => Some(1),
+        KeyAction::Services if *model.view() == View::Services => None,
+        KeyAction::Resilience | KeyAction::Services => match model.view() {
+            View::Overview | View::Resilience | View::Services => Some(4),
+            View::Sites | View::Nodes => Some(2),
+            _ => None,
+        },
         Timeline => is_overview.then_some(4),
         WallDisplay => is_overview.then_some(6),
         Copy => (!is_overview).then_some(6),

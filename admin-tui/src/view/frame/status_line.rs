@@ -28,13 +28,14 @@ enum Field {
 
 /// The order in which fields are shortened on a narrow terminal. Each mention moves a field to its
 /// next form, and a field without further forms is dropped.
-const SHORTENING_ORDER: [Field; 15] = [
+const SHORTENING_ORDER: [Field; 16] = [
     Field::Confirmed,
     Field::Tolerance,
     Field::Leader,
     Field::Clock,
     Field::User,
     Field::Access,
+    Field::Tolerance,
     Field::Confirmed,
     Field::Clock,
     Field::Confirmed,
@@ -110,16 +111,15 @@ fn fields(model: &Model, dashboard: &Dashboard, verdict: Verdict) -> [Vec<RichTe
     let leader = leader.map_or_else(|| tr!("console-status-no-leader").into(), node_name);
     let leader = if is_unknown { "?".into() } else { leader };
 
-    let tolerance = match verdict {
-        _ if is_unknown => [RichText::default(), RichText::default()],
+    let tolerance: [RichText; 3] = match verdict {
+        _ if is_unknown => Default::default(),
         Verdict::NoQuorum | Verdict::Island => {
             let node = format!("{}-{}", freshness.site, freshness.node);
-            [tr!("console-status-seen-from", node), tr!("console-status-via", node)]
+            let via = tr!("console-status-via", node);
+            [tr!("console-status-seen-from", node), via.clone(), via]
                 .map(|text| rich(text, Tone::Plain))
         }
-        _ => tolerance(&quorum).map(|text| {
-            labelled(tr!("console-status-tolerates"), text, flagged(!quorum.survives_site_loss))
-        }),
+        _ => fault_tolerance(&quorum, model.resilience.single_points(model.now)),
     };
     // Log time is frozen without a quorum.
     let now_ms = dashboard.now_ms(model.now) + freshness.frozen_ms();
@@ -153,6 +153,31 @@ fn fields(model: &Model, dashboard: &Dashboard, verdict: Verdict) -> [Vec<RichTe
         fields[Field::Leader as usize].fill(RichText::default());
     }
     fields
+}
+
+/// Returns the forms of the fault tolerance. `single_points` is the number of single points of failure;
+/// while it is unknown, the claim is limited to the quorum.
+fn fault_tolerance(quorum: &Quorum, single_points: Option<usize>) -> [RichText; 3] {
+    let warning = Tone::Warning.bold();
+    let labels = match single_points {
+        Some(count @ 1..) => {
+            let long = tr!("resilience-summary", count);
+            return [long.clone(), long, tr!("console-status-single-points-short", count)]
+                .map(|text| rich(Tone::Warning.flag(&text), warning));
+        }
+        None if quorum.available > quorum.needed => {
+            let long = tr!("console-status-quorum-tolerates");
+            [long, long, tr!("console-status-quorum-tolerates-short")]
+        }
+        _ => [tr!("console-status-tolerates"); 3],
+    };
+    let ink = if quorum.survives_site_loss { Tone::Plain.into() } else { warning };
+    let [long, short] = tolerance(quorum);
+    [
+        labelled(labels[0], long, ink),
+        labelled(labels[1], &short, ink),
+        labelled(labels[2], short, ink),
+    ]
 }
 
 /// Returns the long and short names of the largest failure that the quorum would survive.

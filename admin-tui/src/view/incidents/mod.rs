@@ -12,7 +12,8 @@ use ratatui::layout::Rect;
 pub(super) use self::list::listing;
 use super::banner::body_area;
 use super::heading::{position, title};
-use super::panes::{CONTEXT_HEIGHT_MIN, draw_context};
+use super::list_view::draw_placeholder;
+use super::panes::draw_context;
 use crate::components::canvas::Canvas;
 use crate::components::layout::{
     TWO_COLUMN_WIDTH_MIN, is_compact, take_bottom, take_right, take_top,
@@ -89,7 +90,7 @@ pub(super) fn draw(
 ) {
     let pane = Pane::titled(title(model)).summary(position(model)).focused(true);
     if model.incidents.rows.as_ref().is_none_or(Vec::is_empty) {
-        return draw_empty(canvas, model, dashboard, pane);
+        return draw_empty(canvas, model, dashboard);
     }
     let Layout { list, has_sidebar, mut analysis, mut record } = Layout::of(model);
     match has_sidebar {
@@ -125,21 +126,11 @@ pub(super) fn draw(
 }
 
 /// Explains why there are no incidents to show.
-fn draw_empty(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard, pane: Pane) {
+fn draw_empty(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard) {
     let (text, tone) = match (&model.incidents.failure, &model.incidents.rows) {
         (Some(failure), _) => (failure.as_str(), Tone::Warning),
         (None, None) => (tr!("console-loading"), Tone::Dim),
         (None, Some(_)) => (tr!("console-incident-none"), Tone::Plain),
     };
-    let mut area = body_area(model);
-    if is_compact(model.size) {
-        return canvas.clipped(area).put_lines(&wrap_paragraph(text, area.width, tone));
-    }
-    let lines = wrap_paragraph(text, content(area).width, tone);
-    let height = lines.len() as u16 + 2;
-    let height = if area.height >= height + CONTEXT_HEIGHT_MIN { height } else { area.height };
-    pane.draw(canvas, take_top(&mut area, height)).put_lines(&lines);
-    if !area.is_empty() {
-        draw_context(canvas, area, model, dashboard);
-    }
+    draw_placeholder(canvas, model, dashboard, text, tone);
 }

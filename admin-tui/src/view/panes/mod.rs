@@ -4,6 +4,7 @@ pub(super) mod agents;
 pub(super) mod chart;
 pub(super) mod events;
 pub(super) mod facts;
+pub(super) mod failure;
 pub(super) mod flows;
 pub(super) mod kpis;
 pub(super) mod phases;

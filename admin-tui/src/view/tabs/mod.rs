@@ -12,5 +12,7 @@ pub(super) mod nodes;
 pub(super) mod operations;
 pub(super) mod phases;
 pub(super) mod queues;
+pub(super) mod resilience;
 pub(super) mod search_results;
+pub(super) mod services;
 pub(super) mod sites;

@@ -11,6 +11,7 @@ use crate::components::list::{ListState, Listing, cell, count_cell, styled_cell}
 use crate::components::theme::Tone;
 use crate::data::dashboard::{Dashboard, Site};
 use crate::data::format::{round_trip, rounded_percent};
+use crate::data::services::pbx_failure;
 use crate::data::topology::is_unreachable;
 use crate::state::model::Model;
 
@@ -75,7 +76,7 @@ pub(crate) fn island<'a>(
     model.islands.for_site(&site.id).filter(|_| !site.is_serving() && !dashboard.is_historical)
 }
 
-/// Returns a site's state in one word, with its tone.
+/// Returns a site's state in a word or two, with its tone.
 pub(crate) fn state(model: &Model, dashboard: &Dashboard, site: &SiteRow) -> (Tone, &'static str) {
     match island(model, dashboard, site) {
         Some(_) => (Tone::Warning, tr!("state-island")),
@@ -83,7 +84,10 @@ pub(crate) fn state(model: &Model, dashboard: &Dashboard, site: &SiteRow) -> (To
         None if site.silent && site.drain.is_none() && !dashboard.freshness.has_recent_leader() => {
             (Tone::Critical, site.short_state())
         }
-        None => (tone(site), site.short_state()),
+        None => match pbx_failure(dashboard, &site.id).filter(|_| site.is_serving()) {
+            Some(tone) => (tone, tr!("console-site-pbx-down")),
+            None => (tone(site), site.short_state()),
+        },
     }
 }
 

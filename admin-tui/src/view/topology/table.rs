@@ -17,6 +17,7 @@ use crate::components::rich_text::{RichText, rich};
 use crate::components::theme::Tone;
 use crate::data::dashboard::{Dashboard, Site};
 use crate::data::format::round_trip;
+use crate::data::services::pbx_failure;
 use crate::data::topology::Link;
 use crate::state::model::Model;
 use crate::view::tabs::sites;
@@ -24,7 +25,10 @@ use crate::view::tabs::sites;
 /// Returns the sites, worst first.
 pub(super) fn rows(dashboard: &Dashboard) -> Vec<&Site> {
     let mut rows: Vec<_> = dashboard.sites.iter().collect();
-    rows.sort_by_key(|site| (sites::tone(site).severity_rank(), site.silent_nodes == 0));
+    rows.sort_by_key(|site| {
+        let has_pbx = pbx_failure(dashboard, &site.id).is_none();
+        (sites::tone(site).severity_rank(), has_pbx, site.silent_nodes == 0)
+    });
     rows
 }
 

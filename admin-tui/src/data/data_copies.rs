@@ -1,0 +1,143 @@
+//! The copies of data outside the replicated log: recordings and backups.
+
+use cli::Failure;
+use client::Client;
+use i18n::tr;
+use proto::api::v1 as api;
+use proto::stored::v1 as stored;
+use proto::stored::v1::any_command::Command as Group;
+use proto::stored::v1::{duty_command, restore_command};
+
+use super::services::ServiceRow;
+use crate::components::theme::Tone;
+
+/// How far back the audit log is searched for backups.
+const LOOKBACK_DAYS: u64 = 31;
+const PAGE_SIZE: u32 = 1_000;
+const PAGES_MAX: usize = 10;
+const RECORDINGS: &str = "recordings";
+const BACKUP: &str = "backup";
+const RESTORE_CHECK: &str = "restore-check";
+
+/// The evidence of recordings and backups. An error says why a part could not be read.
+#[derive(Debug)]
+pub(crate) struct DataCopies {
+    /// The nodes, with the data that only they have.
+    pub nodes: Result<Vec<api::NodeStatus>, String>,
+    /// The recent audit entries about continuity, oldest first.
+    pub audit: Result<Vec<stored::AuditRecord>, String>,
+}
+
+impl DataCopies {
+    pub(crate) async fn read(client: &Client, now_ms: u64) -> Self {
+        let nodes = match client.ask(api::GetClusterRequest::default()).await {
+            Ok(response) => Ok(response.cluster.unwrap_or_default().nodes),
+            Err(error) => Err(Failure::from(error).why),
+        };
+        Self { nodes, audit: read_audit(client, now_ms).await }
+    }
+
+    /// Returns the rows to show until the first read has finished.
+    pub(super) fn loading_rows() -> Vec<ServiceRow> {
+        let row =
+            |kind| ServiceRow::new("", kind, "").with_state(Tone::Dim, tr!("console-loading"));
+        [RECORDINGS, BACKUP, RESTORE_CHECK].map(row).into()
+    }
+
+    pub(super) fn rows(&self) -> Vec<ServiceRow> {
+        let unknown = |kind, why: &String| ServiceRow {
+            last_error: why.clone(),
+            ..ServiceRow::new("", kind, "")
+        };
+        let mut rows = match &self.nodes {
+            Ok(nodes) => recording_rows(nodes),
+            Err(why) => vec![unknown(RECORDINGS, why)],
+        };
+        rows.extend(match &self.audit {
+            Ok(records) => backup_rows(records),
+            Err(why) => [BACKUP, RESTORE_CHECK].map(|kind| unknown(kind, why)),
+        });
+        rows
+    }
+}
+
+async fn read_audit(client: &Client, now_ms: u64) -> Result<Vec<stored::AuditRecord>, String> {
+    let (mut records, mut after) = (Vec::new(), None);
+    for _ in 0..PAGES_MAX {
+        let request = api::ListAuditRequest {
+            from_ms: now_ms.saturating_sub(LOOKBACK_DAYS * 86_400_000),
+            continuity_only: true,
+            page_size: PAGE_SIZE,
+            after,
+            ..Default::default()
+        };
+        let page = client.ask(request).await.map_err(|error| Failure::from(error).why)?;
+        if page.incomplete {
+            break;
+        }
+        records.extend(page.entries.into_iter().filter_map(|entry| entry.record));
+        after = page.next;
+        if after.is_none() {
+            return Ok(records);
+        }
+    }
+    Err(tr!("console-services-audit-incomplete").to_owned())
+}
+
+/// Returns a row for each node that has, or may have, the only copy of some recordings. If there is
+/// no such node, one row says so.
+fn recording_rows(nodes: &[api::NodeStatus]) -> Vec<ServiceRow> {
+    let row = |node: &api::NodeStatus| {
+        let row = ServiceRow::new(&node.site, RECORDINGS, &format!("{}-{}", node.site, node.node));
+        match node.last_copies.as_ref().and_then(|copies| copies.recordings) {
+            Some(true) => Some(row.with_state(Tone::Warning, tr!("console-services-only-copy"))),
+            Some(false) => None,
+            None => Some(row),
+        }
+    };
+    let mut rows: Vec<_> = nodes.iter().filter_map(row).collect();
+    if rows.is_empty() {
+        let row = ServiceRow::new("", RECORDINGS, "");
+        rows.push(row.with_state(Tone::Plain, tr!("console-services-no-only-copy")));
+    }
+    rows
+}
+
+/// Returns the rows of the most recent verified backup and of the latest restore check.
+fn backup_rows(records: &[stored::AuditRecord]) -> [ServiceRow; 2] {
+    let none = tr!("console-services-none-recent", days = LOOKBACK_DAYS);
+    let mut backup = ServiceRow::new("", BACKUP, "").with_state(Tone::Warning, &none);
+    let mut check = ServiceRow::new("", RESTORE_CHECK, "").with_state(Tone::Dim, none);
+    for record in records.iter().filter(|record| record.refused.is_none()) {
+        let row = |kind, at_ms: u64| ServiceRow {
+            since_ms: Some(at_ms),
+            ..ServiceRow::new("", kind, "")
+        };
+        match record.command.as_ref().and_then(|command| command.command.as_ref()) {
+            Some(Group::Duty(stored::DutyCommand {
+                command: Some(duty_command::Command::BackupVerified(verified)),
+            })) => {
+                // The time of taking is from a wall clock, which may be ahead of log time.
+                let taken_ms = verified.taken_ms.min(record.at_ms);
+                if verified.restored {
+                    check = row(RESTORE_CHECK, record.at_ms)
+                        .with_state(Tone::Good, tr!("console-services-check-passed"));
+                } else if backup.since_ms < Some(taken_ms) {
+                    backup = row(BACKUP, taken_ms)
+                        .with_state(Tone::Good, tr!("console-services-backup-verified"));
+                }
+            }
+            Some(Group::Restore(stored::RestoreCommand {
+                command: Some(restore_command::Command::CheckFailed(failed)),
+            })) => {
+                check = ServiceRow {
+                    last_error: failed.why.clone(),
+                    ..row(RESTORE_CHECK, record.at_ms)
+                }
+                .with_state(Tone::Warning, tr!("console-services-check-failed"));
+            }
+            _ => {}
+        }
+    }
+    [backup, check]
+}
