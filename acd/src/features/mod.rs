@@ -143,10 +143,10 @@ registry::features! {
     }
     workforce::Workforce {
         commands:
-            /// A command that imports a schedule, or makes an automatic move. Sent by supervisors and
-            /// the leader.
+            /// A command that imports a schedule, reroutes a queue temporarily, or makes an
+            /// automatic move. Sent by supervisors and the leader.
             Workforce(WorkforceCommand),
-        items: [AgentSchedule = 34, SchedulePart = 35, AutomaticMove = 36],
+        items: [AgentSchedule = 34, SchedulePart = 35, AutomaticMove = 36, TemporaryRouting = 98],
     }
     prompts::Prompts {
         commands:

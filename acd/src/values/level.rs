@@ -271,3 +271,5 @@ pub const CHANNELS: u32 = 6;
 pub const SELF_SERVICE_CREDENTIALS: u32 = 6;
 /// The feature level from which the settings can rename the centre.
 pub const CENTRE_NAME: u32 = 6;
+/// The feature level that introduced routing changes that expire.
+pub const TEMPORARY_ROUTING: u32 = 6;

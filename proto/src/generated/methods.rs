@@ -166,6 +166,7 @@
     "quorumcall.api.v1.Workforce/GetAdherence",
     "quorumcall.api.v1.Workforce/GetPlan",
     "quorumcall.api.v1.Workforce/GetRebalancing",
+    "quorumcall.api.v1.Workforce/GetResilience",
     "quorumcall.api.v1.Workforce/GetWhatIf",
     "quorumcall.api.v1.Workforce/Submit",
     "quorumcall.peer.v1.Peer/Append",

@@ -2593,6 +2593,447 @@ pub mod backups_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
+/// A request for the failure matrix.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetResilienceRequest {
+    /// Whether to add the loss of each pair of sites.
+    #[prost(bool, tag = "1")]
+    pub pairs: bool,
+    /// If set, no service level is predicted, so the response is quick and has only critical weaknesses.
+    #[prost(bool, tag = "2")]
+    pub critical_only: bool,
+}
+/// The failure matrix.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GetResilienceResponse {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub freshness: ::core::option::Option<Freshness>,
+    /// By kind, and then by site or node.
+    #[prost(message, repeated, tag = "2")]
+    pub failures: ::prost::alloc::vec::Vec<FailureAssessment>,
+    /// The period from now that `service_level` covers. 0 if nothing was predicted.
+    #[prost(uint64, tag = "3")]
+    pub horizon_ms: u64,
+    /// The predicted service level of all queues without a failure. Absent if no contacts are expected.
+    #[prost(double, optional, tag = "4")]
+    pub service_level: ::core::option::Option<f64>,
+    /// The start of the busiest half-hour of the next 24 hours, in ms of log time. Absent without a forecast.
+    #[prost(uint64, optional, tag = "5")]
+    pub peak_from_ms: ::core::option::Option<u64>,
+    /// The service level in that half-hour without a failure.
+    #[prost(double, optional, tag = "6")]
+    pub peak_service_level: ::core::option::Option<f64>,
+    /// Whether this node lacks records that another node may have.
+    #[prost(bool, tag = "7")]
+    pub incomplete: bool,
+}
+/// A failure that is assessed.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FailureScenario {
+    /// Required.
+    #[prost(enumeration = "failure_scenario::Kind", tag = "1")]
+    pub kind: i32,
+    /// Two sites for a link or a pair, and otherwise one.
+    #[prost(string, repeated, tag = "2")]
+    pub sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The node, for `KIND_NODE`.
+    #[prost(uint64, optional, tag = "3")]
+    pub node: ::core::option::Option<u64>,
+}
+/// Nested message and enum types in `FailureScenario`.
+pub mod failure_scenario {
+    /// What fails.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Kind {
+        /// Never sent.
+        Unspecified = 0,
+        /// A site's nodes, gateways and PBX. Its agents reconnect to another site.
+        Site = 1,
+        /// A site, together with its agents.
+        SiteAndAgents = 2,
+        /// One node.
+        Node = 3,
+        /// The link between two sites.
+        Link = 4,
+        /// A site's gateways.
+        Gateway = 5,
+        /// A site's PBX, with its trunks.
+        Pbx = 6,
+        /// Two sites, together with their agents.
+        SitePair = 7,
+    }
+    impl Kind {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "KIND_UNSPECIFIED",
+                Self::Site => "KIND_SITE",
+                Self::SiteAndAgents => "KIND_SITE_AND_AGENTS",
+                Self::Node => "KIND_NODE",
+                Self::Link => "KIND_LINK",
+                Self::Gateway => "KIND_GATEWAY",
+                Self::Pbx => "KIND_PBX",
+                Self::SitePair => "KIND_SITE_PAIR",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "KIND_UNSPECIFIED" => Some(Self::Unspecified),
+                "KIND_SITE" => Some(Self::Site),
+                "KIND_SITE_AND_AGENTS" => Some(Self::SiteAndAgents),
+                "KIND_NODE" => Some(Self::Node),
+                "KIND_LINK" => Some(Self::Link),
+                "KIND_GATEWAY" => Some(Self::Gateway),
+                "KIND_PBX" => Some(Self::Pbx),
+                "KIND_SITE_PAIR" => Some(Self::SitePair),
+                _ => None,
+            }
+        }
+    }
+}
+/// The predicted effect of one failure.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct FailureAssessment {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub scenario: ::core::option::Option<FailureScenario>,
+    /// Required.
+    #[prost(enumeration = "failure_assessment::Verdict", tag = "2")]
+    pub verdict: i32,
+    /// Whether a quorum remains.
+    #[prost(bool, tag = "3")]
+    pub keeps_quorum: bool,
+    /// The most voters that one remaining voter reaches, including itself.
+    #[prost(uint32, tag = "4")]
+    pub voters_left: u32,
+    /// The number of voters.
+    #[prost(uint32, tag = "5")]
+    pub voters: u32,
+    /// How long routing pauses at all sites. Absent if no quorum remains.
+    #[prost(uint64, optional, tag = "6")]
+    pub pause_ms: ::core::option::Option<u64>,
+    /// The time until contacts are routed around the failure. Absent if no quorum remains.
+    #[prost(uint64, optional, tag = "7")]
+    pub recovery_ms: ::core::option::Option<u64>,
+    /// The callers whose calls would be disconnected now.
+    #[prost(uint32, tag = "8")]
+    pub callers_to_rescue: u32,
+    /// The service level of all queues after the recovery. Absent if it was not predicted, or if no quorum remains.
+    #[prost(double, optional, tag = "9")]
+    pub service_level: ::core::option::Option<f64>,
+    /// The same at the forecast peak.
+    #[prost(double, optional, tag = "10")]
+    pub peak_service_level: ::core::option::Option<f64>,
+    /// Critical ones first; at most 32.
+    #[prost(message, repeated, tag = "11")]
+    pub weaknesses: ::prost::alloc::vec::Vec<Weakness>,
+    /// The number of weaknesses that are not listed.
+    #[prost(uint32, tag = "12")]
+    pub more_weaknesses: u32,
+    /// The latest completed drill of this failure, among those that the cluster keeps.
+    #[prost(message, optional, tag = "13")]
+    pub drill: ::core::option::Option<DrillMeasurement>,
+}
+/// Nested message and enum types in `FailureAssessment`.
+pub mod failure_assessment {
+    /// The verdict on a failure, from best to worst.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Verdict {
+        /// Never sent.
+        Unspecified = 0,
+        /// There is no weakness.
+        Tolerated = 1,
+        /// Everything keeps working, but a queue misses its target.
+        Degraded = 2,
+        /// Something stops working, or data is lost: a single point of failure.
+        Critical = 3,
+    }
+    impl Verdict {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "VERDICT_UNSPECIFIED",
+                Self::Tolerated => "VERDICT_TOLERATED",
+                Self::Degraded => "VERDICT_DEGRADED",
+                Self::Critical => "VERDICT_CRITICAL",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "VERDICT_UNSPECIFIED" => Some(Self::Unspecified),
+                "VERDICT_TOLERATED" => Some(Self::Tolerated),
+                "VERDICT_DEGRADED" => Some(Self::Degraded),
+                "VERDICT_CRITICAL" => Some(Self::Critical),
+                _ => None,
+            }
+        }
+    }
+}
+/// A consequence of a failure, with its remedy.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Weakness {
+    /// Required.
+    #[prost(enumeration = "weakness::Kind", tag = "1")]
+    pub kind: i32,
+    /// The object that the kind names. Otherwise empty.
+    #[prost(string, tag = "2")]
+    pub subject: ::prost::alloc::string::String,
+    /// Required.
+    #[prost(message, optional, tag = "3")]
+    pub remedy: ::core::option::Option<Remedy>,
+}
+/// Nested message and enum types in `Weakness`.
+pub mod weakness {
+    /// The consequence. All kinds are critical, apart from `KIND_BELOW_TARGET` and `KIND_BELOW_TARGET_AT_PEAK`.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Kind {
+        /// Never sent.
+        Unspecified = 0,
+        /// No quorum remains.
+        Quorum = 1,
+        /// The site `subject` cannot reach a quorum, and has no island mode.
+        IsolatedSite = 2,
+        /// No agent can take the contacts of the queue `subject`.
+        Queue = 3,
+        /// No agent can take contacts that require the skill `subject`.
+        Skill = 4,
+        /// No PBX remains.
+        InboundCalls = 5,
+        /// No trunk remains.
+        OutboundCalls = 6,
+        /// No gateway serves the mailbox, bot or chat widget `subject`.
+        Inbox = 7,
+        /// No gateway serves the web app.
+        WebApp = 8,
+        /// No gateway serves the CRM lookup, webhook or transcription service `subject`.
+        Integration = 9,
+        /// Contact records, audit entries or statistics have no other copy.
+        Records = 10,
+        /// Prompts, lists, voicemail or attachments have no other copy.
+        Assets = 11,
+        /// The CA key has no other copy on a node.
+        CaKey = 12,
+        /// Recordings have no other copy.
+        Recordings = 13,
+        /// The queue `subject` falls below its target now.
+        BelowTarget = 14,
+        /// The queue `subject` falls below its target at the forecast peak.
+        BelowTargetAtPeak = 15,
+    }
+    impl Kind {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "KIND_UNSPECIFIED",
+                Self::Quorum => "KIND_QUORUM",
+                Self::IsolatedSite => "KIND_ISOLATED_SITE",
+                Self::Queue => "KIND_QUEUE",
+                Self::Skill => "KIND_SKILL",
+                Self::InboundCalls => "KIND_INBOUND_CALLS",
+                Self::OutboundCalls => "KIND_OUTBOUND_CALLS",
+                Self::Inbox => "KIND_INBOX",
+                Self::WebApp => "KIND_WEB_APP",
+                Self::Integration => "KIND_INTEGRATION",
+                Self::Records => "KIND_RECORDS",
+                Self::Assets => "KIND_ASSETS",
+                Self::CaKey => "KIND_CA_KEY",
+                Self::Recordings => "KIND_RECORDINGS",
+                Self::BelowTarget => "KIND_BELOW_TARGET",
+                Self::BelowTargetAtPeak => "KIND_BELOW_TARGET_AT_PEAK",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "KIND_UNSPECIFIED" => Some(Self::Unspecified),
+                "KIND_QUORUM" => Some(Self::Quorum),
+                "KIND_ISOLATED_SITE" => Some(Self::IsolatedSite),
+                "KIND_QUEUE" => Some(Self::Queue),
+                "KIND_SKILL" => Some(Self::Skill),
+                "KIND_INBOUND_CALLS" => Some(Self::InboundCalls),
+                "KIND_OUTBOUND_CALLS" => Some(Self::OutboundCalls),
+                "KIND_INBOX" => Some(Self::Inbox),
+                "KIND_WEB_APP" => Some(Self::WebApp),
+                "KIND_INTEGRATION" => Some(Self::Integration),
+                "KIND_RECORDS" => Some(Self::Records),
+                "KIND_ASSETS" => Some(Self::Assets),
+                "KIND_CA_KEY" => Some(Self::CaKey),
+                "KIND_RECORDINGS" => Some(Self::Recordings),
+                "KIND_BELOW_TARGET" => Some(Self::BelowTarget),
+                "KIND_BELOW_TARGET_AT_PEAK" => Some(Self::BelowTargetAtPeak),
+                _ => None,
+            }
+        }
+    }
+}
+/// The smallest change that removes a weakness.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Remedy {
+    /// Required.
+    #[prost(enumeration = "remedy::Kind", tag = "1")]
+    pub kind: i32,
+    /// The site at which to make the change. Empty if the kind names none.
+    #[prost(string, tag = "2")]
+    pub site: ::prost::alloc::string::String,
+    /// The queue or skill that the kind names. Otherwise empty.
+    #[prost(string, tag = "3")]
+    pub subject: ::prost::alloc::string::String,
+    /// The number that the kind names. Otherwise 0.
+    #[prost(uint32, tag = "4")]
+    pub count: u32,
+}
+/// Nested message and enum types in `Remedy`.
+pub mod remedy {
+    /// The change.
+    #[derive(
+        Clone,
+        Copy,
+        Debug,
+        PartialEq,
+        Eq,
+        Hash,
+        PartialOrd,
+        Ord,
+        ::prost::Enumeration
+    )]
+    #[repr(i32)]
+    pub enum Kind {
+        /// Never sent.
+        Unspecified = 0,
+        /// Add `count` sites with a voter or witness each.
+        AddSites = 1,
+        /// Repair the voters and links that are down.
+        RepairCluster = 2,
+        /// Move voters, so that the remaining sites have a majority.
+        SpreadVoters = 3,
+        /// Enable island mode at `site`.
+        EnableIsland = 4,
+        /// Assign `count` agents at `site` to the queue `subject`.
+        AssignAgents = 5,
+        /// Give `count` agents at `site` the skill `subject`.
+        GiveSkill = 6,
+        /// Let the routing steps of the queue `subject` use agents at `site`.
+        AllowSite = 7,
+        /// Bring `count` of the suitable agents at `site` on duty.
+        BringOnDuty = 8,
+        /// Provide the missing service or copy at `site` too.
+        Duplicate = 9,
+        /// Staff the queue `subject` with `count` more agents at other sites.
+        Staff = 10,
+    }
+    impl Kind {
+        /// String value of the enum field names used in the ProtoBuf definition.
+        ///
+        /// The values are not transformed in any way and thus are considered stable
+        /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+        pub fn as_str_name(&self) -> &'static str {
+            match self {
+                Self::Unspecified => "KIND_UNSPECIFIED",
+                Self::AddSites => "KIND_ADD_SITES",
+                Self::RepairCluster => "KIND_REPAIR_CLUSTER",
+                Self::SpreadVoters => "KIND_SPREAD_VOTERS",
+                Self::EnableIsland => "KIND_ENABLE_ISLAND",
+                Self::AssignAgents => "KIND_ASSIGN_AGENTS",
+                Self::GiveSkill => "KIND_GIVE_SKILL",
+                Self::AllowSite => "KIND_ALLOW_SITE",
+                Self::BringOnDuty => "KIND_BRING_ON_DUTY",
+                Self::Duplicate => "KIND_DUPLICATE",
+                Self::Staff => "KIND_STAFF",
+            }
+        }
+        /// Creates an enum from field names used in the ProtoBuf definition.
+        pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+            match value {
+                "KIND_UNSPECIFIED" => Some(Self::Unspecified),
+                "KIND_ADD_SITES" => Some(Self::AddSites),
+                "KIND_REPAIR_CLUSTER" => Some(Self::RepairCluster),
+                "KIND_SPREAD_VOTERS" => Some(Self::SpreadVoters),
+                "KIND_ENABLE_ISLAND" => Some(Self::EnableIsland),
+                "KIND_ASSIGN_AGENTS" => Some(Self::AssignAgents),
+                "KIND_GIVE_SKILL" => Some(Self::GiveSkill),
+                "KIND_ALLOW_SITE" => Some(Self::AllowSite),
+                "KIND_BRING_ON_DUTY" => Some(Self::BringOnDuty),
+                "KIND_DUPLICATE" => Some(Self::Duplicate),
+                "KIND_STAFF" => Some(Self::Staff),
+                _ => None,
+            }
+        }
+    }
+}
+/// What a drill measured.
+#[derive(Clone, Copy, PartialEq, ::prost::Message)]
+pub struct DrillMeasurement {
+    /// The drill's id.
+    #[prost(uint64, tag = "1")]
+    pub drill: u64,
+    /// When the drill began, in ms of log time.
+    #[prost(uint64, tag = "2")]
+    pub started_ms: u64,
+    /// The longest gap between log entries.
+    #[prost(uint64, tag = "3")]
+    pub pause_ms: u64,
+    /// The time until the site was declared lost. Absent if no site was.
+    #[prost(uint64, optional, tag = "4")]
+    pub recovery_ms: ::core::option::Option<u64>,
+    /// The service level during the failure. Absent if no wait ended.
+    #[prost(double, optional, tag = "5")]
+    pub service_level: ::core::option::Option<f64>,
+}
+/// A single point of failure that a change creates.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct NewWeakness {
+    /// The site whose loss, with its agents, would leave a queue or skill without agents.
+    #[prost(string, tag = "1")]
+    pub site: ::prost::alloc::string::String,
+    /// Required.
+    #[prost(message, optional, tag = "2")]
+    pub weakness: ::core::option::Option<Weakness>,
+}
 /// A request to preview commands.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct PreviewRequest {
@@ -2641,6 +3082,10 @@ pub struct PreviewResponse {
     /// or outside their hours, or whose handling changes.
     #[prost(message, repeated, tag = "8")]
     pub newcomers: ::prost::alloc::vec::Vec<preview_response::Newcomers>,
+    /// The single points of failure that the changes to agents and queues would create; at most 32. Empty for a caller
+    /// with a scope.
+    #[prost(message, repeated, tag = "9")]
+    pub weaknesses: ::prost::alloc::vec::Vec<NewWeakness>,
 }
 /// Nested message and enum types in `PreviewResponse`.
 pub mod preview_response {
@@ -17965,7 +18410,7 @@ pub mod work_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
-/// A request to upload a part of a schedule.
+/// A request to upload a part of a schedule, or to start or end a temporary routing change.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SubmitWorkforceRequest {
     /// Required.
@@ -17974,7 +18419,7 @@ pub struct SubmitWorkforceRequest {
     /// The reason, 1-200 bytes. Absent if none was given.
     #[prost(string, optional, tag = "2")]
     pub reason: ::core::option::Option<::prost::alloc::string::String>,
-    /// Required. Only `import_schedule` is accepted.
+    /// Required. Only `import_schedule`, `reroute` and `restore_routing` are accepted.
     #[prost(message, optional, tag = "3")]
     pub command: ::core::option::Option<super::super::stored::v1::WorkforceCommand>,
 }
@@ -18064,13 +18509,17 @@ pub struct GetRebalancingRequest {
     /// If set, recommendations are for this queue instead of the worst one.
     #[prost(string, optional, tag = "2")]
     pub queue: ::core::option::Option<::prost::alloc::string::String>,
-    /// How long the returned commands move agents. 0 selects one hour.
+    /// How long the returned commands move agents, or change routing temporarily. 0 selects one hour.
     #[prost(uint64, tag = "3")]
     pub duration_ms: u64,
     /// If set, nothing is predicted: the response has only `freshness`, `automatic` and `moves`.
     /// Nodes up to 0.1.5 ignore this field.
     #[prost(bool, tag = "4")]
     pub moves_only: bool,
+    /// If set, the commands of a widening or an overflow expire like those of a move. Below feature level 6, these
+    /// actions are then not recommended. Nodes up to 0.1.5 ignore this field.
+    #[prost(bool, tag = "5")]
+    pub temporary: bool,
 }
 /// The balance of demand and capacity, and the options to improve it.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -18084,7 +18533,7 @@ pub struct GetRebalancingResponse {
     /// By id.
     #[prost(message, repeated, tag = "3")]
     pub queues: ::prost::alloc::vec::Vec<QueueBalance>,
-    /// The queue that the options are for. Absent if all queues are predicted to meet their targets.
+    /// The queue that the options are for. Absent if no queue has a backlog or is predicted to miss its target.
     #[prost(string, optional, tag = "4")]
     pub queue: ::core::option::Option<::prost::alloc::string::String>,
     /// Best first.
@@ -18099,6 +18548,24 @@ pub struct GetRebalancingResponse {
     /// Whether this node lacks records that another node may have.
     #[prost(bool, tag = "8")]
     pub incomplete: bool,
+    /// Why no option is recommended for `queue`. Unspecified if one is, or if an action was assessed.
+    #[prost(enumeration = "NoActionReason", tag = "9")]
+    pub reason: i32,
+    /// The temporary routing changes that are in effect, by queue.
+    #[prost(message, repeated, tag = "10")]
+    pub temporary_routings: ::prost::alloc::vec::Vec<
+        super::super::stored::v1::TemporaryRouting,
+    >,
+}
+/// The range in which a service level is predicted to lie with a probability of 80 %.
+#[derive(Clone, Copy, PartialEq, ::prost::Message)]
+pub struct LevelRange {
+    /// The 10th percentile.
+    #[prost(double, tag = "1")]
+    pub low: f64,
+    /// The 90th percentile.
+    #[prost(double, tag = "2")]
+    pub high: f64,
 }
 /// A queue's demand and capacity.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -18121,7 +18588,7 @@ pub struct QueueBalance {
     /// The average handle time, including ringing.
     #[prost(uint64, tag = "6")]
     pub aht_ms: u64,
-    /// The agents who are needed to meet the target (Erlang A).
+    /// The agents who are needed to meet the target (Erlang A), plus `outbound`.
     #[prost(double, tag = "7")]
     pub required: f64,
     /// The queue's share of the agents on duty.
@@ -18130,6 +18597,15 @@ pub struct QueueBalance {
     /// By site id; all sites.
     #[prost(message, repeated, tag = "9")]
     pub sites: ::prost::alloc::vec::Vec<SiteBalance>,
+    /// The range of `predicted`. Absent if it is unknown.
+    #[prost(message, optional, tag = "10")]
+    pub predicted_range: ::core::option::Option<LevelRange>,
+    /// Whether the queue has a persistent backlog.
+    #[prost(bool, tag = "11")]
+    pub backlog: bool,
+    /// The agents who are occupied by the queue's outbound calls, such as those of a campaign.
+    #[prost(double, tag = "12")]
+    pub outbound: f64,
 }
 /// A queue's demand and capacity at one site.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -18168,6 +18644,9 @@ pub struct RebalancingOption {
     /// The commands that apply the action, with the current revisions.
     #[prost(message, repeated, tag = "6")]
     pub commands: ::prost::alloc::vec::Vec<super::super::stored::v1::AnyCommand>,
+    /// The time after which the effect of `commands` expires. Absent if it does not.
+    #[prost(uint64, optional, tag = "7")]
+    pub duration_ms: ::core::option::Option<u64>,
 }
 /// Nested message and enum types in `RebalancingOption`.
 pub mod rebalancing_option {
@@ -18247,6 +18726,15 @@ pub struct QueueEffect {
     pub agents_before: u32,
     #[prost(uint32, tag = "4")]
     pub agents_after: u32,
+    /// The range of the service level with the action. Absent if it is unknown.
+    #[prost(message, optional, tag = "5")]
+    pub after_range: ::core::option::Option<LevelRange>,
+    /// The share of its outbound capacity that a donor queue loses. Absent if it loses none.
+    #[prost(double, optional, tag = "6")]
+    pub outbound_loss: ::core::option::Option<f64>,
+    /// The queue's waiting contacts.
+    #[prost(uint32, tag = "7")]
+    pub waiting: u32,
 }
 /// A request for a staffing plan.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -18555,6 +19043,47 @@ pub struct SiteCost {
     #[prost(uint32, optional, tag = "4")]
     pub hourly_rate_cents: ::core::option::Option<u32>,
 }
+/// The reason why no action is recommended for a queue.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum NoActionReason {
+    /// No reason applies.
+    Unspecified = 0,
+    /// The queue is predicted to meet its target without help.
+    Recovers = 1,
+    /// No other agent on duty is eligible for the queue.
+    NoEligibleAgents = 2,
+    /// The actions that would help take a donor queue below its floor.
+    HarmsDonors = 3,
+    /// No action gains 5 points.
+    GainTooSmall = 4,
+}
+impl NoActionReason {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "NO_ACTION_REASON_UNSPECIFIED",
+            Self::Recovers => "NO_ACTION_REASON_RECOVERS",
+            Self::NoEligibleAgents => "NO_ACTION_REASON_NO_ELIGIBLE_AGENTS",
+            Self::HarmsDonors => "NO_ACTION_REASON_HARMS_DONORS",
+            Self::GainTooSmall => "NO_ACTION_REASON_GAIN_TOO_SMALL",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "NO_ACTION_REASON_UNSPECIFIED" => Some(Self::Unspecified),
+            "NO_ACTION_REASON_RECOVERS" => Some(Self::Recovers),
+            "NO_ACTION_REASON_NO_ELIGIBLE_AGENTS" => Some(Self::NoEligibleAgents),
+            "NO_ACTION_REASON_HARMS_DONORS" => Some(Self::HarmsDonors),
+            "NO_ACTION_REASON_GAIN_TOO_SMALL" => Some(Self::GainTooSmall),
+            _ => None,
+        }
+    }
+}
 /// Where a day's shifts come from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -18678,7 +19207,7 @@ pub mod workforce_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Uploads a part of a schedule. Requires the supervisor or admin role.
+        /// Uploads a part of a schedule, or starts or ends a temporary routing change. Requires the supervisor or admin role.
         pub async fn submit(
             &mut self,
             request: impl tonic::IntoRequest<super::SubmitWorkforceRequest>,
@@ -18735,6 +19264,18 @@ pub mod workforce_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
+        /// Predicts the effect of every single failure. Fails with FAILED_PRECONDITION below feature level 6.
+        pub async fn get_resilience(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetResilienceRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetResilienceResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.Workforce/GetResilience";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
     }
 }
 /// Generated server implementations.
@@ -18750,7 +19291,7 @@ pub mod workforce_server {
     /// Generated trait containing gRPC methods that should be implemented for use with WorkforceServer.
     #[async_trait]
     pub trait Workforce: std::marker::Send + std::marker::Sync + 'static {
-        /// Uploads a part of a schedule. Requires the supervisor or admin role.
+        /// Uploads a part of a schedule, or starts or ends a temporary routing change. Requires the supervisor or admin role.
         async fn submit(
             &self,
             request: tonic::Request<super::SubmitWorkforceRequest>,
@@ -18782,6 +19323,14 @@ pub mod workforce_server {
             request: tonic::Request<super::GetAdherenceRequest>,
         ) -> std::result::Result<
             tonic::Response<super::GetAdherenceResponse>,
+            tonic::Status,
+        >;
+        /// Predicts the effect of every single failure. Fails with FAILED_PRECONDITION below feature level 6.
+        async fn get_resilience(
+            &self,
+            request: tonic::Request<super::GetResilienceRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetResilienceResponse>,
             tonic::Status,
         >;
     }
@@ -18868,6 +19417,7 @@ pub mod workforce_server {
                 "/quorumcall.api.v1.Workforce/GetPlan" => crate::rpc::dispatch!(self, <T as Workforce>::get_plan, req),
                 "/quorumcall.api.v1.Workforce/GetWhatIf" => crate::rpc::dispatch!(self, <T as Workforce>::get_what_if, req),
                 "/quorumcall.api.v1.Workforce/GetAdherence" => crate::rpc::dispatch!(self, <T as Workforce>::get_adherence, req),
+                "/quorumcall.api.v1.Workforce/GetResilience" => crate::rpc::dispatch!(self, <T as Workforce>::get_resilience, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(

@@ -11678,11 +11678,11 @@ pub mod transfer_target {
         Number(::prost::alloc::string::String),
     }
 }
-/// A workforce command. Users send `import_schedule`; the leader sends the others.
+/// A workforce command. The leader sends the commands about moves, and users send the others.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct WorkforceCommand {
     /// Required.
-    #[prost(oneof = "workforce_command::Command", tags = "1, 2, 3, 4")]
+    #[prost(oneof = "workforce_command::Command", tags = "1, 2, 3, 4, 5, 6")]
     pub command: ::core::option::Option<workforce_command::Command>,
 }
 /// Nested message and enum types in `WorkforceCommand`.
@@ -11715,6 +11715,30 @@ pub mod workforce_command {
         #[prost(message, optional, tag = "1")]
         pub record: ::core::option::Option<super::AutomaticMove>,
     }
+    /// Widens a queue's routing temporarily. Since feature level 6.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Reroute {
+        /// The queue.
+        #[prost(string, tag = "1")]
+        pub queue: ::prost::alloc::string::String,
+        /// The queue whose agents also get the waiting contacts. If absent, the contacts are offered to all sites
+        /// immediately instead.
+        #[prost(string, optional, tag = "2")]
+        pub helper: ::core::option::Option<::prost::alloc::string::String>,
+        /// How long the change lasts; not 0.
+        #[prost(uint64, tag = "3")]
+        pub duration_ms: u64,
+        /// The expected revision of the queue. Absent for any revision.
+        #[prost(uint64, optional, tag = "4")]
+        pub expected: ::core::option::Option<u64>,
+    }
+    /// Ends a queue's temporary routing change. Since feature level 6.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct RestoreRouting {
+        /// The queue.
+        #[prost(string, tag = "1")]
+        pub queue: ::prost::alloc::string::String,
+    }
     /// Required.
     #[derive(Clone, PartialEq, ::prost::Oneof)]
     pub enum Command {
@@ -11726,7 +11750,37 @@ pub mod workforce_command {
         AssessMove(AssessMove),
         #[prost(message, tag = "4")]
         RevertMove(RevertMove),
+        #[prost(message, tag = "5")]
+        Reroute(Reroute),
+        #[prost(message, tag = "6")]
+        RestoreRouting(RestoreRouting),
     }
+}
+/// A temporary change of a queue's routing. Since feature level 6.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct TemporaryRouting {
+    /// The queue.
+    #[prost(string, tag = "1")]
+    pub queue: ::prost::alloc::string::String,
+    /// When the change expires.
+    #[prost(uint64, tag = "2")]
+    pub until_ms: u64,
+    /// The routing that is then restored. Required.
+    #[prost(message, optional, tag = "3")]
+    pub previous: ::core::option::Option<QueueRouting>,
+    /// The routing during the change. If the queue has another, it has been edited, and nothing is restored. Required.
+    #[prost(message, optional, tag = "4")]
+    pub applied: ::core::option::Option<QueueRouting>,
+}
+/// The part of a queue's configuration that selects its agents.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct QueueRouting {
+    /// The routing steps; at most 8.
+    #[prost(message, repeated, tag = "1")]
+    pub steps: ::prost::alloc::vec::Vec<Step>,
+    /// The policy for choosing among sites. Required.
+    #[prost(message, optional, tag = "2")]
+    pub site_policy: ::core::option::Option<SitePolicy>,
 }
 /// One part of a schedule upload. Parts are sent in order, and a first part discards an unfinished upload.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -11967,7 +12021,7 @@ pub struct SnapshotItem {
     /// Required.
     #[prost(
         oneof = "snapshot_item::Item",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 43, 44, 45, 49, 50, 51, 52, 53, 54, 55, 56, 57, 58, 59, 60, 61, 62, 63, 64, 65, 66, 67, 70, 85, 90, 78, 95, 96, 97, 14"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 43, 44, 45, 49, 50, 51, 52, 53, 54, 55, 56, 57, 58, 59, 60, 61, 62, 63, 64, 65, 66, 67, 70, 85, 90, 78, 95, 96, 97, 98, 14"
     )]
     pub item: ::core::option::Option<snapshot_item::Item>,
 }
@@ -12171,6 +12225,9 @@ pub mod snapshot_item {
         /// Since feature level 6.
         #[prost(message, tag = "97")]
         Channel(super::ChannelEntry),
+        /// By queue. Since feature level 6.
+        #[prost(message, tag = "98")]
+        TemporaryRouting(super::TemporaryRouting),
         /// Last, once.
         #[prost(message, tag = "14")]
         Trailer(super::SnapshotTrailer),

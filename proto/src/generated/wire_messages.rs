@@ -81,6 +81,8 @@ wire_messages! {
     crate::api::v1::GetRecordingTranscriptRequest,
     crate::api::v1::GetReportRequest,
     crate::api::v1::GetReportResponse,
+    crate::api::v1::GetResilienceRequest,
+    crate::api::v1::GetResilienceResponse,
     crate::api::v1::GetReturnedRequest,
     crate::api::v1::GetReviewRequest,
     crate::api::v1::GetReviewResponse,

@@ -18,6 +18,8 @@ stored_commands! {
         StartMove { record }
         AssessMove { record }
         RevertMove { record }
+        Reroute { queue, helper, expected; duration as duration_ms }
+        RestoreRouting { queue }
     }
 }
 

@@ -1,4 +1,5 @@
-//! The replicated part of workforce management: agents' schedules and automatic moves.
+//! The replicated part of workforce management: agents' schedules, automatic moves and temporary
+//! routing changes.
 //!
 //! Forecasts and predictions need floats and take seconds, so the `workforce` crate computes them
 //! outside the state machine. Only their results enter the log.
@@ -7,6 +8,7 @@ mod codec;
 mod command;
 pub mod limits;
 mod moves;
+mod rerouting;
 #[cfg(test)]
 mod samples;
 mod schedule;
@@ -34,9 +36,12 @@ use crate::rejection::Rejection;
 use crate::roles::Role;
 use crate::state::centre::Centre;
 use crate::table::HashMode;
+use crate::time::LogTime;
 
 pub use self::command::WorkforceCommand;
 pub use self::moves::is_moved_by;
+use self::rerouting::Reroutings;
+pub use self::rerouting::rerouted;
 pub use self::schedule::{Schedules, encode_schedule, periods};
 
 #[derive(Clone, Default)]
@@ -46,6 +51,7 @@ pub(crate) struct Workforce {
     upload: Vec<Arc<SchedulePart>>,
     /// The automatic moves that are in effect and the latest reverted ones, oldest first.
     moves: Arc<Vec<AutomaticMove>>,
+    reroutings: Reroutings,
 }
 
 impl Centre {
@@ -76,7 +82,17 @@ impl Feature for Workforce {
 
     fn metadata(command: &Command) -> CommandMetadata<'_> {
         let Command::Workforce(command) = command else { misrouted() };
+        let rerouting = |name, queue| {
+            centre_wide_metadata(name, level::TEMPORARY_ROUTING, &[Role::Supervisor])
+                .with_subject(queue)
+        };
         let name = match command {
+            WorkforceCommand::Reroute { queue, .. } => {
+                return rerouting("rebalance reroute", queue);
+            }
+            WorkforceCommand::RestoreRouting { queue } => {
+                return rerouting("rebalance restore", queue);
+            }
             WorkforceCommand::ImportSchedule { .. } => {
                 let roles = [Role::Supervisor, Role::Admin];
                 return centre_wide_metadata("schedule import", level::WORKFORCE, &roles);
@@ -96,12 +112,19 @@ impl Feature for Workforce {
             WorkforceCommand::StartMove { record } => centre.start_automatic_move(*record),
             WorkforceCommand::AssessMove { record } => centre.assess_automatic_move(*record),
             WorkforceCommand::RevertMove { record } => centre.revert_automatic_move(record.id),
+            WorkforceCommand::Reroute { queue, helper, duration, expected } => {
+                centre.reroute(queue, helper.as_ref(), duration, expected)
+            }
+            WorkforceCommand::RestoreRouting { queue } => centre.restore_routing(&queue),
         }
     }
 
-    fn undo(_: &Centre, _: &Command) -> Option<Command> {
+    fn undo(_: &Centre, command: &Command) -> Option<Command> {
         // An import is undone by importing the previous file, and a move by `agent end-move`.
-        None
+        let Command::Workforce(WorkforceCommand::Reroute { queue, .. }) = command else {
+            return None;
+        };
+        Some(WorkforceCommand::RestoreRouting { queue: queue.clone() }.into())
     }
 
     fn redact(command: &mut Command, _: u32) {
@@ -119,7 +142,9 @@ impl Feature for Workforce {
     fn hash(&self, _: HashMode, digest: &mut Digest) -> u128 {
         let parts = self.upload.iter().map(|it| (ItemKind::SchedulePart, it.encode_to_vec()));
         let moves = self.moves.iter().map(|it| (ItemKind::AutomaticMove, it.encode_to_vec()));
-        let hashes = parts.chain(moves).map(|(kind, encoded)| {
+        let reroutings =
+            self.reroutings.encode().map(|it| (ItemKind::TemporaryRouting, it.encode_to_vec()));
+        let hashes = parts.chain(moves).chain(reroutings).map(|(kind, encoded)| {
             digest.start(kind as u8);
             digest.bytes(&encoded).finish()
         });
@@ -137,6 +162,9 @@ impl Feature for Workforce {
             }
             ItemKind::SchedulePart => {
                 fork.upload.iter().map(|part| Item::SchedulePart((**part).clone())).for_each(out);
+            }
+            ItemKind::TemporaryRouting => {
+                fork.reroutings.encode().map(Item::TemporaryRouting).for_each(out);
             }
             _ => fork.moves.iter().cloned().map(Item::AutomaticMove).for_each(out),
         }
@@ -164,17 +192,24 @@ impl Feature for Workforce {
                 Arc::make_mut(&mut workforce.moves).push(record);
                 Ok(key)
             }
+            Item::TemporaryRouting(stored) => {
+                let key = ItemKey::Text(stored.queue.clone());
+                centre.load_rerouting(stored).map(|()| key)
+            }
             _ => misrouted(),
         }
     }
 
     fn check_invariants(centre: &Centre) -> Result<(), String> {
-        let Self { schedules, moves, .. } = &centre.features.workforce;
+        let Self { schedules, moves, reroutings, .. } = &centre.features.workforce;
         if schedules.iter().map(schedule::hash_of).fold(0, u128::wrapping_add) != schedules.hash {
             return Err("the cached hash of the schedules is wrong".into());
         }
         if schedules.iter().any(|schedule| centre.agents.find(&schedule.agent).is_none()) {
             return Err("a deleted agent has a schedule".into());
+        }
+        if reroutings.encode().any(|it| centre.queues.find(&it.queue).is_none()) {
+            return Err("a deleted queue has a temporary routing".into());
         }
         limit("AutomaticMove", moves.len(), limits::MOVES_MAX).map_err(|why| why.to_string())
     }
@@ -205,10 +240,21 @@ impl Feature for Workforce {
         if kind == ObjectKind::Agent {
             centre.features.workforce.schedules.put(encode_schedule(id, []));
         }
+        if kind == ObjectKind::Queue {
+            centre.features.workforce.reroutings.remove(id);
+        }
     }
 
     fn on_revocation(_: &mut Centre, _: &PrincipalId) -> bool {
         // No credentials are stored.
         false
+    }
+
+    fn next_deadline(&self) -> Option<LogTime> {
+        self.reroutings.next_expiry
+    }
+
+    fn on_deadline(centre: &mut Centre) {
+        centre.expire_reroutings();
     }
 }

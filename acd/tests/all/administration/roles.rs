@@ -204,6 +204,11 @@ table! {
     C::Workforce(Wf::StartMove { .. }) => Wf::StartMove { record: Box::default() } => [Node];
     C::Workforce(Wf::AssessMove { .. }) => Wf::AssessMove { record: Box::default() } => [Node];
     C::Workforce(Wf::RevertMove { .. }) => Wf::RevertMove { record: Box::default() } => [Node];
+    C::Workforce(Wf::Reroute { .. }) => Wf::Reroute {
+        queue: billing(), helper: None, duration: Millis(1), expected: None,
+    } => [Supervisor];
+    C::Workforce(Wf::RestoreRouting { .. }) =>
+        Wf::RestoreRouting { queue: billing() } => [Supervisor];
     // Incidents.
     C::Incident(X::Note { .. }) =>
         X::Note { incident: 1, text: notes("Power cut") } => [Supervisor, Operator, Admin];

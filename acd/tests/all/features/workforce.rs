@@ -1,7 +1,7 @@
-//! Schedules and the guard rails of automatic moves.
+//! Schedules, the guard rails of automatic moves, and temporary routing.
 
 use acd::command::Put;
-use acd::config::{RebalancingRules, SettingsOptions, WholeSettings};
+use acd::config::{QueueConfig, RebalancingRules, SettingsOptions, WholeSettings};
 use acd::features::workforce::{WorkforceCommand, encode_schedule, periods};
 use acd::time::{LogTime, Millis};
 use proto::stored::v1::{AutomaticMove, SchedulePart};
@@ -122,4 +122,60 @@ fn night_shift_is_replaced_with_the_day_on_which_it_starts() {
     import(0, 22, 30);
     assert_eq!(import(1, 46, 54), [hour(22)..hour(30), hour(46)..hour(54)]);
     assert_eq!(import(0, 9, 17), [hour(9)..hour(17), hour(46)..hour(54)]);
+}
+
+fn overflow_loans() -> WorkforceCommand {
+    let (helper, duration) = (Some(queue("cards")), Millis::minutes(10));
+    WorkforceCommand::Reroute { queue: queue("loans"), helper, duration, expected: None }
+}
+
+fn loans(s: &Scene) -> QueueConfig {
+    let mut queues = s.centre.tables().queues();
+    (*queues.find(|it| it.id().as_str() == "loans").unwrap().config).clone()
+}
+
+#[test]
+fn temporary_routing_expires_or_is_undone() {
+    let mut s = scene();
+    let (original, restore) =
+        (loans(&s), WorkforceCommand::RestoreRouting { queue: queue("loans") });
+    s.refused(ADMIN, restore.clone());
+    s.apply_ok(ADMIN, overflow_loans());
+    assert_ne!(loans(&s), original);
+    assert_eq!(restored(&s.centre).temporary_routings(), s.centre.temporary_routings());
+    s.apply_ok(ADMIN, restore);
+    assert_eq!(loans(&s), original);
+
+    // A second change extends the first, and keeps the original routing.
+    for _ in 0..2 {
+        s.apply_ok(ADMIN, overflow_loans());
+        s.advance(Millis::minutes(6));
+    }
+    assert_ne!(loans(&s), original);
+    s.advance(Millis::minutes(4));
+    assert_eq!((loans(&s), s.centre.temporary_routings()), (original, Vec::new()));
+}
+
+#[test]
+fn expiry_keeps_later_edits() {
+    let mut s = scene();
+    let original = loans(&s);
+    s.apply_ok(ADMIN, overflow_loans());
+    s.put_queue(QueueConfig { length_max: 7, ..loans(&s) });
+    s.advance(Millis::minutes(10));
+    assert_eq!(loans(&s), QueueConfig { length_max: 7, ..original.clone() });
+
+    s.apply_ok(ADMIN, overflow_loans());
+    let edited = QueueConfig { steps: vec![step_at(0), step_at(30)], ..original };
+    s.put_queue(edited.clone());
+    assert_eq!(s.centre.temporary_routings(), []);
+    s.advance(Millis::minutes(10));
+    assert_eq!(loans(&s), edited);
+}
+
+#[test]
+fn temporary_routing_needs_its_feature_level() {
+    let mut s = Scene::at_level(acd::level::TEMPORARY_ROUTING - 1);
+    let rejection = s.refused(ADMIN, overflow_loans());
+    assert!(matches!(rejection, acd::rejection::Rejection::NeedsUpgrade { .. }), "{rejection:?}");
 }
