@@ -128,6 +128,23 @@ impl Visit {
         visits
     }
 
+    /// Returns the time for which a closed outbound call occupied its agent, as a visit on the channel
+    /// `Outgoing`. Only [`Situation`](crate::rebalance::Situation) accepts such visits.
+    pub fn of_outbound_record(record: &ContactRecord) -> Option<Self> {
+        let is_outbound = record.channel == Channel::Outgoing && record.transfers == 0;
+        let site = record.agent_site.clone().filter(|_| is_outbound && record.consult_of.is_none());
+        let handle = Some(record.closed.since(record.arrived));
+        let end = VisitEnd::Answered { ring: Millis::ZERO, handle, site: site? };
+        let demand = Demand {
+            queue: record.queue.clone(),
+            site: record.site.clone(),
+            channel: Channel::Outgoing,
+            priority: record.priority,
+            requirements: Requirements::default(),
+        };
+        Some(Self { demand, arrived: record.arrived, waited: Millis::ZERO, end })
+    }
+
     fn ended(mut self, at: LogTime, outcome: Outcome) -> Self {
         if let VisitEnd::Answered { handle, .. } = &mut self.end {
             *handle = Some(at.since(self.arrived.plus(self.waited)));

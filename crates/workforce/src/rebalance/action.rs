@@ -1,7 +1,8 @@
 //! The actions that rebalancing can take, and their commands.
 
 use acd::command::{Command, ConfigCommand};
-use acd::config::{Assignment, Grade, QueueConfig, SitePolicy, Step};
+use acd::config::{Assignment, Grade, QueueConfig};
+use acd::features::workforce::{WorkforceCommand, rerouted};
 use acd::ids::{AgentId, QueueId, SiteId};
 use acd::rejection::Rejection;
 use acd::time::Millis;
@@ -53,6 +54,19 @@ impl Action {
         }
     }
 
+    /// Returns whether the action changes its queue's routing.
+    pub fn is_rerouting(&self) -> bool {
+        matches!(self, Self::Widen { .. } | Self::Overflow { .. })
+    }
+
+    /// Returns the queue whose agents take an overflow.
+    pub fn helper(&self) -> Option<&QueueId> {
+        match self {
+            Self::Overflow { helper, .. } => Some(helper),
+            _ => None,
+        }
+    }
+
     /// Returns the agents whom the action moves.
     pub fn agents(&self) -> &[AgentId] {
         match self {
@@ -91,32 +105,45 @@ impl Situation<'_> {
     /// Returns the queue's configuration after `action`, or `None` if the action changes no queue.
     pub(super) fn rerouted(&self, action: &Action) -> Result<Option<QueueConfig>, Rejection> {
         let Some(queue) = action.queue() else { return Ok(None) };
-        let mut config = self.model.queues[self.find_queue(queue)?].clone();
-        match action {
-            Action::Widen { .. } => {
-                config.site_policy = SitePolicy::Any;
-                config.steps.iter_mut().for_each(|step| step.sites.clear());
-            }
-            Action::Overflow { helper, .. } => {
-                self.find_queue(helper)?;
-                let after = Millis::seconds((config.target.within.0 / 4_000).max(1));
-                let first = config.steps.partition_point(|step| step.after < after);
-                if config.steps.get(first).is_none_or(|step| step.after > after) {
-                    let earlier = config.steps[first - 1].clone();
-                    config.steps.insert(first, Step { after, head_start: Millis::ZERO, ..earlier });
-                }
-                let steps = config.steps[first..].iter_mut();
-                for step in steps.filter(|step| !step.extra_queues.contains(helper)) {
-                    step.extra_queues.push(helper.clone());
-                }
-            }
-            _ => return Ok(None),
+        let config = &self.model.queues[self.find_queue(queue)?];
+        if let Some(helper) = action.helper() {
+            self.find_queue(helper)?;
         }
-        config.normalise().map(Some)
+        action.is_rerouting().then(|| rerouted(config.clone(), action.helper())).transpose()
     }
 
-    /// Returns the commands that apply `action` to the cluster. A move lasts for `duration`. The
-    /// commands are rejected if their agent or queue has changed since this situation.
+    /// Returns whether `action` would change nothing for its queue or for one of its agents.
+    pub(super) fn is_applied(&self, action: &Action) -> bool {
+        let is_applied_to = |agent: &AgentId| {
+            let Ok(at) = self.on_duty(agent) else { return false };
+            self.queues_after(action, at).is_ok_and(|queues| queues == self.model.agents[at].queues)
+        };
+        action.agents().iter().any(is_applied_to)
+            || matches!(self.rerouted(action), Ok(Some(config)) if self.model.queues.contains(&config))
+    }
+
+    /// Like [`Self::commands`], but a change of routing also expires after `duration`. That needs
+    /// the feature level [`TEMPORARY_ROUTING`](acd::level::TEMPORARY_ROUTING).
+    ///
+    /// # Errors
+    ///
+    /// Fails like [`Self::commands`].
+    pub fn temporary_commands(
+        &self,
+        action: &Action,
+        duration: Millis,
+    ) -> Result<Vec<Command>, Rejection> {
+        let Some(QueueConfig { id: queue, .. }) = self.rerouted(action)? else {
+            return self.commands(action, duration);
+        };
+        let expected = Some(self.queues[self.find_queue(&queue)?].revision);
+        let helper = action.helper().cloned();
+        Ok(vec![WorkforceCommand::Reroute { queue, helper, duration, expected }.into()])
+    }
+
+    /// Returns the commands that apply `action` to the cluster. A move lasts for `duration`, and a
+    /// change of routing is permanent. The commands are rejected if their agent or queue has changed
+    /// since this situation.
     ///
     /// # Errors
     ///

@@ -3,7 +3,8 @@
 //! The policy keeps no state of its own, so a new leader continues where the last one stopped. These
 //! rules prevent oscillation:
 //!
-//! - A move needs both a measured and a predicted breach, and a large predicted gain.
+//! - A move needs a predicted breach, a large predicted gain, and evidence: a measured breach, a
+//!   significant surge with a backlog, or the loss of the queue's agents with their site.
 //! - The queue must miss its target even at the lower confidence bound of its load. A well-staffed
 //!   queue has bad quarter-hours by chance, and recovers without help.
 //! - A move is reverted only after its shortest stay, and only if its queue then stays on target or
@@ -20,7 +21,7 @@ use acd::time::{LogTime, Millis};
 use proto::stored::v1::{AutomaticMove, MoveEffect};
 
 use super::candidates::MoveLimits;
-use super::{Action, Assessment, GAIN_MIN, NOISE, Predictor, Situation};
+use super::{Action, Assessment, GAIN_MIN, NOISE, Predictor, QueueState, Situation};
 use crate::visit::service_level;
 
 /// How far below its target a queue's measured and predicted service level must be for a move.
@@ -28,9 +29,18 @@ const BREACH_MIN: f64 = 0.25;
 /// The smallest predicted gain that justifies an automatic move.
 const AUTOMATIC_GAIN_MIN: f64 = 0.2;
 /// The standard errors between a queue's estimated load and its lower confidence bound.
-const LOAD_DEVIATIONS: f64 = 2.75;
-/// The period whose handle times the leader averages. A longer one makes the load more certain.
-const OBSERVATION: Millis = Millis::minutes(30);
+const LOAD_DEVIATIONS: f64 = 3.0;
+/// The same if a surge or the loss of a site already explains the overload.
+const EXPLAINED_LOAD_DEVIATIONS: f64 = 1.0;
+/// The log-likelihood ratio from which a rise of the arrival rate counts as a surge.
+const SURGE_EVIDENCE_MIN: f64 = 8.0;
+/// The fewest arrivals since a surge began. Chance produces many shorter bursts.
+const SURGE_ARRIVALS_MIN: f64 = 35.0;
+/// The queue length with which a surge justifies a move, divided by the square root of the agents.
+/// The length of a well-staffed queue fluctuates in proportion to that root.
+const SURGE_QUEUE_FACTOR: f64 = 2.4;
+/// The period that the leader observes. A longer one makes the load and a surge more certain.
+pub const OBSERVATION: Millis = Millis::minutes(30);
 /// The fewest contacts on which the measured service level must be based.
 const MEASURED_CONTACTS_MIN: u32 = 15;
 /// How long after its horizon a move is assessed, so that the last contacts have an outcome.
@@ -64,14 +74,14 @@ pub fn decide(
         let queue = &situation.queues[at];
         queue.measured.is_some_and(|(level, contacts)| {
             contacts >= MEASURED_CONTACTS_MIN && level <= queue.load.target - BREACH_MIN
-        })
+        }) || queue.has_known_cause()
     };
     let ripe: Vec<_> = active().filter(|it| age(it) >= rules.stay_min).collect();
     // On a calm day, nothing is simulated.
     if ripe.is_empty() && !(0..situation.queues.len()).any(is_in_breach) {
         return None;
     }
-    let predictor = Predictor::new(situation).ok()?;
+    let predictor = Predictor::at_estimated_load(situation).ok()?;
     if let Some(done) = ripe.into_iter().rev().find(|it| predictor.should_revert(it, rules)) {
         return Some(revert(done));
     }
@@ -92,11 +102,24 @@ pub fn decide(
     Some(WorkforceCommand::StartMove { record: Box::new(record(id, situation, &best)) })
 }
 
+impl QueueState {
+    /// Returns whether the queue has a surge with a backlog, or lacks the agents of a site that is
+    /// out of service.
+    fn has_known_cause(&self) -> bool {
+        let has_surge = self.surge_evidence >= SURGE_EVIDENCE_MIN
+            && self.arrivals >= SURGE_ARRIVALS_MIN
+            && self.queued as f64 >= SURGE_QUEUE_FACTOR * self.allocated.max(1.0).sqrt();
+        has_surge || self.lost_agents > 0 && self.allocated < self.required
+    }
+}
+
 impl Predictor<'_> {
     /// Returns whether a queue misses its target even at the lower confidence bound of its load.
     fn is_overloaded(&self, at: usize) -> bool {
         let queue = &self.situation.queues[at];
-        let kept = (-LOAD_DEVIATIONS * queue.load_error).exp();
+        let deviations =
+            if queue.has_known_cause() { EXPLAINED_LOAD_DEVIATIONS } else { LOAD_DEVIATIONS };
+        let kept = (-deviations * queue.load_error).exp();
         self.settled_level(at, kept).is_some_and(|level| level < queue.load.target - GAIN_MIN)
     }
 

@@ -7,6 +7,7 @@ use acd::agent::Agent;
 use acd::config::{AgentConfig, QueueConfig, SitePolicy};
 use acd::ids::AgentId;
 
+use super::AGENTS_MAX;
 use super::action::Action;
 use super::situation::Situation;
 
@@ -16,15 +17,19 @@ pub(super) struct MoveLimits<'a> {
     pub is_eligible: &'a dyn Fn(&Agent) -> bool,
 }
 
+impl MoveLimits<'_> {
+    /// The limits of an operator, who may move any agent.
+    pub(super) const NONE: Self = Self { agents_max: AGENTS_MAX, is_eligible: &|_| true };
+}
+
 impl Situation<'_> {
     /// Returns the candidate actions for the queue at position `needy`.
     pub(super) fn candidates(&self, needy: usize, limits: &MoveLimits<'_>) -> Vec<Action> {
         let (config, state) = (&self.model.queues[needy], &self.queues[needy]);
         let queue = || config.id.clone();
-        // The backlog should clear within half the horizon.
-        let backlog_s =
-            f64::from(state.waiting) * state.load.traffic.handle_s / state.load.concurrency;
-        let backlog = backlog_s * 2_000.0 / self.horizon.0 as f64;
+        // The backlog should clear within half the horizon, or half a longer threshold.
+        let backlog =
+            state.backlog_work_s() * 2_000.0 / self.horizon.max(config.target.within).0 as f64;
         let shortfall = (state.required - state.allocated + backlog).ceil().max(1.0) as usize;
 
         let mut actions = Vec::new();
@@ -47,13 +52,19 @@ impl Situation<'_> {
             actions.push(Action::Widen { queue: queue() });
         }
         let surplus = |at: &usize| self.queues[*at].allocated - self.queues[*at].required;
-        let others = (0..self.queues.len()).filter(|at| *at != needy && surplus(at) > 0.0);
-        if let Some(helper) = others.max_by(|one, other| surplus(one).total_cmp(&surplus(other))) {
-            actions.push(Action::Overflow {
-                queue: queue(),
-                helper: self.model.queues[helper].id.clone(),
-            });
+        let mut can_help = vec![false; self.queues.len()];
+        for agent in self.model.agents.iter().filter(|agent| can_serve(agent, config)) {
+            self.model.queues_of(agent).into_iter().for_each(|at| can_help[at] = true);
         }
+        let overflow = |at: usize| Action::Overflow {
+            queue: queue(),
+            helper: self.model.queues[at].id.clone(),
+        };
+        let helpers = (0..self.queues.len()).filter(|at| {
+            *at != needy && can_help[*at] && surplus(at) > 0.0 && !self.is_applied(&overflow(*at))
+        });
+        let helper = helpers.max_by(|one, other| surplus(one).total_cmp(&surplus(other)));
+        actions.extend(helper.map(overflow));
         actions
     }
 
@@ -95,10 +106,8 @@ impl Situation<'_> {
             });
         }
         let mut allocated: Vec<_> = self.queues.iter().map(|queue| queue.allocated).collect();
-        let mut members = vec![0.0; self.queues.len()];
-        for at in self.model.agents.iter().flat_map(|agent| self.model.queues_of(agent)) {
-            members[at] += 1.0;
-        }
+        let mut members: Vec<_> =
+            self.queues.iter().map(|queue| f64::from(queue.members)).collect();
         let (mut chosen, mut spare) = (Vec::new(), 0);
         while chosen.len() < count {
             // An agent who also serves the needy queue adds less than a whole agent to it.

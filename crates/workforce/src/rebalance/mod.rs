@@ -4,11 +4,15 @@
 //! state + recent visits ─▶ Situation ─▶ baseline ─▶ worst queue ─▶ candidates ─▶ simulation ─▶ ranking
 //! ```
 //!
+//! [`Advisor`] keeps the advice stable between requests, and corrects predictions by their errors.
 //! [`automatic`] turns the best move into a command of the leader, within the guard rails.
 
 mod action;
+mod advisor;
+mod arrival_rate;
 pub mod automatic;
 mod candidates;
+mod correction;
 mod predictor;
 mod situation;
 
@@ -18,6 +22,7 @@ use acd::config::RebalancingRules;
 use acd::rejection::Rejection;
 
 pub use self::action::Action;
+pub use self::advisor::{Advice, AdviceRequest, Advisor, NoActionReason};
 use self::candidates::MoveLimits;
 pub use self::predictor::{PARTS, Prediction, Predictor};
 pub use self::situation::{HORIZON_MAX, LOOKBACK, QueueState, Situation};
@@ -29,6 +34,10 @@ const GAIN_MIN: f64 = 0.05;
 const NOISE: f64 = 0.03;
 /// The fewest contacts that a queue must expect within the horizon to be judged.
 const CONTACTS_MIN: f64 = 5.0;
+/// How much larger another queue's shortfall must be to replace the subject of the last advice.
+const INCUMBENT_LEAD: f64 = 0.2;
+/// The fewest agents in outbound calls for which a donor's loss is reported.
+const OUTBOUND_MIN: f64 = 0.5;
 /// The most agents whom one recommendation moves.
 pub const AGENTS_MAX: usize = 500;
 
@@ -54,6 +63,8 @@ pub struct Effect {
     pub levels: Option<(f64, f64)>,
     /// The agents on duty who serve the queue, without and with the action.
     pub agents: (u32, u32),
+    /// The share of its outbound capacity that a donor queue loses, if it loses any.
+    pub outbound_loss: Option<f64>,
 }
 
 /// An action with its predicted outcome.
@@ -82,24 +93,37 @@ impl Assessment {
 }
 
 impl Predictor<'_> {
-    /// Returns the position of the queue that is predicted to miss its target most, among those that
-    /// satisfy `is_candidate`.
+    /// Returns the position of the queue that needs help most, among those that satisfy
+    /// `is_candidate`. A queue with a persistent backlog comes before the others.
     pub fn worst_queue(&self, is_candidate: impl Fn(usize) -> bool) -> Option<usize> {
+        self.needy_queues(None).into_iter().find(|at| is_candidate(*at))
+    }
+
+    /// Returns the queues that have a backlog or are predicted to miss their targets, worst first.
+    /// The `incumbent` stays needy until it meets its target, and stays first in a close contest.
+    fn needy_queues(&self, incumbent: Option<usize>) -> Vec<usize> {
         let horizon_s = self.situation.horizon.0 as f64 / 1_000.0;
-        let shortfalls = self.situation.queues.iter().enumerate().filter_map(|(at, queue)| {
-            let shortfall = queue.load.target - self.baseline.service_level(at)?;
+        let needy = self.situation.queues.iter().enumerate().filter_map(|(at, queue)| {
+            let shortfall =
+                self.baseline.service_level(at).map_or(0.0, |it| queue.load.target - it);
             let is_judged =
                 queue.load.traffic.rate * horizon_s + f64::from(queue.waiting) >= CONTACTS_MIN;
-            (is_judged && shortfall >= GAIN_MIN && is_candidate(at)).then_some((at, shortfall))
+            let is_incumbent = incumbent == Some(at);
+            let is_short = shortfall >= GAIN_MIN || is_incumbent && shortfall > 0.0;
+            let urgency = f64::from(u8::from(queue.has_backlog))
+                + shortfall.max(0.0)
+                + if is_incumbent { INCUMBENT_LEAD } else { 0.0 };
+            (queue.has_backlog || is_judged && is_short).then_some((at, urgency))
         });
-        shortfalls.max_by(|one, other| one.1.total_cmp(&other.1)).map(|(at, _)| at)
+        let mut needy: Vec<_> = needy.collect();
+        needy.sort_by(|one, other| other.1.total_cmp(&one.1));
+        needy.into_iter().map(|(at, _)| at).collect()
     }
 
     /// Returns the options for the queue at position `needy`, best first. `rules` supplies the floor
     /// for donor queues.
     pub fn recommend(&self, needy: usize, rules: Option<&RebalancingRules>) -> Vec<Assessment> {
-        let limits = MoveLimits { agents_max: AGENTS_MAX, is_eligible: &|_| true };
-        self.rank(self.situation.candidates(needy, &limits), rules)
+        self.rank(self.situation.candidates(needy, &MoveLimits::NONE), rules)
     }
 
     fn rank(&self, actions: Vec<Action>, rules: Option<&RebalancingRules>) -> Vec<Assessment> {
@@ -117,11 +141,12 @@ impl Predictor<'_> {
                 _ => 2,
             };
             let grade = (level / GAIN_MIN).round() as u32;
-            // A move expires automatically, so one that meets the target beats any change to a queue.
+            // A move affects only its agents, so one that meets the target beats any change to a queue.
             let is_temporary_fix =
                 option.verdict == Verdict::MeetsTarget && !option.action.agents().is_empty();
+            let keeps_outbound = option.effects.iter().all(|it| it.outbound_loss.is_none());
             (
-                Reverse((option.verdict, is_temporary_fix, grade)),
+                Reverse((option.verdict, keeps_outbound, is_temporary_fix, grade)),
                 permanence,
                 option.action.agents().len(),
             )
@@ -139,20 +164,35 @@ impl Predictor<'_> {
         action: Action,
         rules: Option<&RebalancingRules>,
     ) -> Result<Assessment, Rejection> {
-        let (prediction, model) = (self.predict(&action)?, &self.situation.model);
+        self.assess_tolerating(0.0, action, rules)
+    }
+
+    /// Like [`Self::assess`], with each donor's floor lowered by `tolerance`.
+    fn assess_tolerating(
+        &self,
+        tolerance: f64,
+        action: Action,
+        rules: Option<&RebalancingRules>,
+    ) -> Result<Assessment, Rejection> {
+        let (prediction, Situation { model, queues, .. }) =
+            (self.predict(&action)?, self.situation);
         let own = action.queue().and_then(|queue| model.position(queue));
-        let helper = match &action {
-            Action::Overflow { helper, .. } => model.position(helper),
-            _ => None,
-        };
+        let helper = action.helper().and_then(|helper| model.position(helper));
         let effects = self.agent_counts(&action)?.into_iter().enumerate().map(|(queue, agents)| {
             let levels = self.baseline.service_level(queue).zip(prediction.service_level(queue));
-            Effect { queue, levels, agents }
+            // A helper's agents cover the shortfall of the queue that overflows.
+            let lent = match own.filter(|_| helper == Some(queue)).map(|at| &queues[at]) {
+                Some(needy) => (needy.required - needy.allocated).max(1.0),
+                None => f64::from(agents.0.saturating_sub(agents.1)),
+            };
+            let loses_outbound = lent > 0.0 && queues[queue].outbound >= OUTBOUND_MIN;
+            let outbound_loss = loses_outbound.then(|| (lent / f64::from(agents.0)).min(1.0));
+            Effect { queue, levels, agents, outbound_loss }
         });
         let is_affected = |effect: &Effect| {
             [own, helper].contains(&Some(effect.queue))
                 || effect.agents.0 != effect.agents.1
-                || self.is_harmed(effect, rules)
+                || self.is_harmed(effect, rules, 0.0)
         };
         let mut effects: Vec<_> = effects.filter(is_affected).collect();
         let after = |effect: &Effect| effect.levels.map_or(2.0, |(_, after)| after);
@@ -160,7 +200,7 @@ impl Predictor<'_> {
         effects.sort_by_key(|effect| Some(effect.queue) != own);
 
         let is_harmful =
-            effects.iter().any(|it| Some(it.queue) != own && self.is_harmed(it, rules));
+            effects.iter().any(|it| Some(it.queue) != own && self.is_harmed(it, rules, tolerance));
         let own = effects.first().filter(|effect| Some(effect.queue) == own);
         let verdict = match own
             .and_then(|it| Some((it.levels?, self.situation.queues[it.queue].load.target)))
@@ -179,9 +219,9 @@ impl Predictor<'_> {
     }
 
     /// Returns whether a queue falls noticeably and below its floor, or loses its last agent.
-    fn is_harmed(&self, effect: &Effect, rules: Option<&RebalancingRules>) -> bool {
+    fn is_harmed(&self, effect: &Effect, rules: Option<&RebalancingRules>, tolerance: f64) -> bool {
         let floor = rules.and_then(|rules| rules.donor_floor).map(|it| f64::from(it) / 100.0);
-        let floor = floor.unwrap_or(self.situation.queues[effect.queue].load.target);
+        let floor = floor.unwrap_or(self.situation.queues[effect.queue].load.target) - tolerance;
         let is_deserted = effect.agents.0 > 0 && effect.agents.1 == 0;
         is_deserted
             || effect.levels.is_some_and(|(before, after)| after < floor.min(before - NOISE))

@@ -4,10 +4,12 @@ use std::collections::BTreeMap;
 
 use acd::agent::{Agent, Presence};
 use acd::board::Board;
+use acd::channel::Channel;
 use acd::config::AgentConfig;
 use acd::ids::{AgentId, QueueId, Revision};
 use acd::time::{LogTime, Millis};
 
+use super::arrival_rate::{ArrivalRate, PERIOD_MIN};
 use crate::behaviour::Behaviour;
 use crate::erlang::Traffic;
 use crate::simulation::Model;
@@ -16,14 +18,14 @@ use crate::visit::{Visit, VisitEnd, service_level};
 
 /// The period whose contacts show the current demand.
 pub const LOOKBACK: Millis = Millis::minutes(15);
-/// The windows in which the arrival rate is measured, longest first.
-const RATE_WINDOWS: [Millis; 5] =
-    [LOOKBACK, Millis::minutes(8), Millis::minutes(4), Millis::minutes(2), Millis::seconds(40)];
-/// The deviation, in standard deviations of a Poisson process, from which a shorter window's rate
-/// replaces that of a longer one. It is high because the leader repeats the test all day.
-const RATE_RISE_DEVIATIONS: f64 = 3.5;
-/// The same for a falling rate. A short lull must not hide an overload.
-const RATE_FALL_DEVIATIONS: f64 = 4.5;
+/// The period over which outbound work is averaged.
+const OUTBOUND_WINDOW: Millis = Millis::minutes(5);
+/// The fewest queued contacts that are a backlog while the measured service level is below target.
+const BACKLOG_QUEUED_MIN: usize = 5;
+/// The fewest queued contacts past the threshold that are a backlog.
+const BACKLOG_OVERDUE_MIN: usize = 3;
+/// The time past the threshold from which a single queued contact is a backlog.
+const BACKLOG_DELAY_MIN: Millis = Millis::minutes(5);
 /// The prediction horizon in average handle times, after which a queue is near its steady state.
 const HORIZON_HANDLE_TIMES: f64 = 5.0;
 const HORIZON_MIN: Millis = Millis::minutes(2);
@@ -41,14 +43,38 @@ pub struct QueueState {
     pub measured: Option<(f64, u32)>,
     /// The number of waiting contacts.
     pub waiting: u32,
-    /// The agents who are needed to meet the target.
+    /// Whether the queue has a persistent backlog.
+    pub has_backlog: bool,
+    /// The agents who are needed to meet the target, plus [`Self::outbound`].
     pub required: f64,
     /// The queue's share of the agents on duty.
     pub allocated: f64,
+    /// The part of `allocated` that outbound calls occupy, and that inbound contacts do not need.
+    pub outbound: f64,
+    /// The waiting contacts without an offer.
+    pub queued: usize,
+    /// The agents on duty who serve the queue.
+    pub(super) members: u32,
+    /// The queue's agents who would be on duty if their site were in service.
+    pub(super) lost_agents: u32,
+    pub(super) is_open: bool,
+    /// The number of arrivals on which the estimated rate is based.
+    pub(super) arrivals: f64,
+    /// The log-likelihood ratio of the latest rise of the arrival rate, or 0.
+    pub(super) surge_evidence: f64,
+    /// The correction of the simulated load for recent prediction errors.
+    pub(super) load_factor: f64,
     /// The relative standard error of the estimated load.
     pub(super) load_error: f64,
     pub(super) behaviour: Behaviour,
     pub(super) revision: Revision,
+}
+
+impl QueueState {
+    /// Returns the agent time that the waiting contacts need, in seconds.
+    pub(super) fn backlog_work_s(&self) -> f64 {
+        f64::from(self.waiting) * self.load.traffic.handle_s / self.load.concurrency
+    }
 }
 
 /// The live centre and its recent contacts.
@@ -63,7 +89,7 @@ pub struct Situation<'a> {
     pub queues: Vec<QueueState>,
     /// The live state of each agent of the model.
     pub agents: Vec<&'a Agent>,
-    /// The recent and the live visits.
+    /// The recent and the live inbound visits.
     pub(super) visits: Vec<Visit>,
     /// The queue of the contact that each fully occupied agent is handling.
     pub(super) handling: BTreeMap<&'a AgentId, &'a QueueId>,
@@ -71,9 +97,22 @@ pub struct Situation<'a> {
 
 impl<'a> Situation<'a> {
     /// Combines the state with the visits that ended within at least the last [`LOOKBACK`].
-    pub fn new(board: &'a Board, mut visits: Vec<Visit>) -> Self {
+    /// They may include [outbound calls](Visit::of_outbound_record).
+    pub fn new(board: &'a Board, visits: Vec<Visit>) -> Self {
+        Self::observed_for(LOOKBACK, board, visits)
+    }
+
+    /// Like [`Self::new`], with the visits of a longer `period`, which reveals a surge sooner.
+    pub fn observed_for(period: Millis, board: &'a Board, visits: Vec<Visit>) -> Self {
         let now = board.now();
+        let (outbound_calls, mut visits): (Vec<_>, Vec<_>) =
+            visits.into_iter().partition(|visit| visit.demand.channel == Channel::Outgoing);
         visits.extend(Visit::live(board));
+        // The centre's traffic may have started within the period.
+        let window = |visits: &[Visit]| {
+            visits.iter().map(|it| now.since(it.arrived)).max().unwrap_or_default().min(period)
+        };
+        let windows = (window(&visits), window(&outbound_calls));
         let is_on_duty = |agent: &&Agent| {
             let site = agent.live_session().map(|session| board.site(session.site));
             site.is_some_and(|site| !site.state.is_out())
@@ -96,7 +135,9 @@ impl<'a> Situation<'a> {
         });
         let (horizon, queues, handling) = (HORIZON_MAX, Vec::new(), handling.collect());
         let mut situation = Self { now, horizon, model, queues, agents, visits, handling };
-        situation.measure_queues(board);
+        situation.measure_demand(board, windows.0);
+        situation.measure_backlogs(board);
+        situation.measure_staffing(board, &outbound_calls, windows.1);
         situation
     }
 
@@ -109,27 +150,24 @@ impl<'a> Situation<'a> {
         pools
     }
 
-    fn measure_queues(&mut self, board: &Board) {
+    /// Estimates each queue's inbound traffic from the visits within `window`.
+    fn measure_demand(&mut self, board: &Board, window: Millis) {
         let mut behaviours = Behaviour::by_queue(&self.visits);
-        let mut by_queue: BTreeMap<&QueueId, Vec<&Visit>> = BTreeMap::new();
-        for visit in &self.visits {
-            by_queue.entry(&visit.demand.queue).or_default().push(visit);
-        }
-        let first = self.visits.iter().map(|visit| visit.arrived).min().unwrap_or(self.now);
+        let by_queue = by_queue(&self.visits);
         let rows = board.queue_rows(None);
         let rows: BTreeMap<_, _> = rows.iter().map(|row| (row.queue.id(), row)).collect();
-        let visits_of = |queue: &QueueId| by_queue.get(queue).map_or(&[][..], Vec::as_slice);
         for (config, row) in self.model.queues.iter().zip(rows.values()) {
             let behaviour = behaviours.remove(&config.id).unwrap_or_default();
-            let visits = visits_of(&config.id);
-            let (rate, arrivals) = arrival_rate(visits, self.now, first);
-            let rate = if row.is_open { rate } else { 0.0 };
+            let visits = by_queue.get(&config.id).map_or(&[][..], Vec::as_slice);
+            let waiting = visits.iter().filter(|it| it.end == VisitEnd::Waiting).count() as u32;
+            let ages = visits.iter().map(|visit| self.now.since(visit.arrived));
+            let rate = ArrivalRate::estimate(ages, window, waiting > 0);
             // The variances of a Poisson count, and of the mean of exponential handle times.
             let variance =
-                1.0 / arrivals.max(1.0) + 1.0 / behaviour.handle_times.len().max(1) as f64;
+                1.0 / rate.arrivals.max(1.0) + 1.0 / behaviour.handle_times.len().max(1) as f64;
             // An agent is occupied, and the caller waits, while the phone rings.
             let traffic = Traffic {
-                rate,
+                rate: if row.is_open { rate.per_second } else { 0.0 },
                 handle_s: behaviour.handle_s() + behaviour.ring_s(),
                 patience_s: behaviour.patience.mean_s(),
                 threshold_s: (config.target.within.0 as f64 / 1_000.0 - behaviour.ring_s())
@@ -141,51 +179,109 @@ impl<'a> Situation<'a> {
             self.queues.push(QueueState {
                 load,
                 measured: None,
-                waiting: visits.iter().filter(|it| it.end == VisitEnd::Waiting).count() as u32,
+                waiting,
+                has_backlog: false,
                 required: load.agents_required(),
                 allocated: 0.0,
+                outbound: 0.0,
+                queued: 0,
+                members: 0,
+                lost_agents: 0,
+                is_open: row.is_open,
+                arrivals: rate.arrivals,
+                surge_evidence: rate.surge_evidence,
                 load_error: variance.sqrt(),
+                load_factor: 1.0,
                 behaviour,
                 revision: row.queue.revision,
             });
         }
         self.horizon = horizon(&self.queues);
-        let required: Vec<_> = self.queues.iter().map(|queue| queue.required).collect();
-        let allocated = allocate(&self.pools(), &required);
-        for ((queue, config), agents) in
-            self.queues.iter_mut().zip(&self.model.queues).zip(allocated)
+    }
+
+    /// Measures each queue's service level, and decides whether its backlog is persistent.
+    fn measure_backlogs(&mut self, board: &Board) {
+        let mut waits = vec![Vec::new(); self.queues.len()];
+        for contact in board.customers().filter(|it| it.stage.is_waiting() && it.stage.is_in_line())
         {
-            let is_recent = |visit: &&Visit| self.now.since(visit.arrived) <= self.horizon;
-            let recent = visits_of(&config.id).iter().copied().filter(is_recent);
-            (queue.measured, queue.allocated) =
-                (service_level(recent, config.target.within), agents);
+            if let Some(at) = self.model.position(board.queue(contact.queue).id()) {
+                waits[at].push(self.now.since(contact.entered_queue));
+            }
+        }
+        let by_queue = by_queue(&self.visits);
+        for ((queue, config), waits) in self.queues.iter_mut().zip(&self.model.queues).zip(waits) {
+            let threshold = config.target.within;
+            let level = |period: Millis| {
+                let visits = by_queue.get(&config.id).into_iter().flatten().copied();
+                service_level(visits.filter(|it| self.now.since(it.arrived) <= period), threshold)
+            };
+            (queue.measured, queue.queued) = (level(self.horizon), waits.len());
+            let mut levels = [queue.measured, level(LOOKBACK)].into_iter().flatten();
+            let is_below_target = levels.any(|(level, _)| level < queue.load.target);
+            let overdue =
+                |delay: Millis| waits.iter().filter(|wait| wait.0 > threshold.0 + delay.0).count();
+            queue.has_backlog = queue.is_open
+                && (waits.len() >= BACKLOG_QUEUED_MIN && is_below_target
+                    || overdue(Millis::ZERO) >= BACKLOG_OVERDUE_MIN
+                    || overdue(BACKLOG_DELAY_MIN) > 0);
+            // Deferred work, such as e-mail, is load that must be cleared within the threshold.
+            if threshold > self.horizon && queue.is_open {
+                queue.required += queue.backlog_work_s() * 1_000.0 / threshold.0 as f64;
+            }
+        }
+    }
+
+    /// Counts each queue's agents, and divides them among inbound and outbound work.
+    fn measure_staffing(&mut self, board: &Board, outbound_calls: &[Visit], window: Millis) {
+        for at in self.model.agents.iter().flat_map(|agent| self.model.queues_of(agent)) {
+            self.queues[at].members += 1;
+        }
+        let is_lost = |agent: &&Agent| {
+            matches!(agent.presence, Presence::Ready | Presence::Unreachable { before: None, .. })
+                && agent.session.is_some_and(|session| board.site(session.site).state.is_out())
+        };
+        let served = board.agents().filter(is_lost).flat_map(|agent| agent.queues());
+        for at in served.filter_map(|served| self.model.position(&served.queue)) {
+            self.queues[at].lost_agents += 1;
+        }
+        let live = board.contacts().filter(|it| it.is_outgoing() && it.consult_of().is_none());
+        let live = live.filter(|contact| contact.stage.engagement().is_some());
+        for at in live.filter_map(|it| self.model.position(board.queue(it.queue).id())) {
+            self.queues[at].outbound += 1.0;
+        }
+        for (queue, config) in self.queues.iter_mut().zip(&self.model.queues) {
+            let calls = outbound_calls.iter().filter(|call| call.demand.queue == config.id);
+            let mean = occupancy(calls, self.now, window.clamp(PERIOD_MIN, OUTBOUND_WINDOW));
+            queue.outbound = queue.outbound.max(mean).min(f64::from(queue.members));
+        }
+        let work: Vec<_> = self.queues.iter().map(|it| it.required + it.outbound).collect();
+        let allocated = allocate(&self.pools(), &work);
+        for (queue, agents) in self.queues.iter_mut().zip(allocated) {
+            // Outbound work yields to inbound contacts, so it never causes a shortfall.
+            queue.outbound = queue.outbound.min(agents - queue.required).max(0.0);
+            (queue.required, queue.allocated) = (queue.required + queue.outbound, agents);
         }
     }
 }
 
-/// Estimates the current arrivals per second. A long window is precise, but lags behind a surge, so
-/// a shorter window replaces it if the two disagree by more than chance. The centre's traffic
-/// started at `first`. Also returns the number of arrivals on which the estimate is based.
-fn arrival_rate(visits: &[&Visit], now: LogTime, first: LogTime) -> (f64, f64) {
-    let observed = now.since(first).max(RATE_WINDOWS[RATE_WINDOWS.len() - 1]);
-    let has_backlog = visits.iter().any(|visit| visit.end == VisitEnd::Waiting);
-    let counts = RATE_WINDOWS.into_iter().map(|window| {
-        let window = window.min(observed);
-        let count = visits.iter().filter(|visit| now.since(visit.arrived) <= window).count();
-        (count as f64, window.0 as f64 / 1_000.0)
+fn by_queue(visits: &[Visit]) -> BTreeMap<&QueueId, Vec<&Visit>> {
+    let mut by_queue: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for visit in visits {
+        by_queue.entry(&visit.demand.queue).or_default().push(visit);
+    }
+    by_queue
+}
+
+/// Returns the mean number of agents that `calls` occupied within the last `window`.
+fn occupancy<'v>(calls: impl Iterator<Item = &'v Visit>, now: LogTime, window: Millis) -> f64 {
+    let occupied = calls.map(|call| match call.end {
+        VisitEnd::Answered { handle: Some(handle), .. } => {
+            let (began, ended) = (now.since(call.arrived), now.since(call.arrived.plus(handle)));
+            began.min(window).0.saturating_sub(ended.0)
+        }
+        _ => 0,
     });
-    // Without arrivals there is no prediction, so a backlog after a burst would get no help.
-    let counts = counts.filter(|(count, _)| *count > 0.0 || !has_backlog);
-    let rate = counts.fold(None, |estimate: Option<(f64, f64)>, (count, length_s)| {
-        let is_consistent = |(rate, _): &(f64, f64)| {
-            let expected = rate * length_s;
-            // The square root stabilises the variance, also for small counts (Anscombe).
-            let deviations = 2.0 * ((count + 0.375).sqrt() - (expected + 0.375).sqrt());
-            (-RATE_FALL_DEVIATIONS..=RATE_RISE_DEVIATIONS).contains(&deviations)
-        };
-        Some(estimate.filter(is_consistent).unwrap_or((count / length_s, count)))
-    });
-    rate.unwrap_or_default()
+    occupied.sum::<u64>() as f64 / window.0 as f64
 }
 
 fn horizon(queues: &[QueueState]) -> Millis {

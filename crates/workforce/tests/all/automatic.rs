@@ -1,10 +1,11 @@
 //! Automatic moves, with the state machine enforcing the guard rails.
 
+use acd::command::SiteCommand;
 use acd::config::RebalancingRules;
 use acd::ids::TeamId;
 use acd::time::Millis;
 
-use crate::scenario::{BILLING, SALES, Scenario, level, minute};
+use crate::scenario::{BILLING, SALES, Scenario, lead, level, minute, submit};
 
 /// Longer than the leader's 15 s, to keep the tests quick.
 const INTERVAL: Millis = Millis::minutes(3);
@@ -27,6 +28,36 @@ fn surge_is_relieved_without_oscillation() {
         let reverted_ms = done.reverted_ms.expect("the surge is over");
         assert!(reverted_ms >= minute(70).0.max(done.started_ms + automatic().stay_min.0));
     }
+}
+
+#[test]
+fn large_surge_is_relieved_within_minutes() {
+    let day = Scenario::new(0, 24, [40, 14]).with_load(SALES, 10.0, 0..24);
+    let day = day.with_load(SALES, 20.0, 20..24);
+    let day = day.with_rules(RebalancingRules { agents_max: 30, ..automatic() });
+    assert_ne!(day.run_with_leader(Millis::minutes(1)).1, []);
+}
+
+#[test]
+fn drained_site_causes_a_move_at_once() {
+    let day = Scenario::new(0, 40, [24, 14]).with_load(BILLING, 2.0, 0..40);
+    let day = day.with_load(SALES, 10.0, 0..40).with_rules(automatic());
+    let mut simulation = day.run_until(minute(30));
+    lead(&mut simulation);
+    assert_eq!(simulation.centre().automatic_moves(), []);
+    let site = day.model.sites[1].clone();
+    let (deadline, expiry) = (Millis::minutes(5), Millis::hours(1));
+    let drain = SiteCommand::Drain {
+        site,
+        deadline,
+        expiry,
+        callback: false,
+        force: false,
+        expected: None,
+    };
+    submit(&mut simulation, "simulation-operator", drain.into());
+    lead(&mut simulation);
+    assert_eq!(simulation.centre().automatic_moves()[0].queue, "sales");
 }
 
 #[test]

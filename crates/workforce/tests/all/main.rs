@@ -1,5 +1,6 @@
 //! Integration tests. All random numbers are seeded, so every run has the same results.
 
+mod advice;
 mod automatic;
 mod erlang;
 mod forecast;

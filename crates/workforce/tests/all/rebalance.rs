@@ -35,7 +35,9 @@ fn cancelled_predictor_stops_simulating() {
 fn recommended_move_relieves_a_surge() {
     let day = Scenario::surge(0, 70, 15..70);
     let mut simulation = day.run_until(minute(30));
-    let best = options(&simulation).remove(0);
+    let mut options = options(&simulation);
+    options.retain(|option| !option.action.is_rerouting());
+    let best = options.remove(0);
     let (before, after) = best.levels();
     assert!(best.is_recommended() && before < 0.4 && after > 0.7, "{best:?}");
     assert!(matches!(best.action, Action::Move { .. }), "{best:?}");

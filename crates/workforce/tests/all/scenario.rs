@@ -13,7 +13,7 @@ use workforce::behaviour::Behaviour;
 use workforce::draws::{Draws, Purpose};
 use workforce::patience::Patience;
 use workforce::rebalance::Situation;
-use workforce::rebalance::automatic::{decide, observation_start};
+use workforce::rebalance::automatic::{OBSERVATION, decide, observation_start};
 use workforce::shift::{Period, Shift};
 use workforce::simulation::{Arrival, Model, Sandbox, Simulation};
 use workforce::visit::{Demand, Visit, VisitEnd, service_level};
@@ -22,7 +22,7 @@ use workforce::visit::{Demand, Visit, VisitEnd, service_level};
 pub const BILLING: usize = 0;
 /// The position of the sales queue, which is staffed for its usual load.
 pub const SALES: usize = 1;
-const HANDLE_S: f64 = 180.0;
+pub const HANDLE_S: f64 = 180.0;
 
 /// Returns the time `minutes` after the centre opens.
 pub fn minute(minutes: u64) -> LogTime {
@@ -109,6 +109,15 @@ impl Scenario {
         self
     }
 
+    /// Lets every agent serve both queues.
+    pub fn pooled(mut self) -> Self {
+        let grade = Grade::new(1).unwrap();
+        for agent in &mut self.model.agents {
+            agent.queues = [BILLING, SALES].map(|at| Assignment { queue: queue(at), grade }).into();
+        }
+        self
+    }
+
     /// Keeps sales calls at their own site for a minute.
     pub fn with_local_sales(mut self) -> Self {
         let spill_after = Millis::minutes(1);
@@ -157,20 +166,34 @@ impl Scenario {
     /// Simulates the day with a leader that decides every `interval`. The state machine must accept
     /// each of its commands.
     pub fn run_with_leader(&self, interval: Millis) -> (Vec<Visit>, Vec<AutomaticMove>) {
-        let mut simulation = self.run_until(self.period.start);
-        for now in (self.period.start.0..self.period.end.0).step_by(interval.0 as usize) {
-            simulation.run_until(LogTime(now));
-            let centre = simulation.centre();
-            let (board, moves) = (centre.board(), centre.automatic_moves());
-            let visits = closed_since(&simulation, observation_start(board.now(), moves));
-            let situation = Situation::new(&board, visits);
-            if let Some(command) = decide(&situation, centre.rebalancing_rules(), moves) {
-                submit(&mut simulation, "node-1", command.into());
-            }
+        self.run_with_adaptive_leader(|_| interval)
+    }
+
+    /// Like [`Self::run_with_leader`], with an interval that depends on the moves so far.
+    pub fn run_with_adaptive_leader(
+        &self,
+        interval: impl Fn(&[AutomaticMove]) -> Millis,
+    ) -> (Vec<Visit>, Vec<AutomaticMove>) {
+        let (mut simulation, mut now) = (self.run_until(self.period.start), self.period.start);
+        while now < self.period.end {
+            simulation.run_until(now);
+            lead(&mut simulation);
+            now = now.plus(interval(simulation.centre().automatic_moves()));
         }
         simulation.run_until(self.period.end.plus(Millis::minutes(30)));
         simulation.centre().check_invariants().unwrap();
         (simulation.visits(), simulation.centre().automatic_moves().to_vec())
+    }
+}
+
+/// Applies the leader's next command, if one is due.
+pub fn lead(simulation: &mut Simulation<'_>) {
+    let centre = simulation.centre();
+    let (board, moves) = (centre.board(), centre.automatic_moves());
+    let visits = closed_since(simulation, observation_start(board.now(), moves));
+    let situation = Situation::observed_for(OBSERVATION, &board, visits);
+    if let Some(command) = decide(&situation, centre.rebalancing_rules(), moves) {
+        submit(simulation, "node-1", command.into());
     }
 }
 
@@ -194,7 +217,16 @@ pub fn closed_since(simulation: &Simulation<'_>, start: LogTime) -> Vec<Visit> {
 
 /// Returns the service level of a queue's calls that arrived during `minutes`.
 pub fn level(visits: &[Visit], position: usize, minutes: std::ops::Range<u64>) -> f64 {
+    level_if_any(visits, position, minutes).unwrap()
+}
+
+/// Like [`level`], but `None` if there were no calls.
+pub fn level_if_any(
+    visits: &[Visit],
+    position: usize,
+    minutes: std::ops::Range<u64>,
+) -> Option<f64> {
     let (id, period) = (queue(position), minute(minutes.start)..minute(minutes.end));
     let visits = visits.iter().filter(|it| it.demand.queue == id && period.contains(&it.arrived));
-    service_level(visits, Millis::seconds(20)).unwrap().0
+    service_level(visits, Millis::seconds(20)).map(|(level, _)| level)
 }
