@@ -145,7 +145,7 @@ pub(crate) const BINDINGS: &[KeyBinding] = &[
         BindingScope::View("rebalance"),
         KeyAction::UndoMove,
         "undo",
-        "Return the agents of the latest move to their own queues.",
+        "Undo the option that was applied last.",
     ),
     command_binding(&[Char('p')], "rebalance", "staffing plan", "plan today"),
     command_binding(&[Char('a')], "rebalance", "automatic moves", "rebalance history"),

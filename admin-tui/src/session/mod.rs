@@ -370,7 +370,9 @@ impl EffectExecutor {
                 Message::Campaigns(response.ok().map(|response| response.campaigns))
             }),
             Effect::ReadRebalancing => self.spawn_read(move |client| async move {
-                let response = client.ask(proto::api::v1::GetRebalancingRequest::default()).await;
+                let request =
+                    proto::api::v1::GetRebalancingRequest { temporary: true, ..Default::default() };
+                let response = client.ask(request).await;
                 Message::Rebalancing(response.map(Box::new).map_err(Failure::from))
             }),
             Effect::ReadIncidents(request) => self.spawn_read(move |client| async move {

@@ -14,6 +14,10 @@ fn level(before: f64, after: f64) -> api::PredictedLevel {
     api::PredictedLevel { before: Some(before), after: Some(after) }
 }
 
+fn range(level: f64) -> api::LevelRange {
+    api::LevelRange { low: level - 0.08, high: (level + 0.06).min(1.0) }
+}
+
 fn queue(id: &str, predicted: f64, spare: f64, sites: [(u32, u32); 3]) -> api::QueueBalance {
     let site = |(site, (waiting, available)): (&str, (u32, u32))| api::SiteBalance {
         site: site.into(),
@@ -31,16 +35,20 @@ fn queue(id: &str, predicted: f64, spare: f64, sites: [(u32, u32); 3]) -> api::Q
         required: 20.0,
         allocated: 20.0 + spare,
         sites: ["dnipro", "kyiv", "lviv"].into_iter().zip(sites).map(site).collect(),
+        predicted_range: Some(range(predicted)),
+        ..Default::default()
     }
 }
 
 /// Returns a move of `count` agents from billing to sales, with both queues' predicted levels.
 fn option(count: u32, verdict: Verdict, sales: f64, billing: f64) -> api::RebalancingOption {
-    let effect = |queue: &str, level, agents_after| api::QueueEffect {
+    let effect = |queue: &str, level: api::PredictedLevel, agents_after| api::QueueEffect {
         queue: queue.into(),
         level: Some(level),
         agents_before: 20,
         agents_after,
+        after_range: level.after.map(range),
+        ..Default::default()
     };
     let agents = (0..count).map(|number| format!("agent-{number}")).collect();
     api::RebalancingOption {
@@ -114,6 +122,38 @@ fn undo_of_an_overflow_opens_the_audit_log() {
     session.deliver(Message::TaskFinished { task, text: "done".into(), failure: None });
     session.press("u");
     assert_eq!(*session.model.view(), View::Audit);
+}
+
+#[test]
+fn recommended_widening_expires_and_is_undone() {
+    let mut session = opened(APPEARANCE, (120, 36));
+    let (kind, queue) = (Kind::Widen.into(), "sales".into());
+    let widen = api::RebalancingOption {
+        action: Some(api::RebalancingAction { kind, queue, ..Default::default() }),
+        duration_ms: Some(3_600_000),
+        ..option(0, Verdict::MeetsTarget, 0.9, 0.9)
+    };
+    let line = cli::commands::rebalance::wording::command_line(&(&widen).into());
+    assert_eq!(line, ["rebalance", "widen", "sales", "--for", "1h"]);
+    let task = session.model.start_task(line);
+    session.deliver(Message::TaskFinished { task, text: "done".into(), failure: None });
+    session.press("u");
+    let undo = ["rebalance", "restore", "sales"].map(str::to_owned);
+    assert_eq!(*session.model.view(), View::for_plan(undo.to_vec()));
+}
+
+#[test]
+fn backlog_without_options_shows_the_reason() {
+    let mut session = opened(APPEARANCE, (120, 36));
+    let sales = api::QueueBalance { backlog: true, ..queue("sales", 0.85, 1.0, [(7, 0); 3]) };
+    session.deliver(Message::Rebalancing(Ok(Box::new(api::GetRebalancingResponse {
+        queue: Some("sales".into()),
+        queues: vec![sales],
+        reason: api::NoActionReason::NoEligibleAgents.into(),
+        ..Default::default()
+    }))));
+    assert!(session.shows("No other agent on duty can serve sales") && session.shows("backlog"));
+    assert!(!session.shows("balanced") && !session.shows("to spare"));
 }
 
 #[test]

@@ -30,28 +30,38 @@ pub(super) fn apply_selected(model: &mut Model, effects: &mut Vec<Effect>) {
     }
 }
 
-/// Ends the latest move that this console applied, with the usual plan and confirmation. A change to
-/// a queue's routing is undone from its audit entry, which has the earlier configuration.
+/// Undoes the latest option that this console applied, with the usual plan and confirmation. If its
+/// command line does not name a temporary change, the option is undone from its audit entry.
 pub(super) fn undo_move(model: &mut Model, effects: &mut Vec<Effect>) {
+    const CHANGES: [&str; 5] = ["apply", "move", "overflow", "return", "widen"];
     let mut applied = model.outcomes.iter().rev().filter(|outcome| outcome.failure.is_none());
     let latest = applied.find_map(|outcome| match &outcome.line[..] {
-        [noun, verb, _queue, rest @ ..]
-            if noun == "rebalance" && matches!(verb.as_str(), "move" | "overflow" | "widen") =>
-        {
-            Some((verb == "move", rest.to_vec()))
+        [noun, verb, arguments @ ..] if noun == "rebalance" && CHANGES.contains(&verb.as_str()) => {
+            Some(undo_line(verb, arguments))
         }
         _ => None,
     });
     match latest {
-        Some((true, words)) => {
-            let agents = words.into_iter().take_while(|word| !word.starts_with('-'));
-            let line = ["agent", "end-move"].map(str::to_owned).into_iter().chain(agents);
-            run(model, line.collect(), effects);
-        }
-        Some((false, _)) => {
+        Some(Some(line)) => run(model, line, effects),
+        Some(None) => {
             open(model, View::Audit, effects);
             model.say(tr!("console-undo-in-audit-log"));
         }
         None => model.refuse(tr!("console-no-move-to-undo")),
+    }
+}
+
+/// Returns the command line that ends the temporary change of `rebalance VERB ARGUMENTS`.
+fn undo_line(verb: &str, arguments: &[String]) -> Option<Vec<String>> {
+    let (queue, rest) = arguments.split_first().filter(|(queue, _)| !queue.starts_with('-'))?;
+    match verb {
+        "move" => {
+            let agents = rest.iter().take_while(|word| !word.starts_with('-')).cloned();
+            Some(["agent", "end-move"].map(str::to_owned).into_iter().chain(agents).collect())
+        }
+        "overflow" | "widen" if rest.iter().any(|word| word.starts_with("--for")) => {
+            Some(["rebalance", "restore", queue.as_str()].map(str::to_owned).to_vec())
+        }
+        _ => None,
     }
 }

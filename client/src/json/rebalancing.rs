@@ -12,7 +12,8 @@ use serde::Serialize;
 pub struct Rebalancing {
     /// The period from now that the predictions cover.
     pub horizon_ms: u64,
-    /// The queue that the options are for. Null if all queues are predicted to meet their targets.
+    /// The queue that the options are for. Null if no queue has a backlog or is predicted to miss
+    /// its target.
     pub queue: Option<String>,
     /// Best first.
     pub options: Vec<RebalancingOption>,
@@ -22,6 +23,31 @@ pub struct Rebalancing {
     pub automatic: bool,
     /// Whether the responding node lacks recent records, and so may underestimate the demand.
     pub incomplete: bool,
+    /// Why no option is recommended for `queue`: `recovers`, `no-eligible-agents`, `harms-donors` or
+    /// `gain-too-small`. Null if one is recommended.
+    pub reason: Option<&'static str>,
+    /// The temporary changes of routing that are in effect, ordered by queue.
+    pub temporary_routings: Vec<TemporaryRouting>,
+}
+
+/// A temporary change of a queue's routing.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct TemporaryRouting {
+    /// The queue.
+    pub queue: String,
+    /// When the change expires, in ms since 1970.
+    pub until_ms: u64,
+}
+
+/// The range in which a service level is predicted to lie with a probability of 80 %.
+#[derive(Clone, Copy, Debug, Serialize, JsonSchema)]
+#[non_exhaustive]
+pub struct LevelRange {
+    /// The 10th percentile.
+    pub low: f64,
+    /// The 90th percentile.
+    pub high: f64,
 }
 
 /// An action with its predicted outcome.
@@ -41,6 +67,8 @@ pub struct RebalancingOption {
     pub recommended: bool,
     /// The action's own queue, followed by the other affected queues, worst first.
     pub effects: Vec<QueueEffect>,
+    /// The time after which the action expires by default. Null if it does not expire.
+    pub duration_ms: Option<u64>,
 }
 
 /// An action's predicted effect on one queue.
@@ -56,6 +84,12 @@ pub struct QueueEffect {
     pub agents_before: u32,
     /// The agents on duty who would serve the queue.
     pub agents_after: u32,
+    /// The range of `after`. Null if it is unknown.
+    pub after_range: Option<LevelRange>,
+    /// The share of its outbound capacity that a donor queue loses. Null if it loses none.
+    pub outbound_loss: Option<f64>,
+    /// The queue's waiting contacts.
+    pub waiting: u32,
 }
 
 /// A queue's demand and capacity.
@@ -73,12 +107,18 @@ pub struct QueueBalance {
     pub arrivals_per_minute: f64,
     /// The average handle time, including ringing.
     pub aht_ms: u64,
-    /// The agents who are needed to meet the target (Erlang A).
+    /// The agents who are needed to meet the target (Erlang A), plus `outbound`.
     pub required: f64,
     /// The queue's share of the agents on duty.
     pub allocated: f64,
     /// Ordered by site.
     pub sites: Vec<SiteBalance>,
+    /// The range of `predicted`. Null if it is unknown.
+    pub predicted_range: Option<LevelRange>,
+    /// Whether the queue has a persistent backlog.
+    pub backlog: bool,
+    /// The agents who are occupied by the queue's outbound calls, such as those of a campaign.
+    pub outbound: f64,
 }
 
 /// A queue's demand and capacity at one site.
@@ -99,8 +139,17 @@ pub fn rounded(value: f64) -> f64 {
     (value * 1_000.0).round() / 1_000.0
 }
 
+impl From<api::LevelRange> for LevelRange {
+    fn from(range: api::LevelRange) -> Self {
+        Self { low: rounded(range.low), high: rounded(range.high) }
+    }
+}
+
 impl From<&api::GetRebalancingResponse> for Rebalancing {
     fn from(response: &api::GetRebalancingResponse) -> Self {
+        let routings = response.temporary_routings.iter();
+        let routings =
+            routings.map(|it| TemporaryRouting { queue: it.queue.clone(), until_ms: it.until_ms });
         Self {
             horizon_ms: response.horizon_ms,
             queue: response.queue.clone(),
@@ -108,6 +157,14 @@ impl From<&api::GetRebalancingResponse> for Rebalancing {
             queues: response.queues.iter().map(Into::into).collect(),
             automatic: response.automatic,
             incomplete: response.incomplete,
+            reason: match response.reason() {
+                api::NoActionReason::Unspecified => None,
+                api::NoActionReason::Recovers => Some("recovers"),
+                api::NoActionReason::NoEligibleAgents => Some("no-eligible-agents"),
+                api::NoActionReason::HarmsDonors => Some("harms-donors"),
+                api::NoActionReason::GainTooSmall => Some("gain-too-small"),
+            },
+            temporary_routings: routings.collect(),
         }
     }
 }
@@ -121,6 +178,9 @@ impl From<&api::RebalancingOption> for RebalancingOption {
             after: effect.level.and_then(|level| level.after).map(rounded),
             agents_before: effect.agents_before,
             agents_after: effect.agents_after,
+            after_range: effect.after_range.map(Into::into),
+            outbound_loss: effect.outbound_loss.map(rounded),
+            waiting: effect.waiting,
         };
         Self {
             action: match action.kind() {
@@ -141,6 +201,7 @@ impl From<&api::RebalancingOption> for RebalancingOption {
             },
             recommended: matches!(option.verdict(), Verdict::MeetsTarget | Verdict::Helps),
             effects: option.effects.iter().map(effect).collect(),
+            duration_ms: option.duration_ms,
         }
     }
 }
@@ -160,9 +221,12 @@ impl From<&api::QueueBalance> for QueueBalance {
             predicted: queue.predicted.map(rounded),
             arrivals_per_minute: rounded(queue.arrivals_per_minute),
             aht_ms: queue.aht_ms,
-            required: queue.required,
+            required: rounded(queue.required),
             allocated: rounded(queue.allocated),
             sites: queue.sites.iter().cloned().map(site).collect(),
+            predicted_range: queue.predicted_range.map(Into::into),
+            backlog: queue.backlog,
+            outbound: rounded(queue.outbound),
         }
     }
 }

@@ -127,6 +127,7 @@ const EXPECTED_ROLES: &str = "
     POST   /v1/rebalancing/preview         viewer supervisor operator admin gateway
     GET    /v1/resilience                  viewer supervisor operator admin gateway
     POST   /v1/queues/{queue}/reroute
+    POST   /v1/queues/{queue}/restore-routing
     GET    /v1/staffing-plan               viewer supervisor operator admin gateway
     POST   /v1/what-if                     viewer supervisor operator admin gateway
     GET    /v1/dashboard

@@ -44,7 +44,7 @@ pub(super) fn draw(
     let rows = usize::from(area.height - FRAME_HEIGHT);
     if queues.len() > rows {
         // Show the queues that are furthest from balance.
-        queues.sort_by_key(|queue| (surplus(queue) >= 0, -surplus(queue).abs()));
+        queues.sort_by_key(|queue| (!queue.backlog, surplus(queue) >= 0, -surplus(queue).abs()));
     }
     let mut sites: Vec<_> =
         queues.iter().flat_map(|queue| &queue.sites).map(|site| site.site.as_str()).collect();
@@ -161,7 +161,7 @@ fn draw_totals(canvas: &mut Canvas<'_>, y: u16, queue: &QueueBalance) {
     canvas.text(0, y, QUEUE_WIDTH - 1, &queue.queue, Tone::Plain);
     canvas.put_right(width - STAFFING_WIDTH, y, &rich(tone.flag(&estimate(queue.predicted)), tone));
     let tone = match surplus(queue) {
-        0 => Tone::Dim,
+        0 if !queue.backlog => Tone::Dim,
         1.. => Tone::Good,
         _ => Tone::Warning,
     };

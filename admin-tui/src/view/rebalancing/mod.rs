@@ -6,7 +6,7 @@ mod grid;
 mod prediction;
 
 use cli::commands::rebalance::wording;
-use cli::output::{duration, estimate};
+use cli::output::estimate;
 use client::rebalancing::{Rebalancing, RebalancingOption};
 use i18n::tr;
 use ratatui::layout::Rect;
@@ -33,10 +33,11 @@ use crate::state::model::Model;
 const TABLE_FRAME_HEIGHT: u16 = 3;
 const PREDICTION_HEIGHT_MIN: u16 = 6;
 
-const COLUMNS: [Column; 4] = [
+const COLUMNS: [Column; 5] = [
     wide("ACTION", 24, 0),
     number("PREDICTED", 13, 0),
-    text("WORST DONOR", 24, 2),
+    number("80 % RANGE", 12, 2),
+    text("WORST DONOR", 25, 3),
     text("RESULT", 18, 1),
 ];
 
@@ -51,13 +52,11 @@ const SPEC: ListSpec<RebalancingOption> = ListSpec {
 
 pub(super) fn listing<'a>(model: &'a Model, state: &ListState) -> Listing<'a> {
     SPEC.build_listing(model.balance.options(), state, |option| {
-        let change = |at: usize| {
-            let effect = option.effects.get(at)?;
-            Some((
-                &effect.queue,
-                format!("{} → {}", estimate(effect.before), estimate(effect.after)),
-            ))
-        };
+        let own = option.effects.first();
+        let change = own.map(|it| format!("{} → {}", estimate(it.before), estimate(it.after)));
+        // A campaign has no service level, so it would never be the worst donor.
+        let campaign = option.effects.iter().find(|it| it.outbound_loss.is_some());
+        let donor = campaign.filter(|_| option.verdict != "harms-donor").or(option.effects.get(1));
         let mut title = capitalise(&wording::title(option));
         let best = model.balance.options().first().filter(|best| best.recommended);
         if best.is_some_and(|best| std::ptr::eq(best, option)) {
@@ -65,8 +64,9 @@ pub(super) fn listing<'a>(model: &'a Model, state: &ListState) -> Listing<'a> {
         }
         vec![
             cell(title),
-            cell(change(0).map(|(_, change)| change).unwrap_or_default()),
-            cell(change(1).map(|(queue, change)| format!("{queue} {change}")).unwrap_or_default()),
+            cell(change.unwrap_or_default()),
+            styled_cell(wording::range(own.and_then(|it| it.after_range)), Tone::Dim),
+            cell(donor.map(wording::donor_loss).unwrap_or_default()),
             styled_cell(
                 wording::verdict(option),
                 match option.verdict {
@@ -125,6 +125,9 @@ pub(super) fn draw(
         let (text, tone) = explain_empty(balance, model.balance.failure.as_deref());
         pane.draw(canvas, options).put_lines(&wrap_paragraph(&text, content(options).width, tone));
     } else {
+        if let Some(reason) = balance.and_then(wording::no_action) {
+            pane = pane.note(rich(reason, Tone::Warning));
+        }
         draw_in_pane(canvas, options, pane, listing, state);
     }
     if let Some((balance, (at, option))) = balance.zip(selected) {
@@ -149,11 +152,9 @@ fn explain_empty(balance: Option<&Rebalancing>, failure: Option<&str>) -> (Strin
     match (balance, failure) {
         (_, Some(failure)) => (failure.to_owned(), Tone::Warning),
         (None, None) => (tr!("console-loading").to_owned(), Tone::Dim),
-        (Some(Rebalancing { queue: Some(queue), .. }), None) => {
-            (tr!("rebalance-none-helps", queue), Tone::Warning)
-        }
         (Some(balance), None) => {
-            (tr!("rebalance-none-needed", horizon = duration(balance.horizon_ms)), Tone::Plain)
+            let tone = if balance.queue.is_some() { Tone::Warning } else { Tone::Plain };
+            (wording::no_action(balance).unwrap_or_default(), tone)
         }
     }
 }

@@ -80,6 +80,15 @@ pub(super) fn draw(
             Ordering::Equal => String::new(),
         };
         canvas.text(0, y + 1, QUEUE_WIDTH - 1, &agents, Tone::Dim);
+        if effect.before.is_none() && effect.outbound_loss.is_some() {
+            let costs = wording::donor_costs(effect).join(", ");
+            canvas.text(QUEUE_WIDTH, y, width.saturating_sub(QUEUE_WIDTH), &costs, Tone::Warning);
+            continue;
+        }
+        let queue = balance.queues.iter().find(|it| it.queue == effect.queue);
+        if let Some(range) = queue.and_then(|it| it.predicted_range) {
+            canvas.put_right(width, y, &rich(wording::range(Some(range)), Tone::Dim));
+        }
         for (y, (label, level)) in
             (y..).zip(labels().into_iter().zip([effect.before, effect.after]))
         {

@@ -131,7 +131,8 @@ fn to_timestamp(at: LogTime) -> Option<jiff::Timestamp> {
     jiff::Timestamp::from_millisecond(i64::try_from(at.0).ok()?).ok()
 }
 
-/// Describes the period of a schedule, or an automatic move with its prediction and outcome.
+/// Describes the period of a schedule, a change of routing, or an automatic move with its prediction
+/// and outcome.
 fn describe_workforce_command(command: &WorkforceCommand) -> String {
     let record = match command {
         WorkforceCommand::ImportSchedule { part } => {
@@ -143,6 +144,14 @@ fn describe_workforce_command(command: &WorkforceCommand) -> String {
                 part.count
             );
         }
+        WorkforceCommand::Reroute { queue, helper, duration: length, .. } => {
+            let helper = helper.as_ref().map(|helper| format!(" → {helper}")).unwrap_or_default();
+            return format!(
+                "{queue}{helper} {}",
+                tr!("duration-for", duration = duration(length.0))
+            );
+        }
+        WorkforceCommand::RestoreRouting { queue } => return queue.to_string(),
         WorkforceCommand::StartMove { record }
         | WorkforceCommand::AssessMove { record }
         | WorkforceCommand::RevertMove { record } => record,
@@ -331,6 +340,7 @@ fn build_line(command: &Command) -> Option<CommandLine> {
         | Command::Conversation(ConversationCommand::Release { .. })
         | Command::DoNotCall(DoNotCallCommand::DeleteImport { .. })
         | Command::ServiceHealth(_)
+        | Command::Workforce(WorkforceCommand::RestoreRouting { .. })
         | Command::Duty(D::AcknowledgeAlarm { .. })
         | Command::Duty(D::ShelveAlarm { duration: Millis::ZERO, .. }) => plain,
         Command::Cluster(L::TransferLeader { to, .. }) => match to {

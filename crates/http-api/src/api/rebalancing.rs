@@ -7,6 +7,7 @@ use proto::api::v1::rebalancing_action::Kind;
 use proto::stored::v1 as stored;
 use proto::stored::v1::any_command::Command as Group;
 use proto::stored::v1::config_command::Command;
+use proto::stored::v1::workforce_command::{self, Reroute, RestoreRouting};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -92,7 +93,7 @@ impl PlannedMove {
     }
 }
 
-/// A permanent change to a queue's routing steps.
+/// A change to a queue's routing steps.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline)]
@@ -102,6 +103,18 @@ struct Rerouting {
     helper: Option<String>,
     /// Expected revision of the queue.
     revision: u64,
+    /// The time after which the routing is restored, which needs feature level 6. If null, the change
+    /// is permanent.
+    for_ms: Option<u64>,
+    /// Reason for the audit log.
+    reason: String,
+}
+
+/// The end of a temporary change to a queue's routing.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(inline)]
+struct RoutingRestoration {
     /// Reason for the audit log.
     reason: String,
 }
@@ -125,12 +138,17 @@ pub(super) fn routes() -> Vec<Route> {
             .historical()
             .with_docs("rerouteQueue", "Apply a `widen` or `overflow` option", SUPERVISOR_ROLES)
             .with_body::<Rerouting>(),
+        Route::action("/v1/queues/{queue}/restore-routing", restore_routing)
+            .calls("Workforce/Submit")
+            .historical()
+            .with_docs("restoreQueueRouting", "End a temporary `reroute`", SUPERVISOR_ROLES)
+            .with_body::<RoutingRestoration>(),
     ]
 }
 
 async fn show(context: RequestContext, query: Query) -> Result<Response<Body>, Problem> {
     let queue = query.text("queue").map(str::to_owned);
-    let request = api::GetRebalancingRequest { queue, ..Default::default() };
+    let request = api::GetRebalancingRequest { queue, temporary: true, ..Default::default() };
     let response = simulate(&context, request).await?;
     Ok(ok(&views::as_of(Rebalancing::from(&response), response.freshness.as_ref())))
 }
@@ -139,7 +157,7 @@ async fn preview(
     context: RequestContext,
     Json(action): Json<RebalancingAction>,
 ) -> Result<Response<Body>, Problem> {
-    let (option, horizon_ms) = assess(&context, action).await?;
+    let (option, horizon_ms) = assess(&context, action, true).await?;
     Ok(ok(&RebalancingPreview {
         option: (&option).into(),
         horizon_ms,
@@ -152,15 +170,20 @@ async fn reroute(
     ResourceId(queue): ResourceId,
     Change(idempotency, rerouting): Change<Rerouting>,
 ) -> Result<Response<Body>, Problem> {
-    let Rerouting { helper, revision, reason } = rerouting;
+    let Rerouting { helper, revision, for_ms, reason } = rerouting;
     let reason = required_reason(reason)?;
+    if let Some(duration_ms) = for_ms {
+        let reroute = Reroute { queue, helper, duration_ms, expected: Some(revision) };
+        let command = wrap_workforce_command(workforce_command::Command::Reroute(reroute));
+        return context.submit_change(&idempotency, reason, command).await;
+    }
     // A retry needs no second simulation.
     if context.first_outcome(&idempotency).await?.is_some() {
         return Ok(ok(&DONE));
     }
     let action = if helper.is_some() { ActionKind::Overflow } else { ActionKind::Widen };
     let action = RebalancingAction { action, queue, agents: Vec::new(), helper };
-    let (option, _) = assess(&context, action).await?;
+    let (option, _) = assess(&context, action, false).await?;
     let Some(Command::PutQueue(mut put)) = config_commands(option).next() else {
         return Err(no_option());
     };
@@ -169,10 +192,26 @@ async fn reroute(
     context.submit_change(&idempotency, reason, wrap_config_command(Command::PutQueue(put))).await
 }
 
-/// Returns the assessment of `action`, and the period that it covers.
+async fn restore_routing(
+    context: RequestContext,
+    ResourceId(queue): ResourceId,
+    Change(idempotency, restoration): Change<RoutingRestoration>,
+) -> Result<Response<Body>, Problem> {
+    let reason = required_reason(restoration.reason)?;
+    let command = workforce_command::Command::RestoreRouting(RestoreRouting { queue });
+    context.submit_change(&idempotency, reason, wrap_workforce_command(command)).await
+}
+
+fn wrap_workforce_command(command: workforce_command::Command) -> Group {
+    Group::Workforce(stored::WorkforceCommand { command: Some(command) })
+}
+
+/// Returns the assessment of `action`, and the period that it covers. With `temporary`, its change of
+/// routing expires.
 async fn assess(
     context: &RequestContext,
     RebalancingAction { action, queue, agents, helper }: RebalancingAction,
+    temporary: bool,
 ) -> Result<(api::RebalancingOption, u64), Problem> {
     let kind = match action {
         ActionKind::Move => Kind::Move,
@@ -182,7 +221,7 @@ async fn assess(
     };
     let (kind, helper) = (kind.into(), helper.unwrap_or_default());
     let action = Some(api::RebalancingAction { kind, queue, agents, helper, site: String::new() });
-    let request = api::GetRebalancingRequest { action, ..Default::default() };
+    let request = api::GetRebalancingRequest { action, temporary, ..Default::default() };
     let response = simulate(context, request).await?;
     Ok((response.options.into_iter().next().ok_or_else(no_option)?, response.horizon_ms))
 }

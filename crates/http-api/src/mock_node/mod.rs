@@ -406,6 +406,7 @@ impl MockNode {
             "SignIn/SignOut"
             | "Announcements/Submit"
             | "Incidents/Submit"
+            | "Workforce/Submit"
             | "Administration/SteerAgent"
             | "Administration/SteerDuty"
             | "Administration/SteerIdentity" => reply(&ok_reply()),

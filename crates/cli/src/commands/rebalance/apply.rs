@@ -9,7 +9,7 @@ use i18n::tr;
 use proto::api::v1 as api;
 use serde::Serialize;
 
-use super::wording::{title, verdict};
+use super::wording::{donor_costs, level_with_range, title, verdict};
 use crate::change::batch::{failure_of, send_each};
 use crate::change::consent::{Confirmation, Consent};
 use crate::change::flow::{ChangeFlow, Proposal};
@@ -30,7 +30,7 @@ struct RebalancingPlan {
     #[serde(flatten)]
     option: RebalancingOption,
     horizon_ms: u64,
-    /// The duration of a move. `None` for other actions.
+    /// The duration of a move or a temporary change of routing. `None` for other actions.
     for_ms: Option<u64>,
     /// The outcome of each command, in the order of the agents.
     outcomes: Vec<Outcome>,
@@ -41,10 +41,11 @@ impl RebalancingPlan {
         let option = &self.option;
         let mut table = Table::new([left("QUEUE"), right("AGENTS"), right("PREDICTED")]);
         for effect in &option.effects {
+            let after = level_with_range(effect.after, effect.after_range);
             table.row([
                 effect.queue.clone(),
                 format!("{} → {}", effect.agents_before, effect.agents_after),
-                format!("{} → {}", estimate(effect.before), estimate(effect.after)),
+                format!("{} → {after}", estimate(effect.before)),
             ]);
         }
         let mut named = option.agents[..option.agents.len().min(AGENTS_NAMED_MAX)].join(", ");
@@ -53,8 +54,15 @@ impl RebalancingPlan {
         }
         let (horizon, verdict) = (duration(self.horizon_ms), verdict(option));
         let mut consequences = vec![tr!("rebalance-plan-verdict", horizon, verdict)];
+        for donor in option.effects.iter().skip(1) {
+            let costs = donor_costs(donor).join(", ");
+            consequences.extend((!costs.is_empty()).then(|| format!("{}: {costs}", donor.queue)));
+        }
         consequences.push(match self.for_ms {
-            _ if option.agents.is_empty() => tr!("rebalance-plan-configuration").to_owned(),
+            Some(ms) if option.agents.is_empty() => {
+                tr!("rebalance-plan-temporary-routing", length = duration(ms), queue = option.queue)
+            }
+            None if option.agents.is_empty() => tr!("rebalance-plan-configuration").to_owned(),
             Some(ms) => tr!("rebalance-plan-move", agents = named, length = duration(ms)),
             None => tr!("rebalance-plan-return", agents = named),
         });
@@ -90,7 +98,7 @@ impl Application<'_> {
         let commands =
             wire.commands.into_iter().map(command_from_stored).collect::<Result<Vec<_>, _>>();
         let commands = commands.map_err(|why| Failure::unexpected_response(why.to_string()))?;
-        let for_ms = (option.action == "move").then_some(length.0);
+        let for_ms = option.duration_ms.or((option.action == "move").then_some(length.0));
         let question = tr!("rebalance-confirm", option = title(&option));
         let plan = RebalancingPlan { option, horizon_ms, for_ms, outcomes: Vec::new() };
         let proposal = Proposal {

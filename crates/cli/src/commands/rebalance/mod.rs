@@ -2,6 +2,7 @@
 
 mod apply;
 mod report;
+mod restore;
 pub mod wording;
 
 use std::io::Write;
@@ -71,6 +72,8 @@ enum RebalanceVerb {
         #[arg(value_parser = parse_queue)]
         queue: QueueId,
         #[command(flatten)]
+        expiry: Expiry,
+        #[command(flatten)]
         consent: Consent,
     },
     /// Let another queue's agents take a queue's waiting contacts, after predicting the effect.
@@ -81,6 +84,16 @@ enum RebalanceVerb {
         /// Queue whose agents help.
         #[arg(value_parser = parse_queue)]
         helper: QueueId,
+        #[command(flatten)]
+        expiry: Expiry,
+        #[command(flatten)]
+        consent: Consent,
+    },
+    /// End a temporary change of a queue's routing.
+    Restore {
+        /// Queue whose routing was changed.
+        #[arg(value_parser = parse_queue)]
+        queue: QueueId,
         #[command(flatten)]
         consent: Consent,
     },
@@ -100,9 +113,16 @@ struct AgentsArgs {
 
 #[derive(Debug, Args)]
 struct Length {
-    /// How long the agents stay moved.
+    /// How long the move or the change of routing lasts.
     #[arg(long = "for", value_name = "DURATION", value_parser = parse_duration, default_value = "1h")]
     length: Millis,
+}
+
+#[derive(Debug, Args)]
+struct Expiry {
+    /// Restore the routing after this time. Default: the change is permanent.
+    #[arg(long = "for", value_name = "DURATION", value_parser = parse_duration)]
+    length: Option<Millis>,
 }
 
 impl RebalanceVerb {
@@ -112,7 +132,8 @@ impl RebalanceVerb {
             | Self::Move { consent, .. }
             | Self::Return { consent, .. }
             | Self::Widen { consent, .. }
-            | Self::Overflow { consent, .. } => Some(consent),
+            | Self::Overflow { consent, .. }
+            | Self::Restore { consent, .. } => Some(consent),
             Self::History => None,
         }
     }
@@ -126,7 +147,7 @@ impl RebalanceVerb {
             Self::Overflow { queue, helper, .. } => {
                 (Kind::Overflow, queue, &[][..], helper.as_str())
             }
-            Self::Apply { .. } | Self::History => return None,
+            Self::Apply { .. } | Self::Restore { .. } | Self::History => return None,
         };
         Some(api::RebalancingAction {
             kind: kind.into(),
@@ -151,19 +172,29 @@ impl Noun for RebalanceArgs {
         _: &mut dyn Write,
     ) -> Result<CommandOutput, Failure> {
         let connection = &ClusterConnection::open(options)?;
+        let expiry = match &self.verb {
+            Some(RebalanceVerb::Restore { queue, consent }) => {
+                return restore::run(options, connection, (queue, consent), terminal);
+            }
+            Some(RebalanceVerb::Widen { expiry, .. } | RebalanceVerb::Overflow { expiry, .. }) => {
+                expiry.length
+            }
+            _ => None,
+        };
         let (number, queue, length) = match &self.verb {
             Some(RebalanceVerb::Apply { number, queue, length, .. }) => {
                 (*number, queue.as_ref(), length.length)
             }
             Some(RebalanceVerb::Move { length, .. }) => (None, None, length.length),
-            _ => (None, None, Millis::ZERO),
+            _ => (None, None, expiry.unwrap_or(Millis::ZERO)),
         };
         let action = self.verb.as_ref().and_then(RebalanceVerb::action);
         let (queue, is_explicit) =
             (queue.or(self.queue.as_ref()).map(ToString::to_string), action.is_some());
         let moves_only = matches!(self.verb, Some(RebalanceVerb::History));
+        let (duration_ms, temporary) = (length.0, !is_explicit || expiry.is_some());
         let request =
-            api::GetRebalancingRequest { action, queue, duration_ms: length.0, moves_only };
+            api::GetRebalancingRequest { action, queue, duration_ms, moves_only, temporary };
         let response = connection.read(request)?;
         let (rebalancing, freshness) = ((&response).into(), Freshness::of(response.freshness)?);
         let report = RebalancingReport { freshness, rebalancing };
@@ -184,6 +215,11 @@ impl Noun for RebalanceArgs {
                 let (what, why) = (tr!("error-nothing-changed"), tr!("rebalance-no-option"));
                 Failure::new(ErrorCode::Precondition, what, why, tr!("rebalance-no-option-remedy"))
             })?;
+        if expiry.is_some() && option.duration_ms.is_none() {
+            let (what, why) = (tr!("error-nothing-changed"), tr!("rebalance-cannot-expire"));
+            let remedy = tr!("rebalance-cannot-expire-remedy");
+            return Err(Failure::new(ErrorCode::Precondition, what, why, remedy));
+        }
         Application { options, connection, consent, length, horizon_ms: response.horizon_ms }
             .run(option, terminal)
     }

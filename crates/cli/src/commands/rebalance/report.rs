@@ -5,7 +5,7 @@ use i18n::tr;
 use proto::stored::v1::AutomaticMove;
 use serde::Serialize;
 
-use super::wording::{staffing, title, verdict};
+use super::wording::{donor_loss, level_with_range, no_action, staffing, title, verdict};
 use crate::output::{
     Freshness, Printable, Table, decimal, duration, estimate, incomplete_warning, left, right,
     time, whole,
@@ -19,12 +19,19 @@ pub(super) struct RebalancingReport {
 }
 
 fn change(effect: &QueueEffect) -> String {
-    format!("{} {} → {}", effect.queue, estimate(effect.before), estimate(effect.after))
+    let after = level_with_range(effect.after, effect.after_range);
+    format!("{} {} → {after}", effect.queue, estimate(effect.before))
+}
+
+/// Describes the worst of `donors`, and every other one that loses outbound capacity.
+fn losses(donors: &[QueueEffect]) -> String {
+    let named = donors.iter().enumerate().filter(|(at, it)| *at == 0 || it.outbound_loss.is_some());
+    named.map(|(_, donor)| donor_loss(donor)).collect::<Vec<_>>().join("; ")
 }
 
 impl Printable for RebalancingReport {
     fn table(&self) -> String {
-        let Rebalancing { horizon_ms, queue, options, queues, automatic, incomplete } =
+        let Rebalancing { horizon_ms, queue, options, queues, automatic, incomplete, .. } =
             &self.rebalancing;
         let mut balance = Table::new([
             left("QUEUE"),
@@ -43,7 +50,7 @@ impl Printable for RebalancingReport {
                 queue.sites.iter().map(|site| site.waiting).sum::<u32>().to_string(),
                 queue.sites.iter().map(|site| site.available).sum::<u32>().to_string(),
                 estimate(queue.measured),
-                estimate(queue.predicted),
+                level_with_range(queue.predicted, queue.predicted_range),
                 estimate(Some(queue.target)),
                 staffing(queue),
             ]);
@@ -56,22 +63,27 @@ impl Printable for RebalancingReport {
             left("RESULT"),
         ]);
         for (number, option) in (1..).zip(options) {
-            let effect = |at: usize| option.effects.get(at).map(change).unwrap_or_default();
             table.row([
                 format!("{number}"),
                 title(option),
-                effect(0),
-                effect(1),
+                option.effects.first().map(change).unwrap_or_default(),
+                losses(option.effects.get(1..).unwrap_or_default()),
                 verdict(option).into(),
             ]);
         }
-        let horizon = duration(*horizon_ms);
-        let conclusion = match (queue, options.first().filter(|best| best.recommended)) {
-            (None, _) => tr!("rebalance-none-needed", horizon),
-            (Some(queue), None) => tr!("rebalance-none-helps", queue),
-            (Some(queue), Some(_)) => tr!("rebalance-how-to-apply", horizon, queue),
-        };
+        let (horizon, subject) = (duration(*horizon_ms), queue.as_deref().unwrap_or_default());
+        let conclusion = no_action(&self.rebalancing)
+            .unwrap_or_else(|| tr!("rebalance-how-to-apply", horizon, queue = subject));
         let mut lines = vec![conclusion];
+        let backlogs = queues.iter().filter(|it| it.backlog && it.queue != subject);
+        lines.extend(backlogs.map(|it| tr!("rebalance-other-backlog", queue = it.queue)));
+        for routing in &self.rebalancing.temporary_routings {
+            let until = time(routing.until_ms);
+            lines.push(tr!("rebalance-temporary-routing", queue = routing.queue, until));
+        }
+        if queues.iter().any(|it| it.predicted_range.is_some()) {
+            lines.push(tr!("rebalance-ranges").to_owned());
+        }
         lines.extend(automatic.then(|| tr!("rebalance-automatic-on").to_owned()));
         lines.extend(incomplete_warning(*incomplete).map(str::to_owned));
         let options = if options.is_empty() { String::new() } else { table.text("") + "\n" };

@@ -94,6 +94,7 @@ const EXPECTED_ACCESS: &str = "
     POST   /v1/rebalancing/preview        viewer supervisor operator admin
     GET    /v1/resilience                 viewer supervisor operator admin
     POST   /v1/queues/{queue}/reroute     supervisor
+    POST   /v1/queues/{queue}/restore-routing supervisor admin
     GET    /v1/staffing-plan              viewer supervisor operator admin
     POST   /v1/what-if                    viewer supervisor operator admin
     GET    /v1/dashboard                  viewer supervisor operator admin
@@ -179,6 +180,7 @@ async fn every_route_allows_exactly_its_intended_roles() {
             "/v1/alarms/{alarm}/acknowledge" => json!({}),
             "/v1/rebalancing/preview" => json!({ "action": "widen", "queue": "support" }),
             "/v1/queues/{queue}/reroute" => json!({ "revision": 1, "reason": "test" }),
+            "/v1/queues/{queue}/restore-routing" => json!({ "reason": "test" }),
             "/v1/what-if" => json!({ "date": "2026-12-21" }),
             "/v1/queues/{queue}/reopen" => json!({ "revision": 1 }),
             "/v1/webhooks/{webhook}" => json!({ "url": "http://127.0.0.1:9/hook" }),

@@ -7,14 +7,14 @@ use acd::Centre;
 use acd::board::Board;
 use acd::config::RebalancingRules;
 use acd::features::workforce::Schedules;
-use acd::record::{AgentRecord, Record};
+use acd::record::{AgentRecord, ContactRecord, Record};
 use acd::report::{IntervalStats, LATE_AFTER};
-use acd::time::Millis;
+use acd::time::{LogTime, Millis};
 use acd::timetable::Timetable;
 use hours::Zone;
 use i18n::error_text;
 use openraft_rt::AsyncRuntime;
-use proto::stored::v1::AutomaticMove;
+use proto::stored::v1::{AutomaticMove, TemporaryRouting};
 use storage::records::{PAGE_MAX, RecordStore, SearchKey};
 use tonic::Status;
 use workforce::shift::Period;
@@ -45,6 +45,8 @@ pub(in crate::api::features) struct Inputs {
     pub schedules: Schedules,
     pub rules: Option<RebalancingRules>,
     pub moves: Vec<AutomaticMove>,
+    pub temporary_routings: Vec<TemporaryRouting>,
+    pub feature_level: u32,
     pub cancellation: Cancellation,
     pending_stats: Arc<IntervalStats>,
     records: Arc<RecordStore>,
@@ -65,6 +67,8 @@ impl Inputs {
             schedules: centre.schedules().clone(),
             rules: centre.rebalancing_rules().cloned(),
             moves: centre.automatic_moves().to_vec(),
+            temporary_routings: centre.temporary_routings(),
+            feature_level: centre.version(),
             cancellation: Cancellation::default(),
             pending_stats: centre.interval_stats().clone(),
             records: node.records().clone(),
@@ -108,10 +112,26 @@ impl Inputs {
 
     /// Returns the visits of the contacts that closed in `closed`.
     pub(super) fn visits_closed_in(&self, closed: Period) -> Result<Vec<Visit>, Status> {
+        self.read_visits(closed, Visit::of_record)
+    }
+
+    /// Returns the visits and outbound calls that closed since `start`, for a `Situation`.
+    pub(super) fn work_closed_since(&self, start: LogTime) -> Result<Vec<Visit>, Status> {
+        self.read_visits(start..LogTime(u64::MAX), |record| {
+            Visit::of_outbound_record(record)
+                .map_or_else(|| Visit::of_record(record), |it| vec![it])
+        })
+    }
+
+    fn read_visits(
+        &self,
+        closed: Period,
+        visits_of: impl Fn(&ContactRecord) -> Vec<Visit>,
+    ) -> Result<Vec<Visit>, Status> {
         let mut visits = Vec::new();
         self.for_each_record((SearchKey::Time, PAGE_MAX), closed, |record| {
             if let Record::Contact(contact) = record {
-                visits.extend(Visit::of_record(contact));
+                visits.extend(visits_of(contact));
             }
             if visits.len() > CONTACTS_MAX { Err(too_many_contacts()) } else { Ok(()) }
         })?;

@@ -1,8 +1,11 @@
 //! Rebalancing recommendations, and the assessment of a given action.
 
+use std::sync::{Arc, Mutex, PoisonError};
+
 use acd::board::Board;
 use acd::codec::command_to_stored;
 use acd::ids::{AgentId, QueueId, SiteId};
+use acd::level;
 use acd::rejection::Rejection;
 use acd::time::{LogTime, Millis};
 use i18n::error_text;
@@ -11,7 +14,8 @@ use proto::api::v1::rebalancing_action::Kind;
 use proto::api::v1::rebalancing_option::Verdict as WireVerdict;
 use tonic::Status;
 use workforce::rebalance::{
-    AGENTS_MAX, Action, Assessment, LOOKBACK, Predictor, Situation, Verdict,
+    AGENTS_MAX, Action, Advice, AdviceRequest, Advisor, Assessment, LOOKBACK, NoActionReason,
+    Predictor, Situation, Verdict,
 };
 
 use super::inputs::Inputs;
@@ -20,14 +24,35 @@ use crate::errors;
 
 const DEFAULT_DURATION: Millis = Millis::hours(1);
 
-pub(super) fn respond(
+/// Returns the query, which uses and updates `advisor`. The caller runs one query at a time.
+pub(super) fn query(
+    advisor: Arc<Mutex<Advisor>>,
+) -> impl FnOnce(&Inputs, api::GetRebalancingRequest) -> Result<api::GetRebalancingResponse, Status>
++ Send
++ 'static {
+    move |inputs: &Inputs, request: api::GetRebalancingRequest| {
+        let lock = || advisor.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut updated = lock().clone();
+        let response = respond(inputs, request, &mut updated)?;
+        // The predictions of a cancelled query are incomplete.
+        inputs.cancellation.check()?;
+        *lock() = updated;
+        Ok(response)
+    }
+}
+
+fn respond(
     inputs: &Inputs,
     request: api::GetRebalancingRequest,
+    advisor: &mut Advisor,
 ) -> Result<api::GetRebalancingResponse, Status> {
     let action = request.action.map(parse_action).transpose()?;
     let since = LogTime(inputs.board.now().0.saturating_sub(LOOKBACK.0));
-    let situation =
-        Situation::new(&inputs.board, inputs.visits_closed_in(since..LogTime(u64::MAX))?);
+    let mut situation = Situation::new(&inputs.board, inputs.work_closed_since(since)?);
+    // Missing records would look like prediction errors.
+    if !inputs.is_incomplete() {
+        advisor.correct(&mut situation);
+    }
     // A query that outlived its request would hold the permit, and make the retry time out too.
     let is_cancelled = || inputs.cancellation.check().is_err();
     let predictor = Predictor::cancellable(&situation, &is_cancelled).map_err(malformed)?;
@@ -36,22 +61,28 @@ pub(super) fn respond(
         let found = QueueId::new(id).ok().and_then(|queue| situation.model.position(&queue));
         found.ok_or_else(|| not_found_status("queue", id))
     };
-    let (queue, options) = match action {
+    let (queue, options, reason) = match action {
         Some(action) => {
             let queue = action.queue().map(ToString::to_string);
-            (queue, vec![predictor.assess(action, rules).map_err(rejected)?])
+            (queue, vec![predictor.assess(action, rules).map_err(rejected)?], None)
         }
         None => {
-            let needy = request.queue.as_ref().map(position).transpose()?;
-            let needy = needy.or_else(|| predictor.worst_queue(|_| true));
-            let options = needy.map(|needy| predictor.recommend(needy, rules));
-            (needy.map(|at| situation.model.queues[at].id.to_string()), options.unwrap_or_default())
+            let queue = request.queue.as_ref().map(position).transpose()?;
+            let excludes_rerouting =
+                request.temporary && inputs.feature_level < level::TEMPORARY_ROUTING;
+            match advisor.advise(&predictor, AdviceRequest { queue, rules, excludes_rerouting }) {
+                Some(Advice { queue, options, reason, .. }) => {
+                    (Some(situation.model.queues[queue].id.to_string()), options, reason)
+                }
+                None => (None, Vec::new(), None),
+            }
         }
     };
     let duration =
         Some(Millis(request.duration_ms)).filter(|it| it.0 > 0).unwrap_or(DEFAULT_DURATION);
+    let terms = (duration, request.temporary);
     let options =
-        options.iter().map(|option| option_to_wire(&situation, &predictor, option, duration));
+        options.iter().map(|option| option_to_wire(&situation, &predictor, option, terms));
     Ok(api::GetRebalancingResponse {
         horizon_ms: situation.horizon.0,
         queues: balances(&inputs.board, &situation, &predictor),
@@ -59,8 +90,24 @@ pub(super) fn respond(
         options: options.collect::<Result<_, _>>().map_err(rejected)?,
         automatic: rules.is_some_and(|rules| rules.automatic),
         moves: inputs.moves.clone(),
+        reason: reason_to_wire(reason).into(),
+        temporary_routings: inputs.temporary_routings.clone(),
         ..Default::default()
     })
+}
+
+fn reason_to_wire(reason: Option<NoActionReason>) -> api::NoActionReason {
+    match reason {
+        None => api::NoActionReason::Unspecified,
+        Some(NoActionReason::Recovers) => api::NoActionReason::Recovers,
+        Some(NoActionReason::NoEligibleAgents) => api::NoActionReason::NoEligibleAgents,
+        Some(NoActionReason::HarmsDonors) => api::NoActionReason::HarmsDonors,
+        Some(NoActionReason::GainTooSmall) => api::NoActionReason::GainTooSmall,
+    }
+}
+
+fn range_to_wire((low, high): (f64, f64)) -> api::LevelRange {
+    api::LevelRange { low, high }
 }
 
 fn rejected(why: Rejection) -> Status {
@@ -118,7 +165,7 @@ fn option_to_wire(
     situation: &Situation<'_>,
     predictor: &Predictor<'_>,
     Assessment { action, verdict, effects, prediction }: &Assessment,
-    duration: Millis,
+    (duration, is_temporary): (Millis, bool),
 ) -> Result<api::RebalancingOption, Rejection> {
     let level = |(before, after)| api::PredictedLevel { before, after };
     let course = effects.first().into_iter().flat_map(|own| {
@@ -135,14 +182,23 @@ fn option_to_wire(
         level: Some(level(effect.levels.unzip())),
         agents_before: effect.agents.0,
         agents_after: effect.agents.1,
+        after_range: prediction.range(effect.queue).map(range_to_wire),
+        outbound_loss: effect.outbound_loss,
+        waiting: situation.queues[effect.queue].queued as u32,
     });
+    let commands = match is_temporary {
+        true => situation.temporary_commands(action, duration)?,
+        false => situation.commands(action, duration)?,
+    };
+    let expires = matches!(action, Action::Move { .. }) || is_temporary && action.is_rerouting();
     Ok(api::RebalancingOption {
         action: Some(action_to_wire(action)),
         verdict: verdict.into(),
         effects: effects.collect(),
         course: course.map(level).collect(),
         overall: Some(level((predictor.baseline.overall(), prediction.overall()))),
-        commands: situation.commands(action, duration)?.iter().map(command_to_stored).collect(),
+        commands: commands.iter().map(command_to_stored).collect(),
+        duration_ms: expires.then_some(duration.0),
     })
 }
 
@@ -164,6 +220,9 @@ fn balances(
         required: state.required,
         allocated: state.allocated,
         sites: model.sites.iter().map(site).collect(),
+        predicted_range: predictor.baseline.range(at).map(range_to_wire),
+        backlog: state.has_backlog,
+        outbound: state.outbound,
     });
     let mut queues: Vec<_> = queues.collect();
     for (config, agent) in model.agents.iter().zip(&situation.agents) {

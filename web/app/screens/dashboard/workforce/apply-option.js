@@ -2,7 +2,7 @@
 
 import {FieldError} from '../../../components/dialog.js'
 import {confirmPlan} from '../../../components/plan-dialog.js'
-import {toast} from '../../../components/toast.js'
+import {toast, toastError} from '../../../components/toast.js'
 import {change, describeError, get, post} from '../../../core/api.js'
 import {h} from '../../../core/dom.js'
 import {isolate} from '../../../core/format.js'
@@ -13,7 +13,7 @@ import {MOVE_MINUTES, undoMoves} from '../actions/move-agent.js'
 import {cached, planList} from '../actions/preview.js'
 import {findAgent, queueName, servedQueues, siteName} from '../centre.js'
 import {agentBadge, apiPath, plainTable} from '../shared.js'
-import {levelChange, optionTitle} from './options.js'
+import {donorCosts, levelChange, optionTitle} from './options.js'
 
 /**
  * @typedef {import('./options.js').Option} Option
@@ -30,15 +30,23 @@ const assess = action => post('/v1/rebalancing/preview', action, {slow: true})
 /** @param {import('../centre.js').Centre} centre @param {RebalancingPreview} assessment */
 const describeAssessment = (centre, {option: {verdict, effects}}) => [
   t('dashboard-plan-verdict', {verdict: t(`dashboard-verdict-${verdict}`)}),
-  ...effects.map(({queue, before, after, agents_before: from, agents_after: to}) =>
+  ...effects.map(({queue, before, after, after_range: range, agents_before: from, agents_after: to}) =>
     t('dashboard-plan-effect', {
       queue: isolate(queueName(centre, queue)),
-      levels: levelChange(before, after),
+      levels: levelChange(before, after, range),
       from,
       to,
     }),
   ),
+  ...donorCosts(centre, {effects}),
 ]
+
+/** Ends a queue's temporary routing, and reports the outcome. @param {string} queue */
+export const restoreRouting = queue =>
+  change('POST', `${apiPath('queues', queue)}/restore-routing`, {reason: t('dashboard-undo-reason')}).then(
+    () => toast(t('dashboard-undone')),
+    toastError,
+  )
 
 /** @param {import('../centre.js').Centre} centre @param {string[]} ids */
 function agentChecklist(centre, ids) {
@@ -128,25 +136,30 @@ function applyRerouting({live, signal}, option) {
   const target = live.current.queues.find(it => it.queue === queue)
   if (!target) return Promise.resolve(false)
   const [title, predict, send] = [optionTitle(live.current, option), cached(assess), queueChanger(target)]
+  const duration = option.duration_ms ? durationFields(MOVE_MINUTES) : null
   const isOwnedByFile = get('/v1/config').then(
     ({owners}) => owners.queue === 'file',
     () => false,
   )
   return confirmPlan({
     title,
+    subtitle: duration ? t('dashboard-routing-restored-automatically') : undefined,
+    fields: duration ? [duration.element] : [],
     submitLabel: t('dashboard-change-routing'),
     reasonRequired: true,
     signal,
     async plan() {
       const effects = describeAssessment(live.current, await predict({action, queue, helper}))
+      if (duration) return planList(effects)
       return planList([
         ...effects,
         (await isOwnedByFile) ? t('dashboard-plan-rerouting-file') : t('dashboard-plan-rerouting'),
       ])
     },
-    async apply({reason}) {
-      await send('reroute', {helper, reason})
-      toast(t('dashboard-option-applied'), {detail: title})
+    async apply({form, reason}) {
+      await send('reroute', {helper, reason, for_ms: duration?.read(form) ?? undefined})
+      const undo = {label: t('dashboard-undo'), run: () => restoreRouting(queue)}
+      toast(t('dashboard-option-applied'), {detail: title, action: duration ? undo : undefined})
     },
   })
 }

@@ -115,6 +115,7 @@ pub(super) fn is_supported_inverse(inverse: &Command) -> bool {
         | Command::Announcement(_)
         | Command::Prompt(_)
         | Command::Campaign(_)
+        | Command::Workforce(_)
         | Command::Duty(OperationsCommand::ShelveAlarm { .. }) => true,
         _ => inverse.feature_object().is_some(),
     }
