@@ -12,6 +12,7 @@
 //! | [`simulation`] | runs contacts and shifts through `acd`, the production router |
 //! | [`what_if`] | compares a day with and without changes |
 //! | [`rebalance`] | recommends actions for the live centre, and decides on automatic moves |
+//! | [`resilience`] | predicts the effect of each failure, and finds its remedy |
 #![warn(missing_docs)]
 
 pub mod behaviour;
@@ -20,6 +21,7 @@ pub mod erlang;
 pub mod forecast;
 pub mod patience;
 pub mod rebalance;
+pub mod resilience;
 pub mod shift;
 pub mod simulation;
 pub mod staffing;

@@ -1402,6 +1402,9 @@ pub struct NodeStatus {
     /// The data that only this node may have. Set only by `GetCluster`, from release 0.1.6.
     #[prost(message, optional, tag = "30")]
     pub last_copies: ::core::option::Option<LastCopies>,
+    /// Whether the node is known to be a holder of recordings. Set together with `last_copies`.
+    #[prost(bool, tag = "31")]
+    pub holds_recordings: bool,
 }
 /// The data of a node that no other reachable, remaining node is known to have completely.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2812,6 +2815,9 @@ pub struct Weakness {
     /// Required.
     #[prost(message, optional, tag = "3")]
     pub remedy: ::core::option::Option<Remedy>,
+    /// If a queue keeps agents for its other media: `voice`, `chat`, `email` or `message`. Otherwise empty.
+    #[prost(string, tag = "4")]
+    pub medium: ::prost::alloc::string::String,
 }
 /// Nested message and enum types in `Weakness`.
 pub mod weakness {
@@ -2965,6 +2971,8 @@ pub mod remedy {
         Duplicate = 9,
         /// Staff the queue `subject` with `count` more agents at other sites.
         Staff = 10,
+        /// Give `count` agents of the queue `subject` at `site` capacity for the weakness's medium.
+        GiveCapacity = 11,
     }
     impl Kind {
         /// String value of the enum field names used in the ProtoBuf definition.
@@ -2984,6 +2992,7 @@ pub mod remedy {
                 Self::BringOnDuty => "KIND_BRING_ON_DUTY",
                 Self::Duplicate => "KIND_DUPLICATE",
                 Self::Staff => "KIND_STAFF",
+                Self::GiveCapacity => "KIND_GIVE_CAPACITY",
             }
         }
         /// Creates an enum from field names used in the ProtoBuf definition.
@@ -3000,6 +3009,7 @@ pub mod remedy {
                 "KIND_BRING_ON_DUTY" => Some(Self::BringOnDuty),
                 "KIND_DUPLICATE" => Some(Self::Duplicate),
                 "KIND_STAFF" => Some(Self::Staff),
+                "KIND_GIVE_CAPACITY" => Some(Self::GiveCapacity),
                 _ => None,
             }
         }

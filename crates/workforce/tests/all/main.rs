@@ -7,5 +7,6 @@ mod forecast;
 mod measurements;
 mod patience;
 mod rebalance;
+mod resilience;
 mod scenario;
 mod what_if;

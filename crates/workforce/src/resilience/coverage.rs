@@ -1,0 +1,269 @@
+//! Finds the queues and skills that a failure leaves without agents.
+//!
+//! One test contact for each queue, medium and skill runs through the production router, so routing
+//! steps, skill levels, capacities and overflows all apply.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use acd::channel::{Channel, Medium};
+use acd::config::{AgentConfig, QueueConfig, Requirement, SitePolicy, SkillLevel};
+use acd::ids::{QueueId, SiteId, SkillId};
+use acd::limits::QUEUE_LENGTH_MAX;
+use acd::rejection::Rejection;
+use acd::time::{LogTime, Millis};
+use proto::api::v1 as api;
+use proto::api::v1::remedy::Kind as RemedyKind;
+use proto::api::v1::weakness::Kind as WeaknessKind;
+
+use super::agent_loss::AgentLoss;
+use super::{remedy, weakness};
+use crate::shift::Shift;
+use crate::simulation::{Arrival, Model, Sandbox, Simulation};
+use crate::visit::{Demand, VisitEnd};
+
+const START: LogTime = LogTime(1_000);
+/// The interval between test contacts. Each is handled in half of it, so none waits for another.
+const SPACING: Millis = Millis(2);
+/// The longest wait of a test contact for a later routing step or an overflow.
+const WAIT_MAX: Millis = Millis::hours(1);
+
+/// A queue or skill without agents.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Gap {
+    /// A queue, with the affected medium if its other media keep their agents.
+    Queue(QueueId, Option<Medium>),
+    Skill(SkillId),
+}
+
+/// A centre with one agent of each kind, and the test contacts that those agents serve.
+pub(super) struct Coverage {
+    agents: Vec<AgentConfig>,
+    sandbox: Sandbox,
+    probes: Vec<Arrival>,
+}
+
+impl Coverage {
+    pub fn new(model: &Model) -> Result<Self, Rejection> {
+        let mut kinds = BTreeSet::new();
+        let agents = model.agents.iter().filter(|agent| {
+            let queues = model.queues_of(agent);
+            kinds.insert((&agent.home_site, queues, &agent.skills, agent.capacity.max))
+        });
+        // A site policy only prefers sites, and a full queue is a matter of capacity.
+        let queues = model.queues.iter().map(|queue| QueueConfig {
+            site_policy: SitePolicy::Any,
+            length_max: QUEUE_LENGTH_MAX,
+            ..queue.clone()
+        });
+        let model = Model {
+            sites: model.sites.clone(),
+            queues: queues.collect(),
+            agents: agents.cloned().collect(),
+            skills: model.skills.clone(),
+        };
+        let (sandbox, probes) = (Sandbox::new(&model)?, probes(&model)?);
+        let mut coverage = Self { agents: model.agents, sandbox, probes };
+        // What nobody serves today is no consequence of a failure.
+        let mut served = coverage.route(&AgentLoss::None).into_iter();
+        coverage.probes.retain(|_| served.next() == Some(true));
+        Ok(coverage)
+    }
+
+    /// Returns whether each test contact is answered after `loss`.
+    fn route(&self, loss: &AgentLoss) -> Vec<bool> {
+        let end = self.probes.last().map_or(START, |last| last.at).plus(WAIT_MAX);
+        let shifts = self.agents.iter().filter_map(|agent| loss.apply(agent));
+        let shifts: Vec<_> = shifts
+            .map(|agent| Shift { agent: agent.id, site: agent.home_site, period: START..end })
+            .collect();
+        let visits = Simulation::run(&self.sandbox, &self.probes, &shifts, end);
+        visits.iter().map(|visit| matches!(visit.end, VisitEnd::Answered { .. })).collect()
+    }
+
+    /// Returns the queues and skills that have no agent for one of their media after `loss`.
+    pub fn gaps(&self, loss: &AgentLoss) -> BTreeSet<Gap> {
+        let (served, only) = match loss {
+            AgentLoss::None => return BTreeSet::new(),
+            AgentLoss::Phones(site) => {
+                (self.route(&AgentLoss::Agents(vec![site.clone()])), Some(Medium::Voice))
+            }
+            _ => (self.route(loss), None),
+        };
+        let mut is_covered: BTreeMap<Gap, BTreeMap<Medium, bool>> = BTreeMap::new();
+        for (Arrival { demand, .. }, is_served) in self.probes.iter().zip(served) {
+            let gap = match demand.requirements.first() {
+                Some(required) => Gap::Skill(required.skill.clone()),
+                None => Gap::Queue(demand.queue.clone(), None),
+            };
+            let (media, medium) = (is_covered.entry(gap).or_default(), demand.channel.medium());
+            *media.entry(medium).or_default() |=
+                is_served || only.is_some_and(|only| only != medium);
+        }
+        let mut gaps = BTreeSet::new();
+        for (gap, media) in &is_covered {
+            let is_partial = media.values().any(|is_covered| *is_covered);
+            for (medium, _) in media.iter().filter(|(_, is_covered)| !**is_covered) {
+                gaps.insert(match gap {
+                    Gap::Queue(queue, _) if is_partial => Gap::Queue(queue.clone(), Some(*medium)),
+                    _ => gap.clone(),
+                });
+            }
+        }
+        gaps
+    }
+}
+
+/// Returns a test contact for each medium of each queue, without a skill and with each skill of the
+/// queue's agents.
+fn probes(model: &Model) -> Result<Vec<Arrival>, Rejection> {
+    let mut skills = vec![BTreeSet::from([None]); model.queues.len()];
+    for agent in &model.agents {
+        for queue in model.queues_of(agent) {
+            skills[queue].extend(agent.skills.iter().map(|(skill, _)| Some(skill)));
+        }
+    }
+    let (site, level) = (model.sites.first().ok_or(Rejection::NoSite)?, SkillLevel::new(1)?);
+    let mut probes = Vec::new();
+    for (queue, skills) in model.queues.iter().zip(skills) {
+        let channels = Medium::ALL.into_iter().filter_map(|medium| {
+            queue.channels.iter().find(|it| it.medium() == medium && *it != Channel::Outgoing)
+        });
+        for (channel, skill) in channels.flat_map(|it| skills.iter().map(move |skill| (it, skill)))
+        {
+            let required = skill.map(|skill| Requirement { skill: skill.clone(), level });
+            probes.push(Arrival {
+                at: START.plus(Millis(SPACING.0 * probes.len() as u64)),
+                demand: Demand {
+                    queue: queue.id.clone(),
+                    site: site.clone(),
+                    channel,
+                    priority: Default::default(),
+                    requirements: required.into_iter().collect(),
+                },
+                reported_in: queue.id.clone(),
+                patience: None,
+                ring: Millis::ZERO,
+                handle: Millis(SPACING.0 / 2),
+            });
+        }
+    }
+    Ok(probes)
+}
+
+/// The configured agents and the sites that a failure leaves.
+pub(super) struct Survivors<'a> {
+    pub roster: &'a Model,
+    /// At least one, those with the most agents first.
+    pub sites: Vec<&'a SiteId>,
+}
+
+impl<'a> Survivors<'a> {
+    /// Returns the sites other than `failed`, or `None` if there are none.
+    pub fn of(roster: &'a Model, failed: &[SiteId]) -> Option<Self> {
+        let mut sites: Vec<_> = roster.sites.iter().filter(|site| !failed.contains(site)).collect();
+        let agents =
+            |site: &SiteId| roster.agents.iter().filter(|it| it.home_site == *site).count();
+        sites.sort_by_cached_key(|site| std::cmp::Reverse(agents(site)));
+        (!sites.is_empty()).then_some(Self { roster, sites })
+    }
+
+    /// Returns the weaknesses for gaps in the roster. `required` gives the agents that a queue needs.
+    pub fn roster_weaknesses(
+        &self,
+        gaps: &BTreeSet<Gap>,
+        required: impl Fn(&QueueId) -> u32,
+    ) -> Vec<api::Weakness> {
+        let mut weaknesses: Vec<api::Weakness> = Vec::new();
+        for gap in gaps {
+            let remedy = match gap {
+                Gap::Queue(queue, None) => self.queue_remedy(queue, None, required(queue)),
+                Gap::Queue(queue, medium) => self.queue_remedy(queue, *medium, 1),
+                // Queues come first, and the remedy of one may already supply the skill.
+                Gap::Skill(skill) if weaknesses.iter().any(|it| gives(it, skill)) => continue,
+                Gap::Skill(skill) => remedy(RemedyKind::GiveSkill, self.sites[0], skill, 1),
+            };
+            weaknesses.push(gap.weakness(remedy));
+        }
+        weaknesses
+    }
+
+    /// Returns the weakness for a gap that only the agents on duty have.
+    pub fn on_duty_weakness(&self, gap: &Gap) -> api::Weakness {
+        let site = self.site_with(&self.sites, |agent| match gap {
+            Gap::Queue(queue, _) => serves(agent, queue),
+            Gap::Skill(skill) => agent.skills.iter().any(|(held, _)| held == skill),
+        });
+        gap.weakness(remedy(RemedyKind::BringOnDuty, site.unwrap_or(self.sites[0]), "", 1))
+    }
+
+    fn queue_remedy(&self, queue: &QueueId, medium: Option<Medium>, count: u32) -> api::Remedy {
+        let steps = self.roster.position(queue).map_or(&[][..], |at| &self.roster.queues[at].steps);
+        let usable = steps.iter().rev().find_map(|step| {
+            let mut sites = self.sites.clone();
+            sites.retain(|site| step.sites.is_empty() || step.sites.contains(site));
+            (!sites.is_empty()).then_some((step, sites))
+        });
+        let Some((step, sites)) = usable else {
+            let site = self.site_with(&self.sites, |agent| serves(agent, queue));
+            return remedy(RemedyKind::AllowSite, site.unwrap_or(self.sites[0]), queue, 0);
+        };
+        let assigned = self.site_with(&sites, |agent| serves(agent, queue));
+        let lacking = assigned.and_then(|site| {
+            let agents = self.roster.agents.iter();
+            let agents = agents.filter(|agent| agent.home_site == *site && serves(agent, queue));
+            let missing = agents.map(|agent| {
+                step.skills.iter().filter(|required| !meets(agent, required)).collect::<Vec<_>>()
+            });
+            Some((site, *missing.min_by_key(Vec::len)?.first()?))
+        });
+        match (lacking, assigned.filter(|_| medium.is_some())) {
+            (Some((site, required)), _) => {
+                remedy(RemedyKind::GiveSkill, site, &required.skill, count)
+            }
+            (None, Some(site)) => remedy(RemedyKind::GiveCapacity, site, queue, count),
+            (None, None) => remedy(RemedyKind::AssignAgents, sites[0], queue, count),
+        }
+    }
+
+    /// Returns the first of `sites` that has a suitable agent.
+    fn site_with(
+        &self,
+        sites: &[&'a SiteId],
+        is_suitable: impl Fn(&AgentConfig) -> bool,
+    ) -> Option<&'a SiteId> {
+        let agents = &self.roster.agents;
+        sites
+            .iter()
+            .copied()
+            .find(|site| agents.iter().any(|it| it.home_site == **site && is_suitable(it)))
+    }
+}
+
+impl Gap {
+    fn weakness(&self, remedy: api::Remedy) -> api::Weakness {
+        match self {
+            Self::Queue(queue, medium) => api::Weakness {
+                medium: medium.and_then(channel_word).unwrap_or_default(),
+                ..weakness(WeaknessKind::Queue, queue, remedy)
+            },
+            Self::Skill(skill) => weakness(WeaknessKind::Skill, skill, remedy),
+        }
+    }
+}
+
+fn channel_word(medium: Medium) -> Option<String> {
+    Channel::ALL.into_iter().find(|it| it.medium() == medium).map(|it| it.word().to_owned())
+}
+
+fn serves(agent: &AgentConfig, queue: &QueueId) -> bool {
+    agent.queues.iter().any(|served| served.queue == *queue)
+}
+
+fn meets(agent: &AgentConfig, required: &Requirement) -> bool {
+    agent.skills.iter().any(|(skill, level)| *skill == required.skill && *level >= required.level)
+}
+
+fn gives(weakness: &api::Weakness, skill: &SkillId) -> bool {
+    let remedy = weakness.remedy.as_ref();
+    remedy.is_some_and(|it| it.kind() == RemedyKind::GiveSkill && it.subject == skill.as_str())
+}
