@@ -72,6 +72,8 @@ pub struct Weakness {
     pub kind: Option<String>,
     /// The affected site, queue, skill, inbox or integration.
     pub subject: Option<String>,
+    /// The affected medium, if a queue keeps agents for its other media.
+    pub medium: Option<String>,
     /// The smallest change that removes the weakness.
     pub remedy: Remedy,
 }
@@ -81,7 +83,8 @@ pub struct Weakness {
 #[non_exhaustive]
 pub struct Remedy {
     /// `add-sites`, `repair-cluster`, `spread-voters`, `enable-island`, `assign-agents`,
-    /// `give-skill`, `allow-site`, `bring-on-duty`, `duplicate` or `staff`. Null if unknown.
+    /// `give-skill`, `give-capacity`, `allow-site`, `bring-on-duty`, `duplicate` or `staff`. Null if
+    /// unknown.
     pub kind: Option<String>,
     /// The site at which to make the change.
     pub site: Option<String>,
@@ -158,6 +161,7 @@ impl From<&api::Weakness> for Weakness {
         Self {
             kind: known_value(weakness.kind().as_str_name(), "KIND"),
             subject: non_empty(&weakness.subject),
+            medium: non_empty(&weakness.medium),
             remedy: Remedy {
                 kind: known_value(remedy.kind().as_str_name(), "KIND"),
                 site: non_empty(&remedy.site),

@@ -47,6 +47,7 @@ mod placeholders;
 mod prompt;
 pub mod ranged;
 mod refusal;
+pub mod resilience;
 mod search_term;
 mod texts;
 mod type_errors;

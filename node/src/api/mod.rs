@@ -86,6 +86,7 @@ use storage::records::RecordStore;
 use self::boards::BoardsService;
 use self::context::ServiceContext;
 use self::seat::WorkspaceService;
+use crate::config::Timing;
 use crate::environment::Disk;
 use crate::identity::SecretStore;
 use crate::island::{HostResources, Islands};
@@ -108,6 +109,7 @@ use events::watches::WatchesService;
 /// Dependencies of the API services.
 pub struct Api<RT: AsyncRuntime> {
     pub node: Node<RT>,
+    pub timing: Timing,
     pub records: Arc<RecordStore>,
     pub disk: Arc<dyn Disk>,
     pub streams: Streams<RT>,
@@ -124,8 +126,17 @@ impl<RT: AsyncRuntime> Api<RT> {
     /// Adds the services to `routes`. Authorisation is left to the [`Access`] gate in front of
     /// them.
     pub fn add_to(self, routes: Routes) -> Routes {
-        let Self { node, records, disk, streams, secret_store, sessions, islands, island_host } =
-            self;
+        let Self {
+            node,
+            timing,
+            records,
+            disk,
+            streams,
+            secret_store,
+            sessions,
+            islands,
+            island_host,
+        } = self;
         let intake = Intake::new(node.router().clone());
         let contacts = ContactsService(intake.clone());
         let work = WorkService { intake: intake.clone() };
@@ -151,7 +162,8 @@ impl<RT: AsyncRuntime> Api<RT> {
         let boards = BoardsService::new(reads.clone());
         let workspace = WorkspaceService::new(reads.clone(), records, island_host);
         let administration = Arc::new(administration);
-        let context = ServiceContext { node, sessions, secret_store, reads, administration };
+        let context =
+            ServiceContext { node, timing, sessions, secret_store, reads, administration };
         let routes = features::add_to(routes, &context);
         let ServiceContext { node, reads, administration, .. } = context;
         let bytes_max = MESSAGE_BYTES_MAX;

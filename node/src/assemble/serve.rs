@@ -222,6 +222,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
         let api = Api {
             disk: disk.clone(),
             node: node.clone(),
+            timing: self.config.timing,
             records: records.clone(),
             streams,
             secret_store: self.secret_store.clone(),

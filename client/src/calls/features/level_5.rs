@@ -20,7 +20,11 @@ pub(super) fn explain_upgrade(error: ClientError) -> ClientError {
 
 /// Implements [`Question`](crate::Question) for the queries of a service's client.
 macro_rules! queries {
-    ($service:ident, splits_deadline: $splits:literal; $($method:ident($request:ident) -> $response:ident),+) => {$(
+    ($service:ident, $($rest:tt)+) => { queries!($service since 5, $($rest)+); };
+    (
+        $service:ident since $level:literal, splits_deadline: $splits:literal;
+        $($method:ident($request:ident) -> $response:ident),+
+    ) => {$(
         impl $crate::calls::query::Question for api::$request {
             type Answer = api::$response;
 
@@ -32,7 +36,8 @@ macro_rules! queries {
                     async move { node.$method(request).await }
                 };
                 let client = if $splits { client.clone() } else { client.for_long_query() };
-                client.read_fresh(call).await.map_err(super::level_5::explain_upgrade)
+                let result = client.read_fresh(call).await;
+                result.map_err(|it| $crate::calls::older_node::explain_unknown_query(it, $level))
             });
         }
 

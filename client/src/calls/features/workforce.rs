@@ -29,3 +29,8 @@ queries!(
     get_what_if(GetWhatIfRequest) -> GetWhatIfResponse,
     get_adherence(GetAdherenceRequest) -> GetAdherenceResponse
 );
+
+queries!(
+    WorkforceClient since 6, splits_deadline: false;
+    get_resilience(GetResilienceRequest) -> GetResilienceResponse
+);

@@ -12,7 +12,7 @@ fn missing_skill() -> api::Weakness {
         count: 3,
     };
     let kind = weakness::Kind::Skill.into();
-    api::Weakness { kind, subject: "de".to_owned(), remedy: Some(remedy) }
+    api::Weakness { kind, subject: "de".to_owned(), remedy: Some(remedy), medium: String::new() }
 }
 
 pub(super) fn matrix(request: &api::GetResilienceRequest) -> api::GetResilienceResponse {

@@ -8,7 +8,7 @@
 //! | `inputs` | the fork of the state, and visits, agent states and arrivals from the records |
 //! | `cancellation` | stops a query whose request is gone |
 //! | `days` | local days, and each day's shifts and forecast |
-//! | `rebalancing`, `plan`, `what_if`, `adherence` | one query each |
+//! | `rebalancing`, `plan`, `what_if`, `adherence`, `resilience` | one query each |
 //! | `rebalancer` | the leader's task |
 
 mod adherence;
@@ -18,9 +18,10 @@ mod inputs;
 mod plan;
 mod rebalancer;
 mod rebalancing;
+mod resilience;
 mod what_if;
 
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 use acd::roles::Role::{Admin, Supervisor};
 use openraft_rt::AsyncRuntime;
@@ -29,8 +30,10 @@ use proto::api::v1::workforce_server::{Workforce, WorkforceServer};
 use proto::stored::v1::submission::Command as Group;
 use tokio::sync::Semaphore;
 use tonic::{Request, Response, Status};
+use workforce::rebalance::Advisor;
 
 pub(super) use self::inputs::Inputs;
+use self::resilience::ResilienceQuery;
 use super::StateGauge;
 use crate::api::auth::permissions::ScopePolicy::{Commands, Denied};
 use crate::api::auth::permissions::{AccessRule, ApiKeyUse, Method, READERS};
@@ -38,6 +41,7 @@ use crate::api::commands::administration::AdministrationService;
 use crate::api::common::intake::{MESSAGE_BYTES_MAX, authenticated_caller};
 use crate::api::context::ServiceContext;
 use crate::api::reads::service::{ReadsService, Viewer};
+use crate::config::Timing;
 use crate::rpc::Routes;
 use crate::streams::SessionSection;
 
@@ -55,6 +59,7 @@ pub(super) const METHODS: &[Method] = &[
     query("/quorumcall.api.v1.Workforce/GetPlan"),
     query("/quorumcall.api.v1.Workforce/GetWhatIf"),
     query("/quorumcall.api.v1.Workforce/GetAdherence"),
+    query("/quorumcall.api.v1.Workforce/GetResilience"),
 ];
 pub(super) const SECTIONS: &[SessionSection] = &[];
 pub(super) const GAUGES: &[StateGauge] = &[
@@ -81,6 +86,8 @@ pub(super) fn add_to<RT: AsyncRuntime>(routes: Routes, context: &ServiceContext<
     let server = WorkforceServer::new(WorkforceService {
         reads: context.reads.clone(),
         administration: context.administration.clone(),
+        timing: context.timing,
+        advisor: Arc::default(),
         live_permit: Arc::new(Semaphore::new(1)),
         planning_permit: Arc::new(Semaphore::new(1)),
     });
@@ -90,6 +97,9 @@ pub(super) fn add_to<RT: AsyncRuntime>(routes: Routes, context: &ServiceContext<
 struct WorkforceService<RT: AsyncRuntime> {
     reads: ReadsService<RT>,
     administration: Arc<AdministrationService<RT>>,
+    timing: Timing,
+    /// This node's latest advice and prediction errors.
+    advisor: Arc<Mutex<Advisor>>,
     /// Each query occupies a core for up to seconds. Planners must not delay an operator's
     /// recommendation, so they have their own permit.
     live_permit: Arc<Semaphore>,
@@ -103,7 +113,7 @@ impl<RT: AsyncRuntime> WorkforceService<RT> {
         &self,
         permit: &Arc<Semaphore>,
         message: Request<Q>,
-        query: fn(&Inputs, Q) -> Result<T, Status>,
+        query: impl FnOnce(&Inputs, Q) -> Result<T, Status> + Send + 'static,
     ) -> Result<(Option<api::Freshness>, bool, T), Status> {
         let caller = authenticated_caller(&message)?;
         let permit = ReadsService::<RT>::acquire_permit(permit).await?;
@@ -149,7 +159,7 @@ impl<RT: AsyncRuntime> Workforce for WorkforceService<RT> {
             let freshness = Some(freshness);
             return Ok(Response::new(api::GetRebalancingResponse { freshness, ..answer }));
         }
-        let answer = self.run(&self.live_permit, message, rebalancing::respond);
+        let answer = self.run(&self.live_permit, message, rebalancing::query(self.advisor.clone()));
         let (freshness, incomplete, answer) = answer.await?;
         Ok(Response::new(api::GetRebalancingResponse { freshness, incomplete, ..answer }))
     }
@@ -179,5 +189,22 @@ impl<RT: AsyncRuntime> Workforce for WorkforceService<RT> {
         let answer = self.run(&self.planning_permit, message, adherence::respond);
         let (freshness, incomplete, answer) = answer.await?;
         Ok(Response::new(api::GetAdherenceResponse { freshness, incomplete, ..answer }))
+    }
+
+    async fn get_resilience(
+        &self,
+        message: Request<api::GetResilienceRequest>,
+    ) -> Result<Response<api::GetResilienceResponse>, Status> {
+        let (caller, request) = (authenticated_caller(&message)?.principal, *message.get_ref());
+        let cluster = self.reads.cluster(&caller, api::GetClusterRequest::default()).await?.cluster;
+        let topology = resilience::topology(&cluster.unwrap_or_default(), self.timing);
+        let inventories = self.reads.data_inventories();
+        let (_, query) = self.reads.read_current_state(Viewer::Caller(&caller), |centre, _| {
+            ResilienceQuery::new(request, centre, topology, inventories)
+        })?;
+        let permit = if request.critical_only { &self.live_permit } else { &self.planning_permit };
+        let answer = self.run(permit, message.map(|_| query), resilience::respond);
+        let (freshness, incomplete, answer) = answer.await?;
+        Ok(Response::new(api::GetResilienceResponse { freshness, incomplete, ..answer }))
     }
 }

@@ -13,6 +13,8 @@ use proto::api::v1::ShiftSource;
 use tonic::Status;
 use workforce::behaviour::DEFAULT_HANDLE_TIME;
 use workforce::erlang::Traffic;
+use workforce::forecast::Forecast;
+use workforce::resilience::Peak;
 use workforce::shift::Periods;
 use workforce::simulation::Model;
 use workforce::staffing::{Pools, QueueLoad, allocate, concurrency};
@@ -55,6 +57,43 @@ pub(super) fn respond(
     Ok(api::GetPlanResponse { days, presence, ..Default::default() })
 }
 
+/// Returns the half-hour of the next 24 hours with the highest forecast load, if any has contacts.
+pub(super) fn forecast_peak(inputs: &Inputs) -> Result<Option<Peak>, Status> {
+    let (today, now) = (inputs.today(), inputs.board.now());
+    let (model, history) = (Model::of(&inputs.board), inputs.history(today)?);
+    let mut planner = Planner { inputs, model, history, presence: None };
+    let mut busiest = (0.0, None);
+    for date in today.series(1.day()).take(2) {
+        let forecasts = planner.forecasts(date);
+        let mut loads = planner.idle_loads();
+        for (period, slot) in inputs.half_hours(date) {
+            set_rates(&mut loads, &forecasts, slot);
+            let erlangs: f64 = loads.iter().map(|it| it.traffic.load() / it.concurrency).sum();
+            if period.end > now && period.start < now.plus(Millis::days(1)) && erlangs > busiest.0 {
+                busiest = (erlangs, Some((date, period, loads.clone())));
+            }
+        }
+    }
+    let Some((date, period, loads)) = busiest.1 else { return Ok(None) };
+    planner.presence = inputs.presence()?;
+    let (shifts, source) = inputs.expected_shifts(date)?;
+    let (worked, presence) = (Periods::by_agent(&shifts), planner.presence_for(source));
+    let agents = planner.model.agents.into_iter().filter_map(|agent| {
+        let share =
+            worked.get(&agent.id)?.length_within(period.clone()).0 as f64 / HALF_HOUR.0 as f64;
+        (share > 0.0).then_some((agent, share * presence))
+    });
+    Ok(Some(Peak { from: period.start, loads, agents: agents.collect() }))
+}
+
+/// Sets each queue's arrival rate to its forecast for the half-hour `slot`.
+fn set_rates(loads: &mut [QueueLoad], forecasts: &[Option<Forecast>], slot: usize) {
+    for (load, forecast) in loads.iter_mut().zip(forecasts) {
+        let expected = forecast.as_ref().map_or(0.0, |forecast| forecast.expected[slot]);
+        load.traffic.rate = expected * 1_000.0 / HALF_HOUR.0 as f64;
+    }
+}
+
 struct Planner<'a> {
     inputs: &'a Inputs,
     model: Model,
@@ -82,23 +121,28 @@ impl Planner<'_> {
         loads.collect()
     }
 
-    fn plan(&self, date: Date) -> Result<api::PlanDay, Status> {
+    fn forecasts(&self, date: Date) -> Vec<Option<Forecast>> {
         let Self { inputs, model, history, .. } = self;
         let forecast = |queue: &QueueConfig| inputs.forecast(queue, history.get(&queue.id)?, date);
-        let forecasts: Vec<_> = model.queues.iter().map(forecast).collect();
-        let (shifts, source) = inputs.expected_shifts(date)?;
+        model.queues.iter().map(forecast).collect()
+    }
+
+    fn presence_for(&self, source: ShiftSource) -> f64 {
         // Last week's shifts are ready time already.
-        let presence = self.presence.filter(|_| source != ShiftSource::LastWeek).unwrap_or(1.0);
+        self.presence.filter(|_| source != ShiftSource::LastWeek).unwrap_or(1.0)
+    }
+
+    fn plan(&self, date: Date) -> Result<api::PlanDay, Status> {
+        let Self { inputs, model, .. } = self;
+        let (shifts, source) = inputs.expected_shifts(date)?;
+        let (forecasts, presence) = (self.forecasts(date), self.presence_for(source));
         let worked = Periods::by_agent(&shifts);
         let agents =
             model.agents.iter().filter_map(|it| Some((model.queues_of(it), worked.get(&it.id)?)));
         let (agents, mut loads, mut rows): (Vec<_>, _, _) =
             (agents.collect(), self.idle_loads(), Vec::new());
         for (period, slot) in inputs.half_hours(date) {
-            for (load, forecast) in loads.iter_mut().zip(&forecasts) {
-                let expected = forecast.as_ref().map_or(0.0, |forecast| forecast.expected[slot]);
-                load.traffic.rate = expected * 1_000.0 / HALF_HOUR.0 as f64;
-            }
+            set_rates(&mut loads, &forecasts, slot);
             let required: Vec<_> = loads.iter().map(QueueLoad::agents_required).collect();
             let mut pools = Pools::new();
             for (queues, periods) in &agents {

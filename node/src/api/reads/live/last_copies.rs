@@ -13,6 +13,8 @@ use crate::raft::NodeId;
 
 /// The age of a probe response from which a node's copies cannot be relied on.
 const REPORT_AGE_MS_MAX: u64 = 5_000;
+/// The recording parts by which a holder of a busy centre may trail another.
+const PARTS_IN_TRANSIT_MAX: u64 = 100;
 
 /// What a node has reported about its data.
 #[derive(Clone, Default)]
@@ -32,6 +34,13 @@ impl DataInventory {
         counts.is_some_and(|(own, others)| own >= others)
             && !self.vitals.lacks_recordings
             && !self.vitals.has_damaged_recordings
+    }
+
+    /// Returns whether this node is a holder that lacks at most the latest of `other`'s recordings.
+    fn keeps_up_with(&self, other: &Self) -> bool {
+        let counts = self.vitals.recording_parts.zip(other.vitals.recording_parts);
+        let is_close = counts.is_some_and(|(own, others)| own + PARTS_IN_TRANSIT_MAX >= others);
+        self.holds_recordings && (!self.vitals.lacks_recordings || is_close)
     }
 }
 
@@ -54,6 +63,29 @@ fn last_copies(node: Option<&DataInventory>, remaining: &[&DataInventory]) -> ap
     }
 }
 
+/// What all nodes have reported about their data.
+pub(crate) struct DataInventories(BTreeMap<NodeId, DataInventory>);
+
+impl DataInventories {
+    /// Returns the data that the nodes `lost` have, and no other node of `up`. Unlike a removal, a
+    /// failure is not planned, so recordings that are still being copied are disregarded.
+    pub fn lost_with(&self, lost: &[NodeId], up: &[NodeId]) -> api::LastCopies {
+        let remaining = up.iter().filter(|node| !lost.contains(node));
+        let remaining: Vec<_> = remaining.filter_map(|node| self.0.get(node)).collect();
+        let mut all = api::LastCopies { recordings: Some(false), ..Default::default() };
+        for node in lost.iter().filter_map(|node| self.0.get(node)) {
+            let api::LastCopies { records, assets, ca_key, .. } =
+                last_copies(Some(node), &remaining);
+            (all.records, all.assets) = (all.records || records, all.assets || assets);
+            all.ca_key |= ca_key;
+            if node.holds_recordings && !remaining.iter().any(|other| other.keeps_up_with(node)) {
+                all.recordings = Some(true);
+            }
+        }
+        all
+    }
+}
+
 fn is_reachable(status: &api::NodeStatus) -> bool {
     status.heard_ms.is_some_and(|age| age < REPORT_AGE_MS_MAX)
 }
@@ -69,7 +101,13 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             let mut copies = last_copies(inventories.get(&status.node), &remaining);
             copies.island |= !is_reachable(status) && self.may_site_be_island(&status.site);
             status.last_copies = Some(copies);
+            status.holds_recordings =
+                inventories.get(&status.node).is_some_and(|it| it.holds_recordings);
         }
+    }
+
+    pub(crate) fn data_inventories(&self) -> DataInventories {
+        DataInventories(self.inventories())
     }
 
     fn may_site_be_island(&self, site: &str) -> bool {
@@ -129,6 +167,19 @@ mod tests {
         assert_eq!(last_copies(Some(&node), &[&plain, &node]).recordings, Some(false));
         assert_eq!(last_copies(Some(&plain), &[&plain]).recordings, Some(false));
         assert_eq!(last_copies(None, &[&node]).recordings, None);
+    }
+
+    #[test]
+    fn recordings_are_lost_unless_another_holder_keeps_up() {
+        let copying = |parts| {
+            let mut node = holder(Some(parts));
+            node.vitals.lacks_recordings = true;
+            node
+        };
+        let nodes = [holder(Some(500)), copying(499), copying(3), DataInventory::default()];
+        let inventories = DataInventories((1..).zip(nodes).collect());
+        let lost = |lost: &[NodeId]| inventories.lost_with(lost, &[1, 2, 3, 4]).recordings;
+        assert_eq!([lost(&[1]), lost(&[1, 2]), lost(&[4])], [false, true, false].map(Some));
     }
 
     #[test]

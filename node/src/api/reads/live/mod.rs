@@ -6,7 +6,7 @@ pub(crate) mod configuration;
 pub(crate) mod contacts;
 pub(crate) mod drills;
 pub(crate) mod impact;
-mod last_copies;
+pub(crate) mod last_copies;
 pub(crate) mod links;
 pub(crate) mod outcome;
 pub(crate) mod preview;

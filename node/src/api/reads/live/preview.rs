@@ -10,7 +10,7 @@ use std::time::Duration;
 use acd::codec::{
     channel_to_stored, command_from_stored, event_to_stored, outcome_to_stored, overflow_to_stored,
 };
-use acd::command::Submission;
+use acd::command::{Command, Submission};
 use acd::ids::{ContactId, PrincipalId};
 use acd::limits::COMMANDS_PER_ENTRY_MAX;
 use acd::preview::{
@@ -27,6 +27,8 @@ use proto::api::v1::preview_response as wire;
 use proto::stored::v1 as stored;
 use tokio::sync::oneshot;
 use tonic::Status;
+use workforce::resilience::new_weaknesses;
+use workforce::simulation::Model;
 
 use super::cluster::agent_counts;
 use super::outcome::answer_to_wire;
@@ -100,6 +102,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let PreviewPlan { submissions, after } = plan;
         let needed = submissions.iter().map(|submission| roles::needed(&submission.command));
         let needed: Vec<_> = needed.collect();
+        let configures = submissions.iter().any(|it| matches!(it.command, Command::Config(_)));
         let copied = self.read_current_state(Viewer::Caller(principal), |centre, scope| {
             // Skip the copy if the caller may run none of the commands.
             let roles = centre.roles_of(principal);
@@ -147,6 +150,10 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let mut response = preview_to_wire(freshness, &preview);
         response.staffing.retain(|staffing| has_queue(&scope, &staffing.queue));
         response.newcomers.retain(|new_arrivals| has_queue(&scope, &new_arrivals.queue));
+        if configures && scope.is_everything() {
+            let (before, after) = (Model::of(&preview.before), Model::of(&preview.centre.board()));
+            response.weaknesses = new_weaknesses(&before, &after).map_err(malformed)?;
+        }
         Ok(response)
     }
 }
@@ -222,5 +229,6 @@ pub fn preview_to_wire(freshness: api::Freshness, preview: &Preview) -> api::Pre
         staffing: preview.staffing().into_iter().map(staffing).collect(),
         agents: preview.agents().into_iter().map(agent_fate).collect(),
         newcomers: preview.newcomers().into_iter().map(new_arrivals).collect(),
+        weaknesses: Vec::new(),
     }
 }

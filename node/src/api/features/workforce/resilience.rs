@@ -1,0 +1,148 @@
+//! The failure matrix, from the state, the nodes' probes and the latest drills.
+
+use std::collections::BTreeSet;
+
+use acd::Centre;
+use acd::drill::{Drill, Scenario};
+use acd::features::service_health::GatewayHealth;
+use acd::ids::SiteId;
+use acd::level;
+use acd::rejection::Rejection;
+use acd::time::{LogTime, Millis};
+use proto::api::v1 as api;
+use tonic::Status;
+use workforce::rebalance::{LOOKBACK, Predictor, Situation};
+use workforce::resilience::{Failure, Matrix, MatrixInputs, Member, Topology};
+
+use super::inputs::Inputs;
+use super::plan::forecast_peak;
+use crate::api::reads::live::last_copies::DataInventories;
+use crate::api::reads::service::malformed;
+use crate::config::Timing;
+use crate::errors;
+use crate::peers::UNREACHABLE_TIMEOUT;
+
+/// The round trips from a lease's expiry to the new leader's first offer (`docs/sizing.md`).
+const ELECTION_ROUND_TRIPS: u64 = 5;
+
+/// A request, with the inputs that [`Inputs`] lacks.
+pub(super) struct ResilienceQuery {
+    request: api::GetResilienceRequest,
+    topology: Topology,
+    gateways: Vec<GatewayHealth>,
+    /// The completed drills, oldest first.
+    drills: Vec<Drill>,
+    inventories: DataInventories,
+}
+
+impl ResilienceQuery {
+    /// Fails below the feature level from which gateways report their services.
+    pub fn new(
+        request: api::GetResilienceRequest,
+        centre: &Centre,
+        topology: Topology,
+        inventories: DataInventories,
+    ) -> Result<Self, Status> {
+        let (now, needs) = (centre.version(), level::SERVICE_HEALTH);
+        if now < needs {
+            let rejection = Rejection::NeedsUpgrade { now, needs };
+            return Err(errors::failed_precondition(errors::rejection(&rejection)));
+        }
+        let drills = centre.drills().iter().filter(|it| it.ended.is_some() && it.aborted.is_none());
+        let (gateways, drills) = (centre.gateways().cloned().collect(), drills.cloned().collect());
+        Ok(Self { request, topology, gateways, drills, inventories })
+    }
+}
+
+pub(super) fn topology(cluster: &api::ClusterStatus, timing: Timing) -> Topology {
+    let is_recent = |age_ms: u64| u128::from(age_ms) < UNREACHABLE_TIMEOUT.as_millis();
+    let members = cluster.nodes.iter().filter(|status| status.member).filter_map(|status| {
+        let responds = status.heard_ms.is_some_and(is_recent) || status.reached_by_leader;
+        let (site, is_up) = (SiteId::new(&status.site).ok()?, responds && !status.went_back);
+        Some(Member { node: status.node, site, is_voter: status.voter, is_up })
+    });
+    let members: Vec<_> = members.collect();
+    let site_up = |name: &str| {
+        let member = members.iter().find(|member| member.is_up && member.site.as_str() == name);
+        member.map(|member| member.site.clone())
+    };
+    let down = cluster.lines.iter().filter(|link| link.round_trip_us.is_none());
+    let failed_links: BTreeSet<_> =
+        down.filter_map(|link| Some([site_up(&link.from)?, site_up(&link.to)?])).collect();
+    let Timing { rtt_ms, heartbeat_ms, election_ms: (_, lease_ms) } = timing;
+    Topology {
+        members,
+        leader: cluster.nodes.iter().find(|status| status.leads).map(|status| status.node),
+        failed_links,
+        election: Millis(lease_ms + heartbeat_ms + ELECTION_ROUND_TRIPS * rtt_ms),
+        detection: Millis(timing.site_delays().lost.as_millis() as u64),
+    }
+}
+
+pub(super) fn respond(
+    inputs: &Inputs,
+    query: ResilienceQuery,
+) -> Result<api::GetResilienceResponse, Status> {
+    let ResilienceQuery { request, topology, gateways, drills, inventories } = query;
+    let since = LogTime(inputs.board.now().0.saturating_sub(LOOKBACK.0));
+    let (visits, peak) = match request.critical_only {
+        true => (Vec::new(), None),
+        false => (inputs.work_closed_since(since)?, forecast_peak(inputs)?),
+    };
+    let situation = Situation::new(&inputs.board, visits);
+    let is_cancelled = || inputs.cancellation.check().is_err();
+    let predictor = (!request.critical_only).then(|| Predictor::coarse(&situation, &is_cancelled));
+    let predictor = predictor.transpose().map_err(malformed)?;
+    let up = topology.members.iter().filter(|member| member.is_up);
+    let up: Vec<_> = up.map(|member| member.node).collect();
+    let last_copies = |lost: &[u64]| inventories.lost_with(lost, &up);
+    let mut matrix = Matrix::new(MatrixInputs {
+        board: &inputs.board,
+        situation: &situation,
+        predictor: predictor.as_ref(),
+        peak: peak.as_ref(),
+        topology: &topology,
+        gateways: &gateways,
+        last_copies: &last_copies,
+    })
+    .map_err(malformed)?;
+    let mut failures = Vec::new();
+    for failure in matrix.failures(request.pairs) {
+        inputs.cancellation.check()?;
+        let drill = drills.iter().rev().find(|drill| rehearses(&drill.plan.scenario, &failure));
+        let assessment = matrix.assess(&failure).map_err(malformed)?;
+        failures.push(api::FailureAssessment { drill: drill.map(measurement), ..assessment });
+    }
+    Ok(api::GetResilienceResponse {
+        failures,
+        horizon_ms: predictor.as_ref().map_or(0, |_| situation.horizon.0),
+        service_level: predictor.as_ref().and_then(|predictor| predictor.baseline.overall()),
+        peak_from_ms: peak.as_ref().map(|peak| peak.from.0),
+        peak_service_level: matrix.peak_service_level(),
+        ..Default::default()
+    })
+}
+
+/// Returns whether a drill rehearses `failure`. Agents can reconnect during a site's drill, so it
+/// does not measure their loss.
+fn rehearses(scenario: &Scenario, failure: &Failure) -> bool {
+    match (scenario, failure) {
+        (Scenario::SiteLoss { site }, Failure::Site(failed))
+        | (Scenario::PbxLoss { site }, Failure::Pbx(failed)) => site == failed,
+        (Scenario::LinkLoss { site, other }, Failure::Link(ends)) => {
+            ends.contains(site) && ends.contains(other)
+        }
+        _ => false,
+    }
+}
+
+fn measurement(drill: &Drill) -> api::DrillMeasurement {
+    let level = drill.during.service_level().negative.per_mille();
+    api::DrillMeasurement {
+        drill: drill.id.0,
+        started_ms: drill.started.0,
+        pause_ms: drill.facts.stillness.0,
+        recovery_ms: drill.facts.lost.map(|lost| lost.since(drill.started).0),
+        service_level: level.map(|per_mille| per_mille as f64 / 1_000.0),
+    }
+}
