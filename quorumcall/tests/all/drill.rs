@@ -172,6 +172,11 @@ fn leader_site_drill_ends_after_terminal_is_killed() {
     assert_ne!(drill["times"]["leader"]["site"], site, "{drill}");
     assert_eq!(drill["acknowledged_operations_lost"], 0, "{}", drill["logs"]);
     assert_eq!(drill["recovery"]["seen_by_this_terminal_ms"], Value::Null);
+    operator.watch_until(&["resilience"], |matrix| {
+        let mut rows = matrix["failures"].as_array().into_iter().flatten();
+        let row = rows.find(|row| row["kind"] == "site" && row["sites"][0] == site);
+        row.is_some_and(|row| row["drill"]["id"] == 1 && row["drill"]["recovery_ms"].is_u64())
+    });
 
     serves.join().expect("both callers are served");
     // The report also lists a merge that completes after the drill has ended.

@@ -35,6 +35,7 @@ mod prompts;
 mod recovery;
 mod released;
 mod replay_cluster;
+mod resilience;
 mod restore;
 mod roles;
 mod serve;

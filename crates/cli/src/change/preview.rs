@@ -4,6 +4,7 @@
 use acd::codec::command_to_stored;
 use acd::command::Command;
 use acd::time::Millis;
+use i18n::resilience::describe_new_weakness;
 use i18n::{localise_static, tr};
 use proto::api::v1 as api;
 use proto::api::v1::answer::{Answer, Refused};
@@ -25,6 +26,7 @@ pub(crate) struct Preview {
     staffing: Vec<Staffing>,
     agent_effects: Vec<AgentFate>,
     arrivals: Vec<Newcomers>,
+    weaknesses: Vec<api::NewWeakness>,
 }
 
 impl Preview {
@@ -58,6 +60,7 @@ impl Preview {
             staffing,
             agents: agent_effects,
             newcomers: arrivals,
+            weaknesses,
             ..
         } = connection.read(request).ok()?;
         let rejections = answers.into_iter().map(|answer| match answer.answer {
@@ -70,6 +73,7 @@ impl Preview {
             staffing,
             agent_effects,
             arrivals,
+            weaknesses,
         })
     }
 
@@ -97,7 +101,12 @@ impl Preview {
         });
         let offered = describe_offered(self.offered()).into_iter();
         let arrivals = self.arrivals.iter().map(format_arrivals);
-        offered.chain(staffing).chain(arrivals).collect()
+        offered.chain(staffing).chain(arrivals).chain(self.describe_weaknesses()).collect()
+    }
+
+    /// Describes the single points of failure that the commands create.
+    pub(crate) fn describe_weaknesses(&self) -> impl Iterator<Item = String> {
+        self.weaknesses.iter().map(describe_new_weakness)
     }
 
     /// Describes the treatment of new contacts in `queue`. Empty if it does not change.

@@ -32,6 +32,7 @@ mod queue;
 pub mod rebalance;
 mod recording;
 pub(crate) mod report;
+mod resilience;
 mod review;
 pub mod schedule;
 mod service;
@@ -68,6 +69,7 @@ use self::queue::QueueVerb;
 use self::rebalance::RebalanceArgs;
 use self::recording::RecordingVerb;
 use self::report::ReportVerb;
+use self::resilience::ResilienceArgs;
 use self::review::ReviewVerb;
 use self::schedule::ScheduleVerb;
 use self::service::ServiceVerb;
@@ -175,6 +177,8 @@ nouns! {
     Incident(IncidentVerb),
     /// Recommend and apply actions that raise the worst queue's service level.
     Rebalance(RebalanceArgs),
+    /// Predict the effect of every single failure, and list the remedies.
+    Resilience(ResilienceArgs),
     /// Forecast a day or a week with its staffing, or simulate a day with changes.
     Plan(PlanArgs),
     /// Import agents' schedules, and report adherence and cost.

@@ -92,6 +92,7 @@ error_codes! {
     NodeFailed = "E-NODE-FAILED", 3;
     StalePlan = "E-STALE-PLAN", 1;
     Drift = "E-DRIFT", 1;
+    NotResilient = "E-NOT-RESILIENT", 1;
     AuditBroken = "E-AUDIT-BROKEN", 1;
     LeaderElsewhere = "E-LEADER-ELSEWHERE", 1;
     NeedsYes = "E-NEEDS-YES", 2;

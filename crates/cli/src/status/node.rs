@@ -129,6 +129,7 @@ impl NodeRow {
             went_back,
             reached_by_leader,
             last_copies: _,
+            holds_recordings: _,
         } = stored;
         let intended = stored::NodeRole::try_from(role).unwrap_or_default();
         // The responding node receives no heartbeats from itself.

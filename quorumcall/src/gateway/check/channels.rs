@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use client::Client;
 use gateway::{GatewayError, RouteStatus, ServicesConfig};
-use i18n::{localise_or_quote, localise_received, tr};
+use i18n::{localise_error, localise_received, tr};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 
@@ -33,7 +33,7 @@ pub(super) async fn check(config: &ServicesConfig) -> Vec<Finding> {
     for inbox in inboxes {
         let result = match inbox.result {
             Ok(address) => (Status::Ok, tr!("gateway-check-inbox-ok", address)),
-            Err(error) => (Status::Failed, localise_or_quote(&error.to_string()).to_string()),
+            Err(error) => (Status::Failed, localise_error(&error).unwrap_or(error.message)),
         };
         let check = if inbox.is_mailbox { "mailbox" } else { "telegram" };
         findings.push(Finding::new(check, inbox.name, result));

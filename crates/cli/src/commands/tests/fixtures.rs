@@ -66,6 +66,7 @@ pub(super) fn cluster() -> api::ClusterStatus {
         went_back: false,
         reached_by_leader: false,
         last_copies: Some(api::LastCopies { recordings: Some(false), ..Default::default() }),
+        holds_recordings: false,
     };
     api::ClusterStatus {
         name: "Three cities".into(),

@@ -71,6 +71,8 @@ pub(super) struct Evidence {
     pub history: ContinuityHistory,
     /// Why the quorum would not survive the loss of a site. Empty if it would.
     pub quorum_risk: String,
+    /// The failure matrix, or why it is unavailable. Empty below feature level 6.
+    pub failures: Result<Vec<api::FailureAssessment>, String>,
     pub has_quorum: bool,
     pub alarms: Vec<stored::Alarm>,
     pub gaps: Gaps,
@@ -104,6 +106,12 @@ impl Evidence {
         history.skipped_drills.extend(skipped_drills::scan(unindexed, &mut gaps, |request| {
             connection.read(api::ListAuditRequest { linearizable: read.linearizable, ..request })
         })?);
+        let failures = if level < acd::level::SERVICE_HEALTH {
+            Ok(Vec::new())
+        } else {
+            let request = api::GetResilienceRequest { pairs: false, critical_only: true };
+            connection.read(request).map(|matrix| matrix.failures).map_err(|failure| failure.why)
+        };
         let status = StatusReport::of(response)?;
         let voters = status.nodes.iter().filter(|node| node.is_voting());
         let voter_sites: Vec<_> = voters.filter_map(|node| SiteId::new(&node.site).ok()).collect();
@@ -118,6 +126,7 @@ impl Evidence {
             outages,
             history,
             quorum_risk: acd::members::survival(&voter_sites).why,
+            failures,
             has_quorum: status.no_quorum_failure().is_none(),
             alarms,
             gaps,

@@ -1,7 +1,11 @@
 //! Derives a report's open risks.
 
+use std::collections::BTreeSet;
+
 use acd::time::Millis;
+use i18n::resilience::{describe_remedy, describe_scenario, describe_weakness};
 use i18n::{localise_received, tr};
+use proto::api::v1::weakness::Kind;
 
 use super::affected::ContinuityOutcome;
 use super::disruption::{Disruption, DisruptionKind};
@@ -41,6 +45,7 @@ pub(super) fn assess(report: &ContinuityReport, evidence: &Evidence) -> Vec<Risk
     risks.extend(restore_risks(evidence));
     risks.extend(contact_risks(report));
     risks.extend(cluster_risks(evidence));
+    risks.extend(single_points(evidence));
     risks.extend(backup_risks(evidence));
     risks.extend(report.sites.iter().flat_map(|site| site_risks(site, evidence)));
     risks.sort_by_key(|risk| !risk.critical);
@@ -130,6 +135,33 @@ fn contact_risks(report: &ContinuityReport) -> Vec<Risk> {
         }),
     ];
     risks.into_iter().flatten().collect()
+}
+
+/// Returns each weakness of the failure matrix once, apart from a quorum that is already reported.
+fn single_points(evidence: &Evidence) -> Vec<Risk> {
+    let failures = match &evidence.failures {
+        Ok(failures) => failures,
+        Err(why) => {
+            return vec![Risk::warning("resilience-unknown", tr!("resilience-risk-unknown", why))];
+        }
+    };
+    let (mut risks, mut listed) = (Vec::new(), BTreeSet::new());
+    for (scenario, failure) in failures.iter().filter_map(|it| Some((it.scenario.as_ref()?, it))) {
+        for weakness in &failure.weaknesses {
+            let is_reported = weakness.kind() == Kind::Quorum && !evidence.quorum_risk.is_empty();
+            if !is_reported && listed.insert((&scenario.sites, weakness.kind, &weakness.subject)) {
+                let text = tr!(
+                    "resilience-risk",
+                    failure = describe_scenario(scenario),
+                    what = describe_weakness(weakness),
+                    remedy = describe_remedy(weakness),
+                );
+                let subject = format!("site:{}", scenario.sites.join("~"));
+                risks.push(Risk::critical("single-point-of-failure", text).about(&subject));
+            }
+        }
+    }
+    risks
 }
 
 fn cluster_risks(evidence: &Evidence) -> Vec<Risk> {

@@ -58,6 +58,7 @@ fn evidence() -> Evidence {
             ..ContinuityHistory::default()
         },
         quorum_risk: String::new(),
+        failures: Ok(Vec::new()),
         has_quorum: true,
         alarms: Vec::new(),
         gaps: Gaps::default(),
@@ -430,6 +431,12 @@ fn each_weakness_is_a_risk() {
     check("rto-missed", |it| it.outages.push(site_loss(9_000)));
     check("data-lost", |it| it.history.drills = [(1, drill(FAULT, Some(false)))].into());
     check("fragile-quorum", |it| it.quorum_risk = "one site".into());
+    check("single-point-of-failure", |it| {
+        let (scenario, weaknesses) = (Some(Default::default()), vec![api::Weakness::default()]);
+        it.failures =
+            Ok(vec![api::FailureAssessment { scenario, weaknesses, ..Default::default() }]);
+    });
+    check("resilience-unknown", |it| it.failures = Err("busy".into()));
     check("alarm", |it| it.alarms.push(stored::Alarm { critical: true, ..Default::default() }));
     check("incomplete-records", |it| it.gaps.incomplete = true);
 }
