@@ -84,13 +84,16 @@ async fn read_audit(client: &Client, now_ms: u64) -> Result<Vec<stored::AuditRec
     Err(tr!("console-services-audit-incomplete").to_owned())
 }
 
-/// Returns a row for each node that has, or may have, the only copy of some recordings. If there is
-/// no such node, one row says so.
+/// Returns a row for each node that is or may be a holder of recordings. If there is none, one row
+/// says so.
 fn recording_rows(nodes: &[api::NodeStatus]) -> Vec<ServiceRow> {
     let row = |node: &api::NodeStatus| {
         let row = ServiceRow::new(&node.site, RECORDINGS, &format!("{}-{}", node.site, node.node));
         match node.last_copies.as_ref().and_then(|copies| copies.recordings) {
             Some(true) => Some(row.with_state(Tone::Warning, tr!("console-services-only-copy"))),
+            Some(false) if node.holds_recordings => {
+                Some(row.with_state(Tone::Plain, tr!("console-services-mirrored")))
+            }
             Some(false) => None,
             None => Some(row),
         }
@@ -98,7 +101,7 @@ fn recording_rows(nodes: &[api::NodeStatus]) -> Vec<ServiceRow> {
     let mut rows: Vec<_> = nodes.iter().filter_map(row).collect();
     if rows.is_empty() {
         let row = ServiceRow::new("", RECORDINGS, "");
-        rows.push(row.with_state(Tone::Plain, tr!("console-services-no-only-copy")));
+        rows.push(row.with_state(Tone::Plain, tr!("console-services-no-holder")));
     }
     rows
 }

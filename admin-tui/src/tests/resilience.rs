@@ -49,6 +49,7 @@ fn missing_skill(skill: &str) -> api::Weakness {
         kind: weakness::Kind::Skill.into(),
         subject: skill.into(),
         remedy: Some(remedy),
+        medium: String::new(),
     }
 }
 
@@ -71,6 +72,7 @@ fn matrix() -> api::GetResilienceResponse {
         kind: weakness::Kind::BelowTargetAtPeak.into(),
         subject: "billing".into(),
         remedy: Some(remedy),
+        medium: String::new(),
     };
     let failures = vec![
         tolerated(Kind::Site, &["kyiv"]),
