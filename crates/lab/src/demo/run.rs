@@ -240,11 +240,11 @@ impl DemoRun<'_> {
             .map_err(|error| not_open(&FloorError::Client { what, error }))?;
         progress.say(tr!("demo-progress-logins"));
         let client = floor.client.clone();
-        let pages =
-            WebApp::open(self.dir.path(), &identities.gateway_file, &client, now, notice, pbx);
+        let (dir, identity) = (self.dir.path(), &identities.gateway_file);
+        let pages = WebApp::open(dir, identity, &client, now, notice, pbx);
         let (connected, pages) = tokio::join!(floor.connect(identities, agents, seed), pages);
         connected.map_err(|error| not_open(&error))?;
-        Ok(pages)
+        Ok(if self.is_headless { pages } else { pages.with_standby(dir, identity) })
     }
 
     fn print_welcome(&self, welcome: &[String], out: &mut impl Write) -> Result<(), Failure> {

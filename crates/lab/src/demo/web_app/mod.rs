@@ -41,6 +41,25 @@ pub(super) struct WebApp {
     /// Lines that give the API key and a first request. Too long for the console.
     pub sandbox_lines: Vec<String>,
     _serving: Option<WebAppHandles>,
+    _standby: Option<StandbyGateway>,
+}
+
+/// A gateway at a second site, stopped on drop. Without it, the failure matrix would list the web app
+/// and the chat as single points of failure.
+struct StandbyGateway {
+    _process: GuardedChild,
+    _ports: [Port; 2],
+}
+
+impl StandbyGateway {
+    fn start(dir: &Path, identity: &Path) -> io::Result<Self> {
+        let (web, chat) = (Port::reserve()?, Port::reserve()?);
+        let (address, notice) = (format!("http://{}", web.address), tr!("demo-pace-notice"));
+        let text = config(&std::path::absolute(identity)?, SITES[1], web.address, &address, notice)
+            + &chat_config(chat.address);
+        let (file, log) = (identity.with_file_name("standby.toml"), dir.join("standby.log"));
+        Ok(Self { _process: GuardedChild::start_gateway(&file, &text, &log)?, _ports: [web, chat] })
+    }
 }
 
 struct WebAppHandles {
@@ -75,15 +94,26 @@ impl WebApp {
                 if pbx.is_some() {
                     status_lines.insert(1, tr!("demo-softphone-hint").to_owned());
                 }
-                Self { status_lines, sandbox_lines, _serving: Some(serving) }
+                Self { status_lines, sandbox_lines, _serving: Some(serving), _standby: None }
             }
             Err(why) => {
                 let status_lines = vec![tr!("demo-web-app-unavailable", why)];
-                Self { status_lines, sandbox_lines: Vec::new(), _serving: None }
+                Self { status_lines, sandbox_lines: Vec::new(), _serving: None, _standby: None }
             }
         };
         app.status_lines.extend(notice);
         app
+    }
+
+    /// Starts a second gateway with `identity`, at another site.
+    pub fn with_standby(mut self, dir: &Path, identity: &Path) -> Self {
+        match StandbyGateway::start(dir, identity) {
+            Ok(standby) => Self { _standby: Some(standby), ..self },
+            Err(why) => {
+                self.status_lines.push(tr!("demo-web-app-unavailable", why));
+                self
+            }
+        }
     }
 }
 
@@ -102,7 +132,8 @@ async fn serve(
     let gateway = port.address;
     let proxy = SignInProxy::new(listener.local_addr()?, gateway, &invite(client, now).await?);
     let log = dir.join("pages.log");
-    let mut text = config(&std::path::absolute(identity)?, gateway, proxy.address(), notice);
+    let mut text =
+        config(&std::path::absolute(identity)?, SITES[0], gateway, proxy.address(), notice);
     text += &chat_config(chat.address);
     text.extend(pbx.map(Pbx::softphone_config));
     let mut process =
@@ -144,9 +175,8 @@ async fn invite(client: &Client, now: LogTime) -> io::Result<Invitation> {
     }
 }
 
-/// Returns the gateway's configuration, whose public address is the proxy's.
-fn config(identity: &Path, gateway: SocketAddr, address: &str, notice: &str) -> String {
-    let site = SITES[0];
+/// Returns the configuration of a gateway that browsers reach at `address`.
+fn config(identity: &Path, site: &str, gateway: SocketAddr, address: &str, notice: &str) -> String {
     format!(
         "identity = {identity:?}\nsite = \"{site}\"\n[http]\nlisten = \"{gateway}\"\n\
          [pages]\naddress = \"{address}\"\nnotice = {notice:?}\n"
@@ -170,7 +200,7 @@ mod tests {
         let path = dir.path().join("pages.toml");
         let listen = "127.0.0.1:40123".parse().expect("a valid address");
         let identity = Path::new("/tmp/a \"b\"/desktops.identity");
-        let text = config(identity, listen, "http://127.0.0.1:40124", "Демо: \"a\"");
+        let text = config(identity, SITES[0], listen, "http://127.0.0.1:40124", "Демо: \"a\"");
         std::fs::write(&path, text).expect("writable");
         let served = gateway::ServicesConfig::load(&path).expect("a configuration");
         assert_eq!(served.identity, identity);
