@@ -53,6 +53,8 @@ const TICK_INTERVAL: Duration = Duration::from_secs(1);
 const MESSAGES_MAX: usize = 64;
 /// The timeout for dropping write access on exit, long enough for a distant cluster.
 const DROP_ELEVATION_TIMEOUT: Duration = Duration::from_secs(5);
+/// The timeout of a prediction, which can take many seconds on a busy node.
+const PREDICTION_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Runs a session until the operator quits, a signal arrives, the sender of `notes` is dropped, or
 /// the SSH login ends.
@@ -372,7 +374,7 @@ impl EffectExecutor {
             Effect::ReadRebalancing => self.spawn_read(move |client| async move {
                 let request =
                     proto::api::v1::GetRebalancingRequest { temporary: true, ..Default::default() };
-                let response = client.ask(request).await;
+                let response = client.with_deadline(PREDICTION_TIMEOUT).ask(request).await;
                 Message::Rebalancing(response.map(Box::new).map_err(Failure::from))
             }),
             Effect::ReadIncidents(request) => self.spawn_read(move |client| async move {
@@ -382,7 +384,8 @@ impl EffectExecutor {
                 Message::Incident(client.ask(request).await.map(Box::new).map_err(Failure::from))
             }),
             Effect::ReadResilience(request) => self.spawn_read(move |client| async move {
-                Message::Resilience(client.ask(request).await.map(Box::new).map_err(Failure::from))
+                let response = client.with_deadline(PREDICTION_TIMEOUT).ask(request).await;
+                Message::Resilience(response.map(Box::new).map_err(Failure::from))
             }),
             Effect::ReadServices => self.spawn_read(move |client| async move {
                 let response = client.ask(api::ListServicesRequest::default()).await;
