@@ -89,32 +89,49 @@ impl Coverage {
             }
             _ => (self.route(loss), None),
         };
-        let mut is_covered: BTreeMap<Gap, BTreeMap<Medium, bool>> = BTreeMap::new();
+        let (mut queues, mut skills) = (MediaCoverage::new(), MediaCoverage::new());
+        // The media in which a skill's contact would have an agent, if it did not require the skill.
+        let mut staffed = BTreeSet::new();
         for (Arrival { demand, .. }, is_served) in self.probes.iter().zip(served) {
-            let gap = match demand.requirements.first() {
-                Some(required) => Gap::Skill(required.skill.clone()),
-                None => Gap::Queue(demand.queue.clone(), None),
+            let medium = demand.channel.medium();
+            let is_served = is_served || only.is_some_and(|only| only != medium);
+            let Some(Requirement { skill, .. }) = demand.requirements.first() else {
+                queues.entry(&demand.queue).or_default().insert(medium, is_served);
+                continue;
             };
-            let (media, medium) = (is_covered.entry(gap).or_default(), demand.channel.medium());
-            *media.entry(medium).or_default() |=
-                is_served || only.is_some_and(|only| only != medium);
+            *skills.entry(skill).or_default().entry(medium).or_default() |= is_served;
+            if queues.get(&demand.queue).and_then(|media| media.get(&medium)) == Some(&true) {
+                staffed.insert((skill, medium));
+            }
         }
         let mut gaps = BTreeSet::new();
-        for (gap, media) in &is_covered {
-            let is_partial = media.values().any(|is_covered| *is_covered);
-            for (medium, _) in media.iter().filter(|(_, is_covered)| !**is_covered) {
-                gaps.insert(match gap {
-                    Gap::Queue(queue, _) if is_partial => Gap::Queue(queue.clone(), Some(*medium)),
-                    _ => gap.clone(),
-                });
+        for (queue, medium) in uncovered(&queues) {
+            gaps.insert(Gap::Queue(queue.clone(), medium));
+        }
+        for (skill, medium) in uncovered(&skills) {
+            if medium.is_none_or(|medium| staffed.contains(&(skill, medium))) {
+                gaps.insert(Gap::Skill(skill.clone()));
             }
         }
         gaps
     }
 }
 
-/// Returns a test contact for each medium of each queue, without a skill and with each skill of the
-/// queue's agents.
+/// Whether each medium of each queue or skill has an agent.
+type MediaCoverage<'a, Id> = BTreeMap<&'a Id, BTreeMap<Medium, bool>>;
+
+/// Returns each medium without an agent, or `None` in its place if no medium has one.
+fn uncovered<'a, Id>(coverage: &MediaCoverage<'a, Id>) -> Vec<(&'a Id, Option<Medium>)> {
+    let gaps = coverage.iter().flat_map(|(id, media)| {
+        let is_partial = media.values().any(|is_covered| *is_covered);
+        let lost = media.iter().filter(|(_, is_covered)| !**is_covered);
+        lost.map(move |(medium, _)| (*id, is_partial.then_some(*medium)))
+    });
+    gaps.collect()
+}
+
+/// Returns test contacts for each medium of each queue: first without a skill, and then with each
+/// skill of the queue's agents.
 fn probes(model: &Model) -> Result<Vec<Arrival>, Rejection> {
     let mut skills = vec![BTreeSet::from([None]); model.queues.len()];
     for agent in &model.agents {

@@ -182,6 +182,7 @@ fn queue_remedy_names_the_obstacle() {
         let other = if channel.medium() == Medium::Voice { Channel::Chat } else { Channel::Voice };
         let incapable = lose_kyiv(&|day| {
             day.model.queues[BILLING].channels = Channels::of(&[other, channel]);
+            day.model.agents[..4].iter_mut().for_each(|agent| agent.skills.push(german()));
             [1, 3]
                 .into_iter()
                 .for_each(|at| day.model.agents[at].capacity.max[channel.medium().index()] = 0);

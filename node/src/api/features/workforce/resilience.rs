@@ -111,7 +111,10 @@ pub(super) fn respond(
         inputs.cancellation.check()?;
         let drill = drills.iter().rev().find(|drill| rehearses(&drill.plan.scenario, &failure));
         let assessment = matrix.assess(&failure).map_err(malformed)?;
-        failures.push(api::FailureAssessment { drill: drill.map(measurement), ..assessment });
+        failures.push(api::FailureAssessment {
+            drill: drill.map(|drill| measurement(drill, &failure)),
+            ..assessment
+        });
     }
     Ok(api::GetResilienceResponse {
         failures,
@@ -123,11 +126,10 @@ pub(super) fn respond(
     })
 }
 
-/// Returns whether a drill rehearses `failure`. Agents can reconnect during a site's drill, so it
-/// does not measure their loss.
+/// Returns whether a drill rehearses `failure`.
 fn rehearses(scenario: &Scenario, failure: &Failure) -> bool {
     match (scenario, failure) {
-        (Scenario::SiteLoss { site }, Failure::Site(failed))
+        (Scenario::SiteLoss { site }, Failure::Site(failed) | Failure::SiteAndAgents(failed))
         | (Scenario::PbxLoss { site }, Failure::Pbx(failed)) => site == failed,
         (Scenario::LinkLoss { site, other }, Failure::Link(ends)) => {
             ends.contains(site) && ends.contains(other)
@@ -136,8 +138,10 @@ fn rehearses(scenario: &Scenario, failure: &Failure) -> bool {
     }
 }
 
-fn measurement(drill: &Drill) -> api::DrillMeasurement {
+fn measurement(drill: &Drill, failure: &Failure) -> api::DrillMeasurement {
+    // Agents can reconnect during a site's drill, so it does not measure the effect of their loss.
     let level = drill.during.service_level().negative.per_mille();
+    let level = level.filter(|_| !matches!(failure, Failure::SiteAndAgents(_)));
     api::DrillMeasurement {
         drill: drill.id.0,
         started_ms: drill.started.0,
