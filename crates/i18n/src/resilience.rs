@@ -68,7 +68,10 @@ pub fn describe_remedy(weakness: &Weakness) -> String {
     let remedy = weakness.remedy.clone().unwrap_or_default();
     let Remedy { site, subject: name, count, .. } = &remedy;
     match remedy.kind() {
-        RemedyKind::AddSites => tr!("resilience-remedy-add-sites", count = *count),
+        RemedyKind::AddSites if weakness.kind() == WeaknessKind::Quorum => {
+            tr!("resilience-remedy-add-sites", count = *count)
+        }
+        RemedyKind::AddSites => tr!("resilience-remedy-add-site").to_owned(),
         RemedyKind::RepairCluster => tr!("resilience-remedy-repair-cluster").to_owned(),
         RemedyKind::SpreadVoters => tr!("resilience-remedy-spread-voters").to_owned(),
         RemedyKind::EnableIsland => tr!("resilience-remedy-enable-island", site),

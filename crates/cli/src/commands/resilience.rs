@@ -143,8 +143,11 @@ impl Printable for ResilienceReport {
         let mut failures: Vec<_> = response.failures.iter().collect();
         failures.sort_by_key(|failure| -failure.verdict);
         let (level, horizon) = (estimate(response.service_level), duration(response.horizon_ms));
-        let mut lines =
-            vec![summarise(&response.failures), tr!("resilience-baseline", level, horizon)];
+        let baseline = match response.service_level {
+            Some(_) => tr!("resilience-baseline", level, horizon),
+            None => tr!("resilience-no-baseline").to_owned(),
+        };
+        let mut lines = vec![summarise(&response.failures), baseline];
         lines.push(match response.peak_from_ms {
             Some(from_ms) => {
                 let level = estimate(response.peak_service_level);

@@ -16,8 +16,10 @@ resilience-failure-site-and-agents = site { $site } with its agents
 resilience-failure-site-pair = sites { $site } and { $other }
 resilience-more-weaknesses = and { $count } more
 resilience-new-weakness = New single point of failure: without { $site }, { $what }. To avoid it, { $remedy }.
-resilience-no-peak = No contacts are forecast for the next 24 hours.
+resilience-no-baseline = There are too few recent contacts to predict the service level.
+resilience-no-peak = The next 24 hours have no forecast contacts. A forecast needs an earlier day.
 resilience-peak = At the forecast peak, from { $time }, it is { $level }.
+resilience-remedy-add-site = add a site
 resilience-remedy-add-sites = { $count ->
     [one] add a site or a witness
    *[other] add { $count } sites or witnesses
@@ -73,8 +75,8 @@ resilience-weakness-inbox = the channel { $name } stops
 resilience-weakness-integration = the integration { $name } stops
 resilience-weakness-isolated-site = { $name } is partitioned, and serves no callers
 resilience-weakness-outbound-calls = no trunk places calls or callbacks
-resilience-weakness-queue = the queue { $name } has no agent
-resilience-weakness-queue-on-duty = the queue { $name } has no agent on duty
+resilience-weakness-queue = the queue { $name } is left without agents
+resilience-weakness-queue-on-duty = the queue { $name } is left without agents on duty
 resilience-weakness-quorum = no quorum remains, so routing stops
 resilience-weakness-recordings = recordings have no other copy
 resilience-weakness-records = records have no other copy

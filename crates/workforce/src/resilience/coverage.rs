@@ -170,18 +170,32 @@ fn probes(model: &Model) -> Result<Vec<Arrival>, Rejection> {
 /// The configured agents and the sites that a failure leaves.
 pub(super) struct Survivors<'a> {
     pub roster: &'a Model,
-    /// At least one, those with the most agents first.
+    /// The sites that can serve users, those with the most agents first.
     pub sites: Vec<&'a SiteId>,
 }
 
 impl<'a> Survivors<'a> {
-    /// Returns the sites other than `failed`, or `None` if there are none.
-    pub fn of(roster: &'a Model, failed: &[SiteId]) -> Option<Self> {
-        let mut sites: Vec<_> = roster.sites.iter().filter(|site| !failed.contains(site)).collect();
+    pub fn of(roster: &'a Model, failed: &[SiteId], unusable: &[SiteId]) -> Self {
+        let mut sites: Vec<_> = roster.sites.iter().collect();
+        sites.retain(|site| !failed.contains(site) && !unusable.contains(site));
         let agents =
             |site: &SiteId| roster.agents.iter().filter(|it| it.home_site == *site).count();
         sites.sort_by_cached_key(|site| std::cmp::Reverse(agents(site)));
-        (!sites.is_empty()).then_some(Self { roster, sites })
+        Self { roster, sites }
+    }
+
+    /// Returns a remedy at `site`, or else at the largest site. Without a site, one must be added.
+    pub fn remedy(
+        &self,
+        kind: RemedyKind,
+        site: Option<&SiteId>,
+        subject: &str,
+        count: u32,
+    ) -> api::Remedy {
+        match site.or(self.sites.first().copied()) {
+            Some(site) => remedy(kind, site, subject, count),
+            None => remedy(RemedyKind::AddSites, "", "", 1),
+        }
     }
 
     /// Returns the weaknesses for gaps in the roster. `required` gives the agents that a queue needs.
@@ -197,7 +211,7 @@ impl<'a> Survivors<'a> {
                 Gap::Queue(queue, medium) => self.queue_remedy(queue, *medium, 1),
                 // Queues come first, and the remedy of one may already supply the skill.
                 Gap::Skill(skill) if weaknesses.iter().any(|it| gives(it, skill)) => continue,
-                Gap::Skill(skill) => remedy(RemedyKind::GiveSkill, self.sites[0], skill, 1),
+                Gap::Skill(skill) => self.remedy(RemedyKind::GiveSkill, None, skill.as_str(), 1),
             };
             weaknesses.push(gap.weakness(remedy));
         }
@@ -210,7 +224,7 @@ impl<'a> Survivors<'a> {
             Gap::Queue(queue, _) => serves(agent, queue),
             Gap::Skill(skill) => agent.skills.iter().any(|(held, _)| held == skill),
         });
-        gap.weakness(remedy(RemedyKind::BringOnDuty, site.unwrap_or(self.sites[0]), "", 1))
+        gap.weakness(self.remedy(RemedyKind::BringOnDuty, site, "", 1))
     }
 
     fn queue_remedy(&self, queue: &QueueId, medium: Option<Medium>, count: u32) -> api::Remedy {
@@ -222,7 +236,7 @@ impl<'a> Survivors<'a> {
         });
         let Some((step, sites)) = usable else {
             let site = self.site_with(&self.sites, |agent| serves(agent, queue));
-            return remedy(RemedyKind::AllowSite, site.unwrap_or(self.sites[0]), queue, 0);
+            return self.remedy(RemedyKind::AllowSite, site, queue.as_str(), 0);
         };
         let assigned = self.site_with(&sites, |agent| serves(agent, queue));
         let lacking = assigned.and_then(|site| {

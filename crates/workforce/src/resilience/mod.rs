@@ -152,7 +152,7 @@ impl<'a> Matrix<'a> {
             false => vec![weakness(WeaknessKind::Quorum, "", quorum_remedy(topology, failure))],
         };
         weaknesses.extend(gaps);
-        weaknesses.extend(self.missing_duplicates(failure, &after));
+        weaknesses.extend(self.missing_duplicates(failure));
         let is_critical = !weaknesses.is_empty();
         for shortfall in now.weaknesses.into_iter().chain(peak.weaknesses) {
             let is_unserved = |it: &api::Weakness| {
@@ -189,6 +189,10 @@ impl<'a> Matrix<'a> {
         })
     }
 
+    fn survivors(&self, failure: &Failure) -> Survivors<'_> {
+        Survivors::of(&self.roster, failure.sites(), &self.inputs.topology.unusable_sites())
+    }
+
     /// Returns whether the failure takes away the calls of its sites.
     fn stops_pbx(&self, failure: &Failure) -> bool {
         match failure {
@@ -222,9 +226,9 @@ impl<'a> Matrix<'a> {
         after: &Topology,
     ) -> Result<AgentImpact, Rejection> {
         let MatrixInputs { situation, predictor, peak, .. } = self.inputs;
-        let survivors = Survivors::of(&self.roster, failure.sites());
+        let survivors = self.survivors(failure);
         let relocation = |from: &SiteId| {
-            let to = survivors.as_ref()?.sites[0].clone();
+            let to = (*survivors.sites.first()?).clone();
             Some(AgentLoss::Sessions { from: from.clone(), to })
         };
         let loss = match failure {
@@ -243,8 +247,8 @@ impl<'a> Matrix<'a> {
             return Ok(impact.clone());
         }
         let mut impact = AgentImpact::default();
-        // Without another site, the only remedy is to add one.
-        if let Some(survivors) = &survivors {
+        // The loss of all sites needs no list of queues.
+        if self.roster.sites.len() > failure.sites().len() {
             let required = |queue: &QueueId| {
                 let at = situation.model.position(queue).filter(|_| predictor.is_some());
                 at.map_or(1.0, |at| situation.queues[at].required.ceil().max(1.0)) as u32
@@ -278,7 +282,7 @@ impl<'a> Matrix<'a> {
     }
 
     /// Returns a weakness for each service and each kind of data that exists only at the failure.
-    fn missing_duplicates(&self, failure: &Failure, after: &Topology) -> Vec<api::Weakness> {
+    fn missing_duplicates(&self, failure: &Failure) -> Vec<api::Weakness> {
         let mut missing = Vec::from_iter(services::stopped(&self.gateways, failure));
         let lost = self.inputs.topology.members_up().filter(|member| failure.stops(member));
         let lost: Vec<_> = lost.map(|member| member.node).collect();
@@ -297,12 +301,7 @@ impl<'a> Matrix<'a> {
         if missing.is_empty() {
             return Vec::new();
         }
-        let sites = Survivors::of(&self.roster, failure.sites()).map(|survivors| survivors.sites);
-        let (sites, up) = (sites.unwrap_or_default(), after.sites_up());
-        let duplicate = match sites.into_iter().find(|site| up.contains(site)) {
-            Some(site) => remedy(RemedyKind::Duplicate, site, "", 0),
-            None => remedy(RemedyKind::AddSites, "", "", 1),
-        };
+        let duplicate = self.survivors(failure).remedy(RemedyKind::Duplicate, None, "", 0);
         missing
             .into_iter()
             .map(|(kind, subject)| weakness(kind, subject, duplicate.clone()))
@@ -311,11 +310,16 @@ impl<'a> Matrix<'a> {
 }
 
 /// Returns the queues and skills that depend on one site's agents in `after`, but not in `before`.
+/// No remedy names one of the `witness_sites`.
 ///
 /// # Errors
 ///
 /// Fails if a configuration cannot be simulated.
-pub fn new_weaknesses(before: &Model, after: &Model) -> Result<Vec<api::NewWeakness>, Rejection> {
+pub fn new_weaknesses(
+    before: &Model,
+    after: &Model,
+    witness_sites: &[SiteId],
+) -> Result<Vec<api::NewWeakness>, Rejection> {
     let mut found = Vec::new();
     if after.sites.len() < 2 || (&before.queues, &before.agents) == (&after.queues, &after.agents) {
         return Ok(found);
@@ -327,8 +331,8 @@ pub fn new_weaknesses(before: &Model, after: &Model) -> Result<Vec<api::NewWeakn
         if !gaps.is_empty() {
             gaps = &gaps - &old.gaps(&loss);
         }
-        let survivors = Survivors::of(after, std::slice::from_ref(site));
-        let weaknesses = survivors.iter().flat_map(|it| it.roster_weaknesses(&gaps, |_| 1));
+        let survivors = Survivors::of(after, std::slice::from_ref(site), witness_sites);
+        let weaknesses = survivors.roster_weaknesses(&gaps, |_| 1).into_iter();
         found.extend(
             weaknesses.map(|it| api::NewWeakness { site: site.to_string(), weakness: Some(it) }),
         );

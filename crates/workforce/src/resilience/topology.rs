@@ -22,6 +22,8 @@ pub struct Member {
     pub site: SiteId,
     /// Whether the node votes.
     pub is_voter: bool,
+    /// Whether the node is a witness, which serves no users.
+    pub is_witness: bool,
     /// Whether the node responds and has its whole log.
     pub is_up: bool,
 }
@@ -132,6 +134,14 @@ impl Topology {
 
     pub(super) fn sites_up(&self) -> BTreeSet<&SiteId> {
         self.members_up().map(|member| &member.site).collect()
+    }
+
+    /// Returns the sites that have nodes, but none that is up and serves users.
+    pub(super) fn unusable_sites(&self) -> Vec<SiteId> {
+        let serving = self.members_up().filter(|member| !member.is_witness);
+        let serving: BTreeSet<_> = serving.map(|member| &member.site).collect();
+        let sites = self.members.iter().map(|member| &member.site);
+        sites.filter(|site| !serving.contains(site)).cloned().collect()
     }
 
     pub(super) fn is_linked(&self, one: &SiteId, other: &SiteId) -> bool {

@@ -34,8 +34,13 @@ fn german() -> (SkillId, SkillLevel) {
 
 /// Returns a cluster with one voter for each element of `sites`. Node 1 leads.
 pub fn topology(sites: &[&str]) -> Topology {
-    let member =
-        |(node, name): (u64, &&str)| Member { node, site: site(name), is_voter: true, is_up: true };
+    let member = |(node, name): (u64, &&str)| Member {
+        node,
+        site: site(name),
+        is_voter: true,
+        is_witness: false,
+        is_up: true,
+    };
     Topology {
         members: (1..).zip(sites).map(member).collect(),
         leader: Some(1),
@@ -160,6 +165,17 @@ fn skill_is_lost_only_with_its_agents() {
 }
 
 #[test]
+fn remedy_names_neither_a_witness_nor_a_site_that_is_down() {
+    let mut centre = Centre::idle();
+    centre.day.model.agents[0].skills.push(german());
+    let skill = |centre: &Centre| centre.weaknesses(Failure::SiteAndAgents(site("kyiv"))).pop();
+    centre.topology.members[1].is_witness = true;
+    assert_eq!(skill(&centre), Some(expected(Kind::Skill, "de", Remedy::GiveSkill, "odesa")));
+    centre.topology.members[2].is_up = false;
+    assert_eq!(skill(&centre), Some(expected(Kind::Skill, "de", Remedy::AddSites, "")));
+}
+
+#[test]
 fn queue_remedy_names_the_obstacle() {
     let lose_kyiv = |change: &dyn Fn(&mut Scenario)| {
         let mut centre = Centre::idle();
@@ -223,6 +239,7 @@ fn last_copy_is_a_weakness() {
         node: 9,
         site: site("kyiv"),
         is_voter: false,
+        is_witness: false,
         is_up: true,
     });
     let recordings = [expected(Kind::Recordings, "", Remedy::Duplicate, "lviv")];
@@ -303,11 +320,11 @@ fn plan_reports_only_the_weaknesses_that_it_creates() {
     let before = Centre::idle().day.model;
     let mut after = before.clone();
     after.agents[0].skills.push(german());
-    let created = new_weaknesses(&before, &after).unwrap();
+    let created = new_weaknesses(&before, &after, &[]).unwrap();
     assert!(created.iter().map(|it| it.site.as_str()).eq(["kyiv"]), "{created:?}");
     let mut later = after.clone();
     later.agents.pop();
-    assert_eq!(new_weaknesses(&after, &later).unwrap(), []);
+    assert_eq!(new_weaknesses(&after, &later, &[]).unwrap(), []);
 }
 
 /// Returns a centre with two to five sites, whose agents, skills and routing steps are drawn.

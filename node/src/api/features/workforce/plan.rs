@@ -64,7 +64,9 @@ pub(super) fn forecast_peak(inputs: &Inputs) -> Result<Option<Peak>, Status> {
     let mut planner = Planner { inputs, model, history, presence: None };
     let mut busiest = (0.0, None);
     for date in today.series(1.day()).take(2) {
-        let forecasts = planner.forecasts(date);
+        let mut forecasts = planner.forecasts(date);
+        // Without an earlier day, a forecast only repeats the current rate.
+        forecasts.iter_mut().for_each(|it| *it = it.take().filter(|forecast| forecast.days > 0));
         let mut loads = planner.idle_loads();
         for (period, slot) in inputs.half_hours(date) {
             set_rates(&mut loads, &forecasts, slot);

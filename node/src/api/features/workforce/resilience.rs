@@ -10,6 +10,7 @@ use acd::level;
 use acd::rejection::Rejection;
 use acd::time::{LogTime, Millis};
 use proto::api::v1 as api;
+use proto::stored::v1::NodeRole;
 use tonic::Status;
 use workforce::rebalance::{LOOKBACK, Predictor, Situation};
 use workforce::resilience::{Failure, Matrix, MatrixInputs, Member, Topology};
@@ -24,6 +25,8 @@ use crate::peers::UNREACHABLE_TIMEOUT;
 
 /// The round trips from a lease's expiry to the new leader's first offer (`docs/sizing.md`).
 const ELECTION_ROUND_TRIPS: u64 = 5;
+/// The fewest recent contacts from which a service level is predicted.
+const CONTACTS_MIN: usize = 20;
 
 /// A request, with the inputs that [`Inputs`] lacks.
 pub(super) struct ResilienceQuery {
@@ -59,7 +62,13 @@ pub(super) fn topology(cluster: &api::ClusterStatus, timing: Timing) -> Topology
     let members = cluster.nodes.iter().filter(|status| status.member).filter_map(|status| {
         let responds = status.heard_ms.is_some_and(is_recent) || status.reached_by_leader;
         let (site, is_up) = (SiteId::new(&status.site).ok()?, responds && !status.went_back);
-        Some(Member { node: status.node, site, is_voter: status.voter, is_up })
+        Some(Member {
+            node: status.node,
+            site,
+            is_voter: status.voter,
+            is_witness: status.role() == NodeRole::Witness,
+            is_up,
+        })
     });
     let members: Vec<_> = members.collect();
     let site_up = |name: &str| {
@@ -89,9 +98,11 @@ pub(super) fn respond(
         true => (Vec::new(), None),
         false => (inputs.work_closed_since(since)?, forecast_peak(inputs)?),
     };
+    let predicts =
+        !request.critical_only && visits.len() + inputs.board.customers().count() >= CONTACTS_MIN;
     let situation = Situation::new(&inputs.board, visits);
     let is_cancelled = || inputs.cancellation.check().is_err();
-    let predictor = (!request.critical_only).then(|| Predictor::coarse(&situation, &is_cancelled));
+    let predictor = predicts.then(|| Predictor::coarse(&situation, &is_cancelled));
     let predictor = predictor.transpose().map_err(malformed)?;
     let up = topology.members.iter().filter(|member| member.is_up);
     let up: Vec<_> = up.map(|member| member.node).collect();

@@ -7,17 +7,19 @@
 use std::borrow::Cow;
 use std::time::Duration;
 
+use acd::Centre;
 use acd::codec::{
     channel_to_stored, command_from_stored, event_to_stored, outcome_to_stored, overflow_to_stored,
 };
 use acd::command::{Command, Submission};
-use acd::ids::{ContactId, PrincipalId};
+use acd::ids::{ContactId, PrincipalId, SiteId};
 use acd::limits::COMMANDS_PER_ENTRY_MAX;
 use acd::preview::{
     AgentPrediction, ContactPrediction, Newcomers, PredictedState, Preview, Staffing,
 };
 use acd::rejection::Rejection;
 use acd::roles;
+use acd::site::NodeRole;
 use acd::text::Label;
 use acd::time::{LogTime, Millis};
 use i18n::error_text;
@@ -152,7 +154,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         response.newcomers.retain(|new_arrivals| has_queue(&scope, &new_arrivals.queue));
         if configures && scope.is_everything() {
             let (before, after) = (Model::of(&preview.before), Model::of(&preview.centre.board()));
-            response.weaknesses = new_weaknesses(&before, &after).map_err(malformed)?;
+            response.weaknesses = new_weaknesses(&before, &after, &witness_sites(&preview.centre))
+                .map_err(malformed)?;
         }
         Ok(response)
     }
@@ -188,6 +191,14 @@ impl PreviewPlan {
         let submissions = commands.into_iter().map(submission).collect::<Result<_, _>>()?;
         Ok(Self { submissions, after })
     }
+}
+
+/// Returns the sites whose nodes are all witnesses.
+fn witness_sites(centre: &Centre) -> Vec<SiteId> {
+    let serves = |site: &SiteId| {
+        centre.members().any(|(node, at)| at == site && node.role != NodeRole::Witness)
+    };
+    centre.members().map(|(_, site)| site.clone()).filter(|site| !serves(site)).collect()
 }
 
 /// Encodes a preview whose events have already been filtered for the caller.
