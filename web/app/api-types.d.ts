@@ -2140,6 +2140,14 @@ export type LevelNow = {
   service_level: number | null
 }
 
+/** The range in which a service level is predicted to lie with a probability of 80 %. */
+export type LevelRange = {
+  /** The 90th percentile. */
+  high: number
+  /** The 10th percentile. */
+  low: number
+}
+
 /** The result of validating a file. */
 export type ListReport = {
   /** The columns of a call list that may concern consent. */
@@ -2712,13 +2720,19 @@ export type QueueBalance = {
   allocated: number
   /** The current arrival rate. */
   arrivals_per_minute: number
+  /** Whether the queue has a persistent backlog. */
+  backlog: boolean
   /** The service level of the contacts that arrived within the last horizon. Null if there were none. */
   measured: number | null
+  /** The agents who are occupied by the queue's outbound calls, such as those of a campaign. */
+  outbound: number
   /** The predicted service level without any action. Null if no contacts are expected. */
   predicted: number | null
+  /** The range of `predicted`. Null if it is unknown. */
+  predicted_range: LevelRange | null
   /** The queue. */
   queue: string
-  /** The agents who are needed to meet the target (Erlang A). */
+  /** The agents who are needed to meet the target (Erlang A), plus `outbound`. */
   required: number
   /** Ordered by site. */
   sites: SiteBalance[]
@@ -2730,14 +2744,20 @@ export type QueueBalance = {
 export type QueueEffect = {
   /** The service level with the action. Null if no contacts are expected. */
   after: number | null
+  /** The range of `after`. Null if it is unknown. */
+  after_range: LevelRange | null
   /** The agents on duty who would serve the queue. */
   agents_after: number
   /** The agents on duty who serve the queue now. */
   agents_before: number
   /** The service level without the action. Null if no contacts are expected. */
   before: number | null
+  /** The share of its outbound capacity that a donor queue loses. Null if it loses none. */
+  outbound_loss: number | null
   /** The queue. */
   queue: string
+  /** The queue's waiting contacts. */
+  waiting: number
 }
 
 /** A way to give a queue more capacity. */
@@ -2757,6 +2777,8 @@ export type RebalancingOption = {
   action: string
   /** The agents who are moved or returned. */
   agents: string[]
+  /** The time after which the action expires by default. Null if it does not expire. */
+  duration_ms: number | null
   /** The action's own queue, followed by the other affected queues, worst first. */
   effects: QueueEffect[]
   /** For an overflow, the queue whose agents help. */
@@ -2894,7 +2916,7 @@ export type Registered = {
 export type Remedy = {
   /** The number of agents or sites. */
   count: number | null
-  /** `add-sites`, `repair-cluster`, `spread-voters`, `enable-island`, `assign-agents`, `give-skill`, `allow-site`, `bring-on-duty`, `duplicate` or `staff`. Null if unknown. */
+  /** `add-sites`, `repair-cluster`, `spread-voters`, `enable-island`, `assign-agents`, `give-skill`, `give-capacity`, `allow-site`, `bring-on-duty`, `duplicate` or `staff`. Null if unknown. */
   kind: string | null
   /** The site at which to make the change. */
   site: string | null
@@ -3371,6 +3393,14 @@ export type SurveyRow = {
   nps: NpsResult
 }
 
+/** A temporary change of a queue's routing. */
+export type TemporaryRouting = {
+  /** The queue. */
+  queue: string
+  /** When the change expires, in ms since 1970. */
+  until_ms: number
+}
+
 /** A part whose transcript matches a search. */
 export type TranscriptHit = {
   /** Null if unknown. */
@@ -3470,6 +3500,8 @@ export type UploadedList = {
 export type Weakness = {
   /** `quorum`, `isolated-site`, `queue`, `skill`, `inbound-calls`, `outbound-calls`, `inbox`, `web-app`, `integration`, `records`, `assets`, `ca-key`, `recordings`, `below-target` or `below-target-at-peak`. Null if unknown. */
   kind: string | null
+  /** The affected medium, if a queue keeps agents for its other media. */
+  medium: string | null
   /** The smallest change that removes the weakness. */
   remedy: Remedy
   /** The affected site, queue, skill, inbox or integration. */

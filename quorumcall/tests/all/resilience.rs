@@ -12,6 +12,7 @@ use crate::world::json as parsed;
 fn centre(skills: &str) -> String {
     format!(
         r#"
+        site = [{{ id = "kyiv", name = "Kyiv" }}, {{ id = "lviv", name = "Lviv" }}]
         skill = [{{ id = "de", name = "German" }}]
         queue = [{{ id = "sales", name = "Sales" }}]
         agent = [
