@@ -10,7 +10,7 @@ use super::poll::Poll;
 
 /// The pause between reads, for each of which a node runs simulations.
 const INTERVAL: Duration = Duration::from_secs(5);
-/// The age at which a recommendation is no longer offered for alarms.
+/// The age at which a recommendation is shown as outdated, and no longer offered for alarms.
 const AGE_MAX: Duration = Duration::from_secs(20);
 
 #[derive(Debug, Default)]
@@ -22,12 +22,25 @@ pub(crate) struct Balance {
     /// Why the last read failed, if it did.
     pub failure: Option<String>,
     poll: Poll,
+    /// When the latest read was started.
+    requested_at: Duration,
+    /// When the read that returned `latest` was started.
+    read_at: Duration,
 }
 
 impl Balance {
     /// Returns whether a read is due, and if so counts it as started.
     pub(crate) fn start_if_due(&mut self, now: Duration) -> bool {
-        self.poll.start_if_due(now, INTERVAL)
+        let is_due = self.poll.start_if_due(now, INTERVAL);
+        if is_due {
+            self.requested_at = now;
+        }
+        is_due
+    }
+
+    /// Returns the age of `latest` if it is outdated, as when a busy node predicts slowly.
+    pub(crate) fn outdated_age(&self, now: Duration) -> Option<Duration> {
+        Some(now.saturating_sub(self.read_at)).filter(|age| self.latest.is_some() && *age > AGE_MAX)
     }
 
     /// Makes the next read due immediately.
@@ -41,6 +54,7 @@ impl Balance {
         now: Duration,
     ) {
         self.poll = Poll { due: now + INTERVAL, in_flight: false };
+        self.read_at = self.requested_at;
         self.latest = response.as_deref().ok().map(Rebalancing::from);
         (self.courses, self.failure) = match response {
             Ok(response) => {

@@ -157,6 +157,17 @@ fn backlog_without_options_shows_the_reason() {
 }
 
 #[test]
+fn outdated_prediction_shows_its_age_and_gives_no_all_clear() {
+    let mut session = opened(APPEARANCE, (120, 36));
+    session.deliver(Message::Rebalancing(Ok(Box::default())));
+    assert!(session.shows("No action is needed") && !session.shows("read "));
+    session.wait(std::time::Duration::from_secs(25));
+    session.deliver_snapshot(sample::healthy_snapshot());
+    assert!(session.shows("read 25s ago"), "{}", session.text());
+    assert!(!session.shows("No action is needed"));
+}
+
+#[test]
 fn cursor_follows_the_best_option() {
     let mut session = opened(APPEARANCE, (120, 36));
     let options = [9, 8].map(|agents| option(agents, Verdict::MeetsTarget, 0.9, 0.9)).to_vec();

@@ -6,7 +6,7 @@ mod grid;
 mod prediction;
 
 use cli::commands::rebalance::wording;
-use cli::output::estimate;
+use cli::output::{duration, estimate};
 use client::rebalancing::{Rebalancing, RebalancingOption};
 use i18n::tr;
 use ratatui::layout::Rect;
@@ -121,8 +121,15 @@ pub(super) fn draw(
             pane = pane.summary(rich(tr!("rebalance-automatic-on"), Tone::Accent));
         }
     }
+    let age = model.balance.outdated_age(model.now);
+    if let Some(age) = age {
+        let age = duration(age.as_secs() * 1_000);
+        pane = pane.summary(rich(tr!("console-page-age", age), Tone::Warning));
+    }
     if model.balance.options().is_empty() {
-        let (text, tone) = explain_empty(balance, model.balance.failure.as_deref());
+        // An outdated "no action is needed" may hide a surge that has begun since.
+        let current = balance.filter(|balance| age.is_none() || balance.queue.is_some());
+        let (text, tone) = explain_empty(current, model.balance.failure.as_deref());
         pane.draw(canvas, options).put_lines(&wrap_paragraph(&text, content(options).width, tone));
     } else {
         if let Some(reason) = balance.and_then(wording::no_action) {
