@@ -63,7 +63,7 @@ impl Coverage {
         };
         let (sandbox, probes) = (Sandbox::new(&model)?, probes(&model)?);
         let mut coverage = Self { agents: model.agents, sandbox, probes };
-        // What nobody serves today is no consequence of a failure.
+        // A contact that is unserved without a failure is not a consequence of one.
         let mut served = coverage.route(&AgentLoss::None).into_iter();
         coverage.probes.retain(|_| served.next() == Some(true));
         Ok(coverage)
