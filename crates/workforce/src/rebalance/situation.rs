@@ -32,7 +32,7 @@ const HORIZON_MIN: Millis = Millis::minutes(2);
 /// The longest period that a prediction covers.
 pub const HORIZON_MAX: Millis = Millis::minutes(15);
 /// The most contacts that one run should simulate. A large centre gets a shorter horizon.
-const CONTACTS_PER_RUN_MAX: f64 = 8_000.0;
+const CONTACTS_PER_RUN_MAX: f64 = 4_000.0;
 
 /// The current demand on a queue, and its staffing.
 #[derive(Clone, Debug)]
