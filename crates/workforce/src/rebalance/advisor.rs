@@ -8,18 +8,11 @@ use acd::time::{LogTime, Millis};
 
 use super::candidates::MoveLimits;
 use super::correction::Correction;
+use super::hold::Recommendation;
 use super::{Action, Assessment, GAIN_MIN, Predictor, Situation, Verdict};
 
 /// The time without a request after which earlier advice is forgotten.
 const MEMORY: Millis = Millis::minutes(5);
-/// The lead in service level with which another action replaces the recommended one.
-const SWITCH_LEAD: f64 = 0.15;
-/// The time for which a new recommendation is held against all but large changes.
-const HOLD: Millis = Millis::minutes(5);
-/// The lead with which another action replaces a held one.
-const HELD_SWITCH_LEAD: f64 = 0.4;
-/// How far below its floor a donor of a held action may be predicted to fall.
-const HELD_FLOOR_TOLERANCE: f64 = 0.1;
 /// The most queues that one request searches for a recommendation.
 const QUEUES_TRIED_MAX: usize = 3;
 
@@ -57,14 +50,6 @@ pub struct Advice {
     pub options: Vec<Assessment>,
     /// Why no option is recommended. `None` if the first one is.
     pub reason: Option<NoActionReason>,
-}
-
-/// A recommended action, and when it was first and last given.
-#[derive(Clone, Debug)]
-struct Recommendation {
-    action: Action,
-    first: LogTime,
-    last: LogTime,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -132,11 +117,13 @@ impl Advisor {
         let memory = self.queues.entry(situation.model.queues[queue].id.clone()).or_default();
         let now = situation.now;
         let latest = memory.latest.take().filter(|it| now.since(it.last) <= MEMORY);
-        let first = latest.as_ref().map_or(now, |it| it.first);
-        let previous = latest.and_then(|it| situation.renew(it.action));
+        let latest = latest.and_then(|mut latest| {
+            latest.action = situation.renew(latest.action.clone())?;
+            Some(latest)
+        });
 
         let mut actions = situation.candidates(queue, &MoveLimits::NONE);
-        if let Some(previous) = &previous {
+        if let Some(Recommendation { action: previous, .. }) = &latest {
             // A move of as many other agents is the same option to an operator.
             let is_alike = |action: &Action| {
                 std::mem::discriminant(action) == std::mem::discriminant(previous)
@@ -149,30 +136,10 @@ impl Advisor {
         actions.retain(|action| !(request.excludes_rerouting && action.is_rerouting()));
         let mut options = predictor.rank(actions, request.rules);
 
-        let is_held = now.since(first) < HOLD;
-        let target = situation.queues[queue].load.target;
-        let level = |option: &Assessment| option.levels().1.min(target);
-        if let Some(at) = options.iter().position(|it| Some(&it.action) == previous.as_ref()) {
-            let action = options[at].action.clone();
-            let kept = match options[at].verdict {
-                Verdict::HarmsDonor if is_held => {
-                    predictor.assess_tolerating(HELD_FLOOR_TOLERANCE, action, request.rules).ok()
-                }
-                _ => Some(options[at].clone()),
-            };
-            let lead = if is_held { HELD_SWITCH_LEAD } else { SWITCH_LEAD };
-            let is_outdone =
-                |kept: &_| options[0].is_recommended() && level(&options[0]) >= level(kept) + lead;
-            if let Some(kept) = kept.filter(|kept| kept.is_recommended() && !is_outdone(kept)) {
-                options.remove(at);
-                options.insert(0, kept);
-            }
-        }
+        let kept = latest.and_then(|it| it.keep(predictor, queue, &mut options, request.rules));
         let best = options.first().filter(|best| best.is_recommended());
-        memory.latest = best.map(|Assessment { action, .. }| {
-            let first = if Some(action) == previous.as_ref() { first } else { now };
-            Recommendation { action: action.clone(), first, last: now }
-        });
+        memory.latest =
+            kept.or_else(|| best.map(|best| Recommendation::new(situation, best, request.rules)));
         let reason = best.is_none().then(|| predictor.explain(queue, &options));
         Advice { queue, options, reason }
     }
@@ -190,15 +157,20 @@ impl Situation<'_> {
 }
 
 impl Predictor<'_> {
-    /// Returns why none of a queue's `options` is recommended.
-    fn explain(&self, queue: usize, options: &[Assessment]) -> NoActionReason {
+    /// Returns whether a queue is predicted to meet its target without help.
+    pub(super) fn recovers(&self, queue: usize) -> bool {
         let state = &self.situation.queues[queue];
         let level = self.baseline.service_level(queue);
+        level.map_or(!state.has_backlog, |level| level >= state.load.target)
+    }
+
+    /// Returns why none of a queue's `options` is recommended.
+    fn explain(&self, queue: usize, options: &[Assessment]) -> NoActionReason {
         let helps_at_a_cost = |option: &Assessment| {
             let (before, after) = option.levels();
             option.verdict == Verdict::HarmsDonor && after - before >= GAIN_MIN
         };
-        if level.map_or(!state.has_backlog, |level| level >= state.load.target) {
+        if self.recovers(queue) {
             NoActionReason::Recovers
         } else if options.is_empty() {
             NoActionReason::NoEligibleAgents

@@ -13,6 +13,7 @@ mod arrival_rate;
 pub mod automatic;
 mod candidates;
 mod correction;
+mod hold;
 mod predictor;
 mod situation;
 

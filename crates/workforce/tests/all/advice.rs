@@ -76,6 +76,17 @@ fn steady_surge_keeps_its_recommendation() {
 }
 
 #[test]
+fn surge_at_the_donor_ends_a_hold() {
+    let day = Scenario::new(0, 30, [12, 6]).with_load(BILLING, 2.0, 0..30);
+    let day = day.with_load(SALES, 10.0, 0..30).with_load(BILLING, 25.0, 20..30);
+    let (mut advisor, mut simulation) = (Advisor::default(), day.run_until(minute(20)));
+    let first = sample(&mut advisor, &simulation);
+    assert_eq!(first.action().and_then(Action::queue), Some(&queue(SALES)));
+    simulation.run_until(minute(23));
+    assert_ne!(sample(&mut advisor, &simulation).action(), first.action());
+}
+
+#[test]
 fn backlog_without_a_remedy_has_a_reason() {
     let reason = |agents, donor_load| {
         let day = Scenario::new(0, 20, agents).with_load(BILLING, donor_load, 0..20);

@@ -172,8 +172,10 @@ impl AdviceOutcomes {
             let action = sample.action().cloned();
             if previous.replace(action.clone()).is_some_and(|previous| previous != action) {
                 self.changes += 1;
-                self.quick_changes +=
-                    u32::from(changed_at.replace(at).is_some_and(|it| at < it + 5));
+                if changed_at.replace(at).is_some_and(|it| at < it + 5) {
+                    self.quick_changes += 1;
+                    println!("quick change in minute {at}, to {:?}", sample.action());
+                }
             }
             self.samples += 1;
             self.ignored_backlogs += u32::from(sample.has_backlog && sample.advice.is_none());
@@ -242,7 +244,7 @@ fn advice_days() {
     for coverage in [surge.report("surge"), calm.report("calm")] {
         assert!((0.7..=0.9).contains(&coverage), "{coverage}");
     }
-    assert!(5 * surge.changes <= surge.samples);
+    assert_eq!(surge.quick_changes, 0);
 }
 
 /// Reads a call log in the Anonymous Bank format. Returns, for each day with at least 400 calls from
