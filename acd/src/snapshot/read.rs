@@ -391,7 +391,8 @@ impl PartialSnapshot {
                     OptionalKey::CallLease(line.customer, line.contact.clone()),
                 );
                 centre.call_leases.insert(line);
-                limit("open lines", centre.call_leases.len(), limits::OPEN_LINES_MAX)?;
+                let max = limits::call_leases_max(crate::level::LATEST);
+                limit("open lines", centre.call_leases.len(), max)?;
                 position
             }
             Item::Trailer(_) => unreachable!("the trailer is handled above"),

@@ -234,6 +234,9 @@ pub const SITE_JOIN_TOKENS: u32 = 5;
 // Level 6: every change to replicated behaviour since release 0.1.5.
 /// The feature level from which a checkpoint carries the state hashes of all nodes.
 pub const FULL_CHECKPOINTS: u32 = 6;
+/// The feature level from which the limits on sign-in sessions, invitations, call leases, routing
+/// requirements and schedules allow for 50,000 agents.
+pub const LARGE_CENTRES: u32 = 6;
 /// The feature level from which a disposition code can mark its contacts as resolved.
 pub const RESOLVING_DISPOSITIONS: u32 = 6;
 /// The feature level from which today's counters survive a change of the reporting time zone.

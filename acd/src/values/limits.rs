@@ -181,7 +181,8 @@ pub const TRANSFERS_PER_CONTACT_MAX: u8 = 50;
 /// eligible sites) among waiting contacts.
 ///
 /// The matcher maps requirements to eligible agents and back with bit sets. If all 131,072 agents
-/// differ, these take 64 MB per direction.
+/// differ, these take 64 MB per direction. Applies up to feature level 5; see
+/// [`demand_classes_max`].
 pub const DEMAND_CLASSES_MAX: usize = 4_096;
 /// The number of empty classes (groups of interchangeable agents or contacts) that the matcher
 /// keeps for reuse. Without them, it would rebuild a class for every contact in quiet periods.
@@ -298,7 +299,7 @@ pub const SURVEY_FOR: Millis = Millis::minutes(1);
 pub const OPEN_LINE_FOR: Millis = Millis(150_000);
 /// The maximum number of calls that ingresses may report as in progress outside a queue or
 /// conversation, so that those customers are not called back meanwhile. Enough for a few hundred
-/// PBXs.
+/// PBXs. Applies up to feature level 5; see [`call_leases_max`].
 pub const OPEN_LINES_MAX: usize = 10_000;
 /// The time allowed for first the agent and then the customer to answer an outbound call. Telephone
 /// networks ring for one or two minutes.
@@ -449,6 +450,19 @@ pub const WEBHOOK_QUEUES_MAX: usize = 64;
 
 /// The maximum number of private IP addresses that one webhook may be configured to connect to.
 pub const WEBHOOK_ADDRESSES_MAX: usize = 16;
+
+/// Returns the maximum number of distinct sets of routing requirements among waiting contacts at a
+/// feature level. A queue that prefers local agents has up to two per site, so 16,384 allow for 400
+/// such queues at 20 sites.
+pub const fn demand_classes_max(level: u32) -> usize {
+    if level >= crate::level::LARGE_CENTRES { 16_384 } else { DEMAND_CLASSES_MAX }
+}
+
+/// Returns the maximum number of calls in progress outside a queue or conversation at a feature
+/// level. At 400 calls per second, 100,000 allow for four minutes in IVR menus and surveys.
+pub const fn call_leases_max(level: u32) -> usize {
+    if level >= crate::level::LARGE_CENTRES { 100_000 } else { OPEN_LINES_MAX }
+}
 
 /// Returns the maximum number of votes in one checkpoint at a feature level.
 pub const fn checkpoint_votes_max(level: u32) -> usize {
