@@ -140,7 +140,7 @@ impl Centre {
             limit(
                 "open lines",
                 self.call_leases.len() + usize::from(is_new),
-                limits::OPEN_LINES_MAX,
+                limits::call_leases_max(self.feature_level),
             )?;
             let until = self.attended_time_after(limits::OPEN_LINE_FOR);
             self.call_leases.insert(CallLease { customer, contact, until });

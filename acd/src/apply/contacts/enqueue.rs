@@ -203,7 +203,8 @@ impl Centre {
     /// Rejects a contact that needs a new demand class (a group of contacts with the same routing
     /// requirements) if the limit on such classes is reached.
     pub(crate) fn check_demand_limit(&self, new: &NewContact) -> Result<(), Rejection> {
-        if !self.matcher.is_full() {
+        let max = limits::demand_classes_max(self.feature_level);
+        if !self.matcher.is_full(max) {
             return Ok(());
         }
         let scope = SiteScope { own_site: new.site, spilled: false };
@@ -223,8 +224,8 @@ impl Centre {
                 .is_local_only(self.feature_level)
                 .then_some(new.site),
         };
-        if self.matcher.is_full_for(&key) {
-            let max = limits::DEMAND_CLASSES_MAX as u64;
+        if self.matcher.is_full_for(&key, max) {
+            let max = max as u64;
             return Err(Rejection::LimitReached { what: "distinct demands that wait", max });
         }
         Ok(())

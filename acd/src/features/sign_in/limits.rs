@@ -1,5 +1,6 @@
 //! Limits of sessions, passwords, invitations and IdP assertions.
 
+use crate::level::LARGE_CENTRES;
 use crate::limits::HOLDERS_MAX;
 use crate::time::Millis;
 
@@ -8,7 +9,7 @@ use crate::time::Millis;
 pub const SESSIONS_PER_PERSON_MAX: usize = 20;
 /// The maximum total number of sign-in sessions, which take 20 MB at 400 B per session. Assumes
 /// that a third of [`AGENTS_MAX`](crate::limits::AGENTS_MAX) agents work at once, some with two
-/// sessions.
+/// sessions. Applies up to feature level 5; see [`sessions_max`].
 pub const SESSIONS_MAX: usize = 50_000;
 /// The maximum duration of a sign-in session, which covers a shift.
 pub const SESSION_MAX: Millis = Millis::hours(12);
@@ -27,10 +28,23 @@ pub const VOUCHERS_MAX: usize = HOLDERS_MAX;
 /// password.
 pub const PASSWORDS_MAX: usize = HOLDERS_MAX;
 /// The maximum number of outstanding invitations to choose a password, enough to onboard a large
-/// centre in one day. They take 12 MB at 250 B per invitation.
+/// centre in one day. They take 12 MB at 250 B per invitation. Applies up to feature level 5; see
+/// [`invitations_max`].
 pub const INVITATIONS_MAX: usize = 50_000;
 /// The default validity of an invitation to choose a password, which covers a weekend.
 #[doc(alias = "INVITATION_TTL")]
 pub const INVITATION_FOR: Millis = Millis::days(3);
 /// The maximum validity of an invitation to choose a password, which covers a holiday.
 pub const INVITATION_MAX: Millis = Millis::days(30);
+
+/// Returns the maximum total number of sign-in sessions at a feature level. From level 6, every
+/// principal can have two, which take 140 MB with their indexes.
+pub const fn sessions_max(level: u32) -> usize {
+    if level >= LARGE_CENTRES { 2 * HOLDERS_MAX } else { SESSIONS_MAX }
+}
+
+/// Returns the maximum number of outstanding invitations at a feature level. From level 6, every
+/// principal can have one.
+pub const fn invitations_max(level: u32) -> usize {
+    if level >= LARGE_CENTRES { HOLDERS_MAX } else { INVITATIONS_MAX }
+}

@@ -4,6 +4,7 @@ mod apply;
 pub mod assertion;
 mod codec;
 mod credential;
+mod expiring;
 pub mod limits;
 pub mod password;
 mod queries;
@@ -19,6 +20,7 @@ use alloc::vec::Vec;
 use proto::stored::v1::island_item::Item as IslandItem;
 use proto::stored::v1::snapshot_item::Item;
 
+use self::expiring::{Expiring, ExpiringTable};
 use crate::apply::Outcome;
 use crate::apply::access::certificates::check_not_node;
 use crate::assertion::IdpAssertion;
@@ -47,11 +49,11 @@ use crate::table::{Entity, Fork, HashMode, Table};
 /// invitations and assertions may have expired.
 #[derive(Clone, Default)]
 pub(crate) struct SignIn {
-    sessions: Table<SignInSession>,
+    sessions: ExpiringTable<SignInSession>,
     passwords: Table<Password>,
-    invitations: Table<Invitation>,
+    invitations: ExpiringTable<Invitation>,
     /// The OpenID provider's latest confirmation, for each user, that their account is still valid.
-    assertions: Table<IdpAssertion>,
+    assertions: ExpiringTable<IdpAssertion>,
 }
 
 /// An immutable copy of [`SignIn`].
@@ -198,21 +200,29 @@ impl Feature for SignIn {
         match item {
             Item::SignInSession(stored) => {
                 let session = SignInSession::from_stored(stored, "SignInSession")?;
-                restore_entity(sessions, session, "sessions of people", limits::SESSIONS_MAX)
+                let max = limits::sessions_max(level::LATEST);
+                restore_expiring(sessions, session, "sessions of people", max)
             }
             Item::Password(stored) => {
                 let password = Password::from_stored(stored, "Password")?;
-                restore_entity(passwords, password, "passwords of people", limits::PASSWORDS_MAX)
+                let key = ItemKey::Text(password.key().into());
+                insert_restored(passwords, password, "passwords of people", limits::PASSWORDS_MAX)?;
+                Ok(key)
             }
             Item::Invitation(stored) => {
                 let invitation = Invitation::from_stored(stored, "Invitation")?;
                 let what = "invitations of people";
-                restore_entity(invitations, invitation, what, limits::INVITATIONS_MAX)
+                restore_expiring(
+                    invitations,
+                    invitation,
+                    what,
+                    limits::invitations_max(level::LATEST),
+                )
             }
             Item::Voucher(stored) => {
                 let assertion = IdpAssertion::from_stored(stored, "Voucher")?;
                 let what = "people who sign in by the provider";
-                restore_entity(assertions, assertion, what, limits::VOUCHERS_MAX)
+                restore_expiring(assertions, assertion, what, limits::VOUCHERS_MAX)
             }
             _ => misrouted(),
         }
@@ -220,9 +230,13 @@ impl Feature for SignIn {
 
     fn check_invariants(centre: &Centre) -> Result<(), String> {
         let Self { sessions, passwords, invitations, assertions } = &centre.features.sign_in;
-        let is_bounded = sessions.len() <= limits::SESSIONS_MAX
+        if !(sessions.is_consistent() && invitations.is_consistent() && assertions.is_consistent())
+        {
+            return Err("an index of a sign-in table is outdated".into());
+        }
+        let is_bounded = sessions.len() <= limits::sessions_max(centre.feature_level)
             && passwords.len() <= limits::PASSWORDS_MAX
-            && invitations.len() <= limits::INVITATIONS_MAX
+            && invitations.len() <= limits::invitations_max(centre.feature_level)
             && assertions.len() <= limits::VOUCHERS_MAX;
         if is_bounded { Ok(()) } else { Err("a sign-in table exceeds its limit".into()) }
     }
@@ -253,7 +267,8 @@ impl Feature for SignIn {
                 command: Command::Duty(OperationsCommand::SignOut { session }),
                 ..
             }) => {
-                centre.features.sign_in.sessions.remove_key(session.as_str());
+                let sessions = &mut centre.features.sign_in.sessions;
+                sessions.remove_all(sessions.find(session.as_str()));
             }
             _ => {}
         }
@@ -275,8 +290,8 @@ impl Feature for SignIn {
 
     fn on_revocation(centre: &mut Centre, principal: &PrincipalId) -> bool {
         let Self { sessions, assertions, .. } = &mut centre.features.sign_in;
-        let had_sessions = sessions.remove_where(|session| session.principal == *principal);
-        assertions.remove_key(principal.as_str());
+        let had_sessions = sessions.remove_all(sessions.of_principal(principal));
+        assertions.remove_all(assertions.of_principal(principal));
         centre.drop_password(principal) || had_sessions
     }
 
@@ -304,13 +319,13 @@ fn write_table<T: Entity + Stored<M>, M>(
 }
 
 /// Inserts an entity from a snapshot into `table`, and returns its sort key.
-fn restore_entity<T: Entity>(
-    table: &mut Table<T>,
+fn restore_expiring<T: Expiring>(
+    table: &mut ExpiringTable<T>,
     entity: T,
     what: &'static str,
     max: usize,
 ) -> Result<ItemKey, Rejection> {
     let key = ItemKey::Text(entity.key().into());
-    insert_restored(table, entity, what, max)?;
+    table.restore(entity, what, max)?;
     Ok(key)
 }

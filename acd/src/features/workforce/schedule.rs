@@ -10,7 +10,7 @@ use prost::Message;
 use proto::stored::v1::{AgentSchedule, SchedulePart};
 
 use super::codec::validate_schedule;
-use super::limits::{ALL_PERIODS_MAX, SCHEDULE_KEPT};
+use super::limits::{SCHEDULE_KEPT, all_periods_max};
 use crate::apply::{Outcome, unknown_object};
 use crate::collections::digest::Digest;
 use crate::config::limit;
@@ -160,7 +160,7 @@ impl Centre {
                 merged.put(schedule);
             }
         }
-        limit("Schedules.periods", count, ALL_PERIODS_MAX)?;
+        limit("Schedules.periods", count, all_periods_max(self.feature_level))?;
         Ok(merged)
     }
 }

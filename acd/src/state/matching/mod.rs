@@ -285,17 +285,16 @@ impl Matcher {
     }
 
     /// Returns whether the number of distinct sets of routing requirements among waiting contacts
-    /// has reached `limits::DEMAND_CLASSES_MAX`.
-    pub(crate) fn is_full(&self) -> bool {
-        self.demands.occupied >= limits::DEMAND_CLASSES_MAX
+    /// has reached `max`.
+    pub(crate) fn is_full(&self, max: usize) -> bool {
+        self.demands.occupied >= max
     }
 
-    /// Returns whether adding a contact with routing requirements `key` would exceed
-    /// `limits::DEMAND_CLASSES_MAX`, the limit on distinct sets of requirements among waiting
-    /// contacts.
-    pub(crate) fn is_full_for(&self, key: &DemandKey) -> bool {
+    /// Returns whether adding a contact with routing requirements `key` would exceed `max`, the
+    /// limit on distinct sets of requirements among waiting contacts.
+    pub(crate) fn is_full_for(&self, key: &DemandKey, max: usize) -> bool {
         let waits = |n: u32| !self.demands.class(n).waiting.is_empty();
-        self.is_full() && !self.demand_number(key).is_some_and(waits)
+        self.is_full(max) && !self.demand_number(key).is_some_and(waits)
     }
 
     fn add_demand(&mut self, key: DemandKey, view: MatchView<'_>) -> u32 {

@@ -17,7 +17,7 @@ use crate::time::LogTime;
 
 impl Centre {
     /// Stores the identity provider's (IdP's) assertion that a user holds `roles` until `until`. If
-    /// the user has no assertion yet, also scans all assertions to remove expired ones.
+    /// the user has no assertion yet, also removes expired assertions.
     pub(in crate::features::sign_in) fn put_idp_assertion(
         &mut self,
         principal: PrincipalId,
@@ -47,19 +47,17 @@ impl Centre {
         let longest = if self.replay { until } else { now.plus(VOUCHER_MAX) };
         let until = until.min(longest);
         let assertion = IdpAssertion { principal: principal.clone(), roles, limits, until };
-        let Some(existing) = self.features.sign_in.assertions.find(principal.as_str()) else {
-            let all = self.features.sign_in.assertions.slots();
-            let over: Vec<_> = all
-                .filter(|slot| self.features.sign_in.assertions.get(*slot).until <= now)
-                .collect();
-            let count = self.features.sign_in.assertions.len() - over.len() + 1;
+        let assertions = &mut self.features.sign_in.assertions;
+        let Some(existing) = assertions.find(principal.as_str()) else {
+            let over = assertions.expired(now);
+            let count = assertions.len() - over.len() + 1;
             limit("people who sign in by the provider", count, VOUCHERS_MAX)?;
-            over.into_iter().for_each(|slot| drop(self.features.sign_in.assertions.remove(slot)));
-            self.features.sign_in.assertions.insert(assertion);
+            assertions.remove_all(over);
+            assertions.insert(assertion);
             return Ok(Reply::Done);
         };
-        let before =
-            core::mem::replace(self.features.sign_in.assertions.get_mut(existing), assertion);
+        let before = assertions.remove(existing);
+        assertions.insert(assertion);
         if before.until > now && before.roles.iter().any(|role| !roles.contains(role)) {
             self.events.push(Event::Identity { principal, revoked: true });
         }

@@ -1,7 +1,5 @@
 //! Invitations and passwords.
 
-use alloc::vec::Vec;
-
 use crate::apply::{Outcome, unknown_object};
 use crate::config::limit;
 use crate::event::Event;
@@ -17,7 +15,7 @@ use crate::time::LogTime;
 use crate::{level, limits};
 
 impl Centre {
-    /// Invites a user to choose a password. Also scans all invitations to remove expired ones.
+    /// Invites a user to choose a password. Also removes expired invitations.
     pub(in crate::features::sign_in) fn invite(
         &mut self,
         principal: PrincipalId,
@@ -38,13 +36,12 @@ impl Centre {
             let (value, min, max) = (expires.0, now.0.saturating_add(1), limits::STAMP_MAX);
             return Err(Rejection::OutOfRange { what: "end of an invitation", value, min, max });
         }
-        let is_over = |existing: &Invitation| existing.expires <= now || existing.key == key;
-        let all = self.features.sign_in.invitations.slots();
-        let over: Vec<_> =
-            all.filter(|slot| is_over(self.features.sign_in.invitations.get(*slot))).collect();
-        let count = self.features.sign_in.invitations.len() - over.len() + 1;
-        limit("invitations of people", count, limits::INVITATIONS_MAX)?;
-        over.into_iter().for_each(|slot| drop(self.features.sign_in.invitations.remove(slot)));
+        let invitations = &mut self.features.sign_in.invitations;
+        let mut over = invitations.expired(now);
+        over.extend(invitations.find(key.as_str()));
+        let count = invitations.len() - over.len() + 1;
+        limit("invitations of people", count, limits::invitations_max(self.feature_level))?;
+        invitations.remove_all(over);
         // Clamp the expiry to allow for clock skew.
         let longest = if self.replay { expires } else { now.plus(limits::INVITATION_MAX) };
         let expires = expires.min(longest);
@@ -92,14 +89,8 @@ impl Centre {
         &mut self,
         principal: &PrincipalId,
     ) -> Outcome {
-        let is_invited = || {
-            self.features
-                .sign_in
-                .invitations
-                .iter()
-                .any(|existing| existing.principal == *principal)
-        };
-        if self.features.sign_in.passwords.by_key(principal.as_str()).is_none() && !is_invited() {
+        let is_invited = !self.features.sign_in.invitations.of_principal(principal).is_empty();
+        if self.features.sign_in.passwords.by_key(principal.as_str()).is_none() && !is_invited {
             return Err(unknown_object("password of", principal.as_str()));
         }
         self.drop_password(principal);
@@ -113,10 +104,13 @@ impl Centre {
     /// on an SSH key or on the OpenID provider continue.
     pub(in crate::features::sign_in) fn drop_password(&mut self, principal: &PrincipalId) -> bool {
         let SignIn { sessions, passwords, invitations, .. } = &mut self.features.sign_in;
-        let had_sessions = sessions.remove_where(|session| {
-            session.principal == *principal && session.ssh_key.is_none() && !session.vouched
+        let mut ended = sessions.of_principal(principal);
+        ended.retain(|slot| {
+            let session = sessions.get(*slot);
+            session.ssh_key.is_none() && !session.vouched
         });
-        let was_invited = invitations.remove_where(|invitation| invitation.principal == *principal);
+        let had_sessions = sessions.remove_all(ended);
+        let was_invited = invitations.remove_all(invitations.of_principal(principal));
         let had_password = passwords.remove_key(principal.as_str());
         had_sessions || was_invited || had_password
     }

@@ -1,6 +1,6 @@
 //! User sign-in and sign-out.
 
-use alloc::vec::Vec;
+use alloc::collections::BTreeSet;
 
 use crate::apply::{Outcome, unknown_object};
 use crate::command::NewSession;
@@ -18,8 +18,7 @@ use crate::time::{LogTime, Millis};
 use crate::{level, limits};
 
 impl Centre {
-    /// Signs a principal in, opening `session` if one is given. Also scans all sessions to remove
-    /// expired ones.
+    /// Signs a principal in, opening `session` if one is given. Also removes expired sessions.
     pub(in crate::features::sign_in) fn sign_in(
         &mut self,
         principal: &PrincipalId,
@@ -47,21 +46,21 @@ impl Centre {
         if vouched && self.assertion(principal, now).is_none() {
             return Err(unknown_object("word of the OpenID provider for", principal.as_str()));
         }
-        let (mut gone, mut own_sessions) = (Vec::new(), Vec::new());
-        for slot in self.features.sign_in.sessions.slots() {
-            let existing = self.features.sign_in.sessions.get(slot);
-            if self.end_of(existing, now) <= now || existing.key == key {
-                gone.push(slot);
-            } else if existing.principal == *principal {
-                own_sessions.push((existing.expires, &existing.key, slot));
-            }
-        }
+        let sessions = &self.features.sign_in.sessions;
+        let mut gone = self.ended_sessions(now);
+        gone.extend(sessions.find(key.as_str()));
+        let mut own_sessions = sessions.of_principal(principal);
+        own_sessions.retain(|slot| !gone.contains(slot));
         let makes_room = own_sessions.len() >= limits::SESSIONS_PER_PERSON_MAX;
-        gone.extend(own_sessions.iter().min().filter(|_| makes_room).map(|(_, _, first)| *first));
-        let count = self.features.sign_in.sessions.len() - gone.len() + 1;
-        limit("sessions of people", count, limits::SESSIONS_MAX)?;
+        let first_to_expire = own_sessions.into_iter().min_by_key(|slot| {
+            let session = sessions.get(*slot);
+            (session.expires, &session.key)
+        });
+        gone.extend(first_to_expire.filter(|_| makes_room));
+        let count = sessions.len() - gone.len() + 1;
+        limit("sessions of people", count, limits::sessions_max(self.feature_level))?;
 
-        gone.into_iter().for_each(|slot| drop(self.features.sign_in.sessions.remove(slot)));
+        self.features.sign_in.sessions.remove_all(gone);
         if makes_room {
             self.events.push(Event::Identity { principal: principal.clone(), revoked: true });
         }
@@ -106,12 +105,17 @@ impl Centre {
         if self.supports_level(level::SESSION_EXTENSION)
             && minute(self.entry.previous) < minute(now)
         {
-            let over = |slot: &Slot<SignInSession>| {
-                self.end_of(self.features.sign_in.sessions.get(*slot), now) <= now
-            };
-            let over: Vec<_> = self.features.sign_in.sessions.slots().filter(over).collect();
-            over.into_iter().for_each(|slot| drop(self.features.sign_in.sessions.remove(slot)));
+            let ended = self.ended_sessions(now);
+            self.features.sign_in.sessions.remove_all(ended);
         }
+    }
+
+    /// Returns the sign-in sessions that have expired at `now` and are not extended.
+    fn ended_sessions(&self, now: LogTime) -> BTreeSet<Slot<SignInSession>> {
+        let sessions = &self.features.sign_in.sessions;
+        let mut ended = sessions.expired(now);
+        ended.retain(|slot| self.end_of(sessions.get(*slot), now) <= now);
+        ended
     }
 
     /// Ends the sign-in sessions that were opened with the SSH key `key`.
@@ -131,7 +135,8 @@ impl Centre {
         let may_come = !is_past
             && !self.is_revoked(who)
             && (session.vouched || !self.permanent_roles(who).is_empty());
-        let has_room = self.features.sign_in.sessions.len() < limits::SESSIONS_MAX
+        let has_room = self.features.sign_in.sessions.len()
+            < limits::sessions_max(self.feature_level)
             && self.sign_in_session(&session.key).is_none();
         if may_come && has_room && now < self.end_of(&session, now) {
             self.features.sign_in.sessions.insert(session);
