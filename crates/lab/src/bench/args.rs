@@ -20,6 +20,8 @@ const AGENTS_MAX: i64 = 100_000;
 const WAITING_MAX: i64 = 150_000;
 /// Maximum contacts per run.
 const CONTACTS_MAX: i64 = 100_000_000;
+/// Maximum rate of a paced run, per second.
+const RATE_MAX: u64 = 1_000_000;
 pub(super) const DURATION_MAX: Millis = Millis::hours(1);
 
 /// Workload to measure.
@@ -85,6 +87,10 @@ pub struct BenchArgs {
     /// Number of contacts (or commands) in flight.
     #[arg(long, value_name = "K", default_value_t = 64, value_parser = clap::value_parser!(u64).range(1..=IN_FLIGHT_MAX as u64))]
     pub in_flight: u64,
+    /// Start this many contacts (or commands) per second, however many are in flight, and exit with
+    /// 1 unless the cluster sustains that rate.
+    #[arg(long, value_name = "N", conflicts_with_all = ["half_load", "against"], value_parser = clap::value_parser!(u64).range(1..=RATE_MAX))]
+    pub rate: Option<u64>,
     /// Number of agents. Contacts wait if there are fewer agents than contacts in flight.
     #[arg(long, value_name = "M", default_value_t = 1_000, value_parser = clap::value_parser!(u64).range(1..=AGENTS_MAX as u64))]
     pub agents: u64,
@@ -209,6 +215,8 @@ mod tests {
             (&["--in-flight", "0"][..], "1..=65536"),
             (&["--agents", "0"], "1..=100000"),
             (&["--contacts", "0"], "1..="),
+            (&["--rate", "0"], "1..=1000000"),
+            (&["--rate", "400", "--half-load"], "cannot be used with"),
             (&["--nodes", "6"], "1..=5"),
             (&["--duration", "10"], "a whole number and a unit"),
             (&["--duration", "2h"], "100ms to 1h"),

@@ -1,8 +1,8 @@
 //! Drives a load, with a fixed number of units in flight or at a fixed rate.
 //!
 //! A unit is a command or a whole contact. With fixed concurrency (*closed loop*), a slow system
-//! receives fewer requests. Half-load latencies are therefore measured with units started at
-//! regular intervals regardless of earlier ones (*open loop*), each timed from its scheduled start.
+//! receives fewer requests. Paced runs therefore start units at regular intervals regardless of
+//! earlier ones (*open loop*), and time each from its scheduled start.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -17,7 +17,7 @@ use super::histogram::Latencies;
 const STALL_TIMEOUT: Duration = Duration::from_secs(30);
 /// The maximum number of commands or contacts in flight in an open-loop run. Further ones start
 /// late, which shows in their latency.
-const OPEN_IN_FLIGHT_MAX: u64 = 65_536;
+pub(super) const OPEN_IN_FLIGHT_MAX: u64 = 65_536;
 
 pub(super) trait Load {
     /// Starts one unit of work, such as a command or a contact, scheduled for `due`. The next flush
@@ -136,7 +136,7 @@ pub(super) async fn drive(
         progress(elapsed, done);
         // In an open loop, the next unit starts without waiting for a response.
         let wake = match pace {
-            Pace::PerSecond(rate) if !over => {
+            Pace::PerSecond(rate) if !over && started - done < OPEN_IN_FLIGHT_MAX => {
                 let next = first + Duration::from_secs_f64(started as f64 / rate);
                 Some(next.saturating_duration_since(Instant::now()))
             }

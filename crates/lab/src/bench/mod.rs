@@ -81,6 +81,7 @@ pub fn run(args: &BenchArgs, err: &mut dyn Write) -> Result<CommandOutput, Failu
             measure(args, testbed, progress).await
         },
     )?;
+    let failure = failure.or_else(|| report.rate_failure());
     Ok(CommandOutput { text: print(&report, args.output)?, failure })
 }
 
@@ -117,6 +118,7 @@ async fn measure(
     report.machine = testbed.local_cluster().is_some().then(|| measured.machine(disk));
     report.fsync = !in_memory;
     report.sessions = sessions;
+    report.paced = args.rate.map(|rate| report.judge_rate(rate));
     if let Some(against) = &args.against {
         let other = measure_comparison(args, against, &measured.run, progress).await?;
         report.against = Some(other);
@@ -160,7 +162,8 @@ async fn run_load(
     let maker = ContactGenerator::new();
     let desk = PrincipalId::new(DESKTOP_PRINCIPAL).map_err(refused)?;
     let edge = PrincipalId::new(INGRESS_PRINCIPAL).map_err(refused)?;
-    let k = args.in_flight;
+    // A sustained run has at most one second's units in flight.
+    let k = args.rate.map_or(args.in_flight, |rate| rate.min(drive::OPEN_IN_FLIGHT_MAX));
     let transport = async |principal: &PrincipalId| match args.path {
         SendPath::Unary => Transport::calls(testbed, &testbed.identity(principal)?, leader, k),
         SendPath::Stream | SendPath::Sessions => {
@@ -234,7 +237,8 @@ async fn run_phases(
     pids: &[u32],
     progress: &mut Progress<'_>,
 ) -> Result<Measurements, Failure> {
-    let pace = Pace::InFlight(args.in_flight);
+    let pace =
+        args.rate.map_or(Pace::InFlight(args.in_flight), |rate| Pace::PerSecond(rate as f64));
     let warm_up = LoadLimit { time: std_duration(args.warm_up), units: u64::MAX };
     if !warm_up.time.is_zero() {
         drive(load, pace, warm_up, |_, _| {}).await?;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::time::Duration;
 
-use cli::Printable;
+use cli::{ErrorCode, Failure, Printable};
 use i18n::tr;
 use serde::Serialize;
 
@@ -15,6 +15,9 @@ use crate::decimal::localise_decimal;
 
 /// Whether clients and peers use TLS. Nodes accept nothing else.
 const TLS: bool = true;
+/// The highest p99 latency, from the scheduled start, at which a rate counts as sustained. An
+/// overloaded cluster exceeds it, because its backlog grows throughout the run.
+const SUSTAINED_P99_MS_MAX: f64 = 1_000.0;
 
 /// The result of a benchmark; its JSON fields are stable.
 #[derive(Debug, Serialize)]
@@ -52,6 +55,8 @@ pub(super) struct BenchReport {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) half_load: Option<HalfLoad>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) paced: Option<Paced>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) sessions: Option<SessionsReport>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) against: Option<ComparisonReport>,
@@ -70,6 +75,15 @@ pub(super) struct HalfLoad {
     pub(super) latency_ms: Option<Percentiles>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) routed_latency_ms: Option<Percentiles>,
+}
+
+/// The verdict on a run at a fixed rate.
+#[derive(Debug, Serialize)]
+pub(super) struct Paced {
+    /// Contacts or commands to start per second.
+    target_per_s: u64,
+    /// Whether every command was committed, no session broke, and no backlog built up.
+    sustained: bool,
 }
 
 /// Agent session timings.
@@ -145,10 +159,33 @@ impl BenchReport {
             tls: TLS,
             state_hash_equal,
             half_load: None,
+            paced: None,
             sessions: None,
             against: None,
             machine: None,
         }
+    }
+
+    /// Decides whether this run sustained `target_per_s`.
+    pub(super) fn judge_rate(&self, target_per_s: u64) -> Paced {
+        let latency =
+            if self.routed_per_s.is_some() { self.routed_latency_ms } else { self.latency_ms };
+        let sustained = latency.is_some_and(|latency| latency.p99 <= SUSTAINED_P99_MS_MAX)
+            && self.refused.is_empty()
+            && self.unavailable + self.unknown == 0
+            && self.sessions.as_ref().is_none_or(|sessions| sessions.broken == 0);
+        Paced { target_per_s, sustained }
+    }
+
+    /// Returns the failure of a paced run that did not sustain its rate.
+    pub(super) fn rate_failure(&self) -> Option<Failure> {
+        let rate = self.paced.as_ref().filter(|paced| !paced.sustained)?.target_per_s;
+        Some(Failure::new(
+            ErrorCode::NoResult,
+            tr!("bench-rate-not-sustained", rate),
+            tr!("bench-rate-not-sustained-cause"),
+            tr!("bench-rate-not-sustained-remedy"),
+        ))
     }
 
     fn write(&self, text: &mut String) -> std::fmt::Result {
@@ -173,6 +210,13 @@ impl BenchReport {
                 tr!("bench-row-half-load-contact-latency"),
                 half.routed_latency_ms,
             )?;
+        }
+        if let Some(Paced { target_per_s: rate, sustained }) = self.paced {
+            let verdict = match sustained {
+                true => tr!("bench-rate-sustained", rate),
+                false => tr!("bench-rate-not-sustained", rate),
+            };
+            writeln!(text, "{verdict}")?;
         }
         if let Some(sessions) = &self.sessions {
             let SessionsReport { log_in_s, back_s, broken } = sessions;
@@ -288,6 +332,24 @@ mod tests {
         let text = print(&report(&["--mode", "commands"]), Output::Json).expect("JSON");
         let json: serde_json::Value = serde_json::from_str(&text).expect("JSON");
         assert!(json["routed_per_s"].is_null());
+    }
+
+    #[test]
+    fn backlog_failed_command_or_broken_session_is_not_sustained() {
+        assert!(report(&[]).judge_rate(5).sustained);
+        let backlog = Some(Percentiles { p99: 1_001.0, ..Percentiles::default() });
+        let broken = Some(SessionsReport { log_in_s: 1.0, back_s: None, broken: 1 });
+        for mut report in [
+            BenchReport { routed_latency_ms: backlog, ..report(&[]) },
+            BenchReport { routed_latency_ms: None, ..report(&[]) },
+            BenchReport { unknown: 1, ..report(&[]) },
+            BenchReport { refused: [("limit-reached".to_owned(), 1)].into(), ..report(&[]) },
+            BenchReport { sessions: broken, ..report(&[]) },
+        ] {
+            report.paced = Some(report.judge_rate(5));
+            assert!(report.rate_failure().is_some(), "{report:?}");
+            assert!(report.table().contains("did not sustain 5 per second"), "{report:?}");
+        }
     }
 
     #[test]

@@ -164,7 +164,8 @@ impl SessionLoad {
                 Ok(Some((agent, SessionUpdate::Ready))) => {
                     missing.remove(&agent);
                 }
-                Ok(Some((_, SessionUpdate::Broken(why)))) => {
+                Ok(Some((agent, SessionUpdate::Broken(why)))) => {
+                    missing.insert(agent);
                     last = localise_received(&why).into_owned()
                 }
                 Ok(Some((_, SessionUpdate::Answered { result, .. }))) => {
