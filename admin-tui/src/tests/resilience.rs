@@ -44,6 +44,7 @@ fn missing_skill(skill: &str) -> api::Weakness {
         site: "lviv".into(),
         subject: skill.into(),
         count: 3,
+        repairs: Vec::new(),
     };
     api::Weakness {
         kind: weakness::Kind::Skill.into(),
@@ -250,6 +251,15 @@ fn failed_read_is_reported_and_marks_the_rows_as_stale() {
     session.stay_healthy(30);
     session.fail_assessment();
     assert!(session.shows("needs-upgrade") && session.shows("read 30s ago"), "{}", session.text());
+}
+
+#[test]
+fn overdue_gateways_are_named() {
+    let mut session = opened(APPEARANCE, (80, 24));
+    session.stay_healthy(30);
+    let overdue_gateways = vec!["pbx@lviv".to_owned()];
+    session.assess(api::GetResilienceResponse { overdue_gateways, ..matrix() });
+    assert!(session.shows("assumed to work: pbx@lviv"), "{}", session.text());
 }
 
 #[test]

@@ -24,6 +24,8 @@ pub struct Resilience {
     pub peak_service_level: Option<f64>,
     /// Whether the responding node lacks records that another node may have.
     pub incomplete: bool,
+    /// The gateways that count as working although their heartbeats are overdue, as `PRINCIPAL@SITE`.
+    pub overdue_gateways: Vec<String>,
 }
 
 /// The predicted effect of one failure.
@@ -92,6 +94,10 @@ pub struct Remedy {
     pub subject: Option<String>,
     /// The number of agents or sites.
     pub count: Option<u32>,
+    /// For `repair-cluster`, the nodes to repair.
+    pub nodes: Vec<u64>,
+    /// For `repair-cluster`, the links to repair, each as its two sites.
+    pub links: Vec<Vec<String>>,
 }
 
 /// The measurements of a drill.
@@ -128,6 +134,7 @@ impl From<&api::GetResilienceResponse> for Resilience {
             peak_from_ms: response.peak_from_ms,
             peak_service_level: response.peak_service_level.map(rounded),
             incomplete: response.incomplete,
+            overdue_gateways: response.overdue_gateways.clone(),
         }
     }
 }
@@ -158,6 +165,8 @@ impl From<&api::FailureAssessment> for FailureAssessment {
 impl From<&api::Weakness> for Weakness {
     fn from(weakness: &api::Weakness) -> Self {
         let remedy = weakness.remedy.clone().unwrap_or_default();
+        let links =
+            remedy.repairs.iter().filter(|it| it.kind() == api::failure_scenario::Kind::Link);
         Self {
             kind: known_value(weakness.kind().as_str_name(), "KIND"),
             subject: non_empty(&weakness.subject),
@@ -167,6 +176,8 @@ impl From<&api::Weakness> for Weakness {
                 site: non_empty(&remedy.site),
                 subject: non_empty(&remedy.subject),
                 count: Some(remedy.count).filter(|count| *count > 0),
+                nodes: remedy.repairs.iter().filter_map(|it| it.node).collect(),
+                links: links.map(|link| link.sites.clone()).collect(),
             },
         }
     }

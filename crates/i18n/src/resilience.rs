@@ -72,7 +72,10 @@ pub fn describe_remedy(weakness: &Weakness) -> String {
             tr!("resilience-remedy-add-sites", count = *count)
         }
         RemedyKind::AddSites => tr!("resilience-remedy-add-site").to_owned(),
-        RemedyKind::RepairCluster => tr!("resilience-remedy-repair-cluster").to_owned(),
+        RemedyKind::RepairCluster => {
+            let failures: Vec<_> = remedy.repairs.iter().map(describe_scenario).collect();
+            tr!("resilience-remedy-repair-cluster", failures = failures.join(", "))
+        }
         RemedyKind::SpreadVoters => tr!("resilience-remedy-spread-voters").to_owned(),
         RemedyKind::EnableIsland => tr!("resilience-remedy-enable-island", site),
         RemedyKind::AssignAgents => tr!("resilience-remedy-assign", count = *count, site, name),
@@ -113,6 +116,11 @@ pub fn summarise(failures: &[FailureAssessment]) -> String {
         0 => tr!("resilience-summary-none").to_owned(),
         count => tr!("resilience-summary", count),
     }
+}
+
+/// Names the gateways that the matrix assumes to work, or returns `None` if there are none.
+pub fn describe_overdue_gateways(overdue: &[String]) -> Option<String> {
+    (!overdue.is_empty()).then(|| tr!("resilience-overdue-gateways", gateways = overdue.join(", ")))
 }
 
 /// Warns of a single point of failure that a plan creates.

@@ -24,6 +24,9 @@ const CHECK_INTERVAL: Duration = Duration::from_millis(250);
 /// The consecutive checks without data that end a stream, after 3.5 s. Counting checks rather than
 /// time keeps a stall of this node from ending its streams.
 const SILENT_CHECKS_MAX: u32 = 14;
+/// The longest time from a connector's last message to the end of its stream.
+pub(crate) const CONNECTOR_DETECTION_MAX: Duration =
+    CHECK_INTERVAL.saturating_mul(SILENT_CHECKS_MAX + 1);
 
 /// Counts the reads of one connection.
 #[derive(Clone, Default)]

@@ -1,7 +1,9 @@
 //! The failure matrix as a list.
 
 use cli::output::{duration, round_for_display};
-use i18n::resilience::{describe_scenario, describe_verdict, describe_weakness};
+use i18n::resilience::{
+    describe_overdue_gateways, describe_scenario, describe_verdict, describe_weakness,
+};
 use i18n::tr;
 use proto::api::v1 as api;
 use proto::api::v1::failure_assessment::Verdict;
@@ -133,6 +135,9 @@ pub(crate) fn note(model: &Model) -> RichText {
     let response = &matrix.response;
     if resilience.lacks_pairs() {
         return rich(tr!("console-resilience-loading-pairs"), Tone::Dim);
+    }
+    if let Some(text) = describe_overdue_gateways(&response.overdue_gateways) {
+        return rich(Tone::Warning.flag(&text), Tone::Warning);
     }
     if response.incomplete {
         return rich(Tone::Warning.flag(tr!("console-resilience-incomplete")), Tone::Warning);

@@ -6,7 +6,8 @@ use std::io::Write;
 use clap::Args;
 use client::resilience::Resilience;
 use i18n::resilience::{
-    describe_remedy, describe_scenario, describe_verdict, describe_weakness, summarise,
+    describe_overdue_gateways, describe_remedy, describe_scenario, describe_verdict,
+    describe_weakness, summarise,
 };
 use i18n::tr;
 use proto::api::v1 as api;
@@ -156,6 +157,7 @@ impl Printable for ResilienceReport {
             None => tr!("resilience-no-peak").to_owned(),
         });
         lines.extend(incomplete_warning(response.incomplete).map(str::to_owned));
+        lines.extend(describe_overdue_gateways(&response.overdue_gateways));
         let weaknesses = weaknesses(&failures).map(|table| table.text("") + "\n");
         format!(
             "{}\n{}{}\n\n{}",

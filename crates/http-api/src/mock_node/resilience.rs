@@ -10,6 +10,7 @@ fn missing_skill() -> api::Weakness {
         site: "lviv".to_owned(),
         subject: "de".to_owned(),
         count: 3,
+        repairs: Vec::new(),
     };
     let kind = weakness::Kind::Skill.into();
     api::Weakness { kind, subject: "de".to_owned(), remedy: Some(remedy), medium: String::new() }

@@ -18,6 +18,7 @@ resilience-more-weaknesses = and { $count } more
 resilience-new-weakness = New single point of failure: without { $site }, { $what }. To avoid it, { $remedy }.
 resilience-no-baseline = There are too few recent contacts to predict the service level.
 resilience-no-peak = The next 24 hours have no forecast contacts. A forecast needs an earlier day.
+resilience-overdue-gateways = gateways without a recent heartbeat are assumed to work: { $gateways }
 resilience-peak = At the forecast peak, from { $time }, it is { $level }.
 resilience-remedy-add-site = add a site
 resilience-remedy-add-sites = { $count ->
@@ -43,7 +44,7 @@ resilience-remedy-on-duty = { $count ->
 }
 resilience-remedy-pbx = connect a PBX at { $site }
 resilience-remedy-recordings = give a node at { $site } a recordings directory
-resilience-remedy-repair-cluster = repair the nodes and links that are down
+resilience-remedy-repair-cluster = repair { $failures }
 resilience-remedy-skill = { $count ->
     [one] give an agent at { $site } the skill { $name }
    *[other] give { $count } agents at { $site } the skill { $name }

@@ -7,12 +7,14 @@
 //! | `coverage` | does every queue and skill keep an agent? |
 //! | `services` | does every channel keep a gateway? |
 //! | `capacity` | do the remaining agents meet the targets? |
+//! | `fingerprint` | can a critical weakness have changed? |
 //!
 //! Only failures that affect agents are simulated: at most three for each site, and one for each pair.
 
 mod agent_loss;
 mod capacity;
 mod coverage;
+mod fingerprint;
 mod services;
 mod topology;
 
@@ -345,7 +347,10 @@ fn quorum_remedy(topology: &Topology, failure: &Failure) -> api::Remedy {
     let intact = topology.repaired();
     let sites_needed = 2 * failure.lost_sites().len().max(1) + 1;
     match sites_needed.saturating_sub(intact.sites_up().len()) {
-        _ if intact.after(failure).has_quorum() => remedy(RemedyKind::RepairCluster, "", "", 0),
+        _ if intact.after(failure).has_quorum() => api::Remedy {
+            repairs: topology.repairs_for(failure).iter().map(Into::into).collect(),
+            ..remedy(RemedyKind::RepairCluster, "", "", 0)
+        },
         0 => remedy(RemedyKind::SpreadVoters, "", "", 0),
         count => remedy(RemedyKind::AddSites, "", "", count as u32),
     }
@@ -373,5 +378,6 @@ fn remedy(
     subject: impl ToString,
     count: u32,
 ) -> api::Remedy {
-    api::Remedy { kind: kind.into(), site: site.to_string(), subject: subject.to_string(), count }
+    let (site, subject) = (site.to_string(), subject.to_string());
+    api::Remedy { kind: kind.into(), site, subject, count, repairs: Vec::new() }
 }

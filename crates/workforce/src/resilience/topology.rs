@@ -8,11 +8,6 @@ use acd::time::Millis;
 use proto::api::v1 as api;
 use proto::api::v1::failure_scenario::Kind;
 
-/// The time until leadership has moved away from a failed link (`docs/partial-partitions.md`).
-const LINK_RECOVERY: Millis = Millis::seconds(8);
-/// The time until nodes stop offering a silent connector's calls (`docs/continuity.md`).
-const CONNECTOR_RECOVERY: Millis = Millis::seconds(5);
-
 /// A node of the cluster.
 #[derive(Clone, Debug)]
 pub struct Member {
@@ -41,6 +36,10 @@ pub struct Topology {
     pub election: Millis,
     /// The time after which a leader declares an unreachable site lost.
     pub detection: Millis,
+    /// The time until leadership has moved away from a failed link.
+    pub link_recovery: Millis,
+    /// The time until the calls of a silent connector or PBX are no longer offered.
+    pub connector_recovery: Millis,
 }
 
 /// A failure that is assessed.
@@ -124,12 +123,37 @@ impl Topology {
         Self { members: members.collect(), failed_links: BTreeSet::new(), ..self.clone() }
     }
 
+    /// Returns current failures whose repair lets the quorum survive `failure`. None is superfluous.
+    /// The result is meaningful only if the quorum of the repaired topology survives `failure`.
+    pub(super) fn repairs_for(&self, failure: &Failure) -> Vec<Failure> {
+        let nodes = self.members.iter().filter(|member| !member.is_up);
+        let nodes = nodes.map(|member| Failure::Node(member.node, member.site.clone()));
+        let links = self.failed_links.iter().cloned().map(|mut ends| {
+            ends.sort();
+            ends
+        });
+        let links = links.collect::<BTreeSet<_>>().into_iter().map(Failure::Link);
+        let (mut remaining, mut repairs) = (self.repaired().after(failure), Vec::new());
+        for current in nodes.chain(links) {
+            match remaining.after(&current) {
+                unrepaired if unrepaired.has_quorum() => remaining = unrepaired,
+                _ => repairs.push(current),
+            }
+        }
+        repairs
+    }
+
     pub(super) fn voters(&self) -> usize {
         self.members.iter().filter(|member| member.is_voter).count()
     }
 
     pub(super) fn members_up(&self) -> impl Iterator<Item = &Member> {
         self.members.iter().filter(|member| member.is_up)
+    }
+
+    /// Returns the numbers of the nodes that are up.
+    pub fn nodes_up(&self) -> Vec<u64> {
+        self.members_up().map(|member| member.node).collect()
     }
 
     pub(super) fn sites_up(&self) -> BTreeSet<&SiteId> {
@@ -183,8 +207,8 @@ impl Topology {
             Failure::Link(ends) if leader.is_some_and(|it| !ends.contains(&it.site)) => {
                 Millis::ZERO
             }
-            Failure::Link(_) => LINK_RECOVERY,
-            Failure::Gateway(_) | Failure::Pbx(_) => CONNECTOR_RECOVERY,
+            Failure::Link(_) => self.link_recovery,
+            Failure::Gateway(_) | Failure::Pbx(_) => self.connector_recovery,
             _ => self.detection,
         };
         (pause, Millis(pause.0 + rerouting.0))

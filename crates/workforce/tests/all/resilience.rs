@@ -46,6 +46,8 @@ pub fn topology(sites: &[&str]) -> Topology {
         leader: Some(1),
         election: Millis(600),
         detection: Millis(3_000),
+        link_recovery: Millis(7_600),
+        connector_recovery: Millis(3_800),
         ..Topology::default()
     }
 }
@@ -77,6 +79,10 @@ impl Centre {
     }
 
     pub fn with_matrix<T>(&self, use_matrix: impl FnOnce(&mut Matrix<'_>) -> T) -> T {
+        self.with_inputs(|inputs| use_matrix(&mut Matrix::new(inputs).unwrap()))
+    }
+
+    fn with_inputs<T>(&self, use_inputs: impl FnOnce(MatrixInputs<'_>) -> T) -> T {
         let simulation = self.day.run_until(minute(15));
         let board = simulation.centre().board();
         let situation = Situation::new(&board, closed_since(&simulation, minute(0)));
@@ -93,7 +99,7 @@ impl Centre {
                 ..Default::default()
             },
         };
-        use_matrix(&mut Matrix::new(inputs).unwrap())
+        use_inputs(inputs)
     }
 
     fn assess(&self, failure: Failure) -> api::FailureAssessment {
@@ -261,6 +267,40 @@ fn quorum_remedy_names_the_cause() {
     assert_eq!(remedy(degraded, kyiv()), Remedy::RepairCluster);
     let link = Failure::Link([site("kyiv"), site("lviv")]);
     assert_eq!(remedy(topology(&["kyiv", "kyiv", "lviv"]), link), Remedy::EnableIsland);
+}
+
+#[test]
+fn repair_names_only_what_the_quorum_needs() {
+    let repairs = |topology| {
+        let assessment = Centre { topology, ..Centre::idle() }.assess(Failure::Site(site("kyiv")));
+        assessment.weaknesses[0].remedy.clone().unwrap().repairs
+    };
+    let mut two_down = topology(&SITES);
+    two_down.members[3..].iter_mut().for_each(|member| member.is_up = false);
+    assert_eq!(repairs(two_down), [api::FailureScenario::from(&Failure::Node(5, site("sumy")))]);
+    let mut cut = topology(&SITES[..3]);
+    cut.failed_links = [["lviv", "odesa"], ["odesa", "lviv"]].map(|ends| ends.map(site)).into();
+    let link = Failure::Link(["lviv", "odesa"].map(site));
+    assert_eq!(repairs(cut), [api::FailureScenario::from(&link)]);
+}
+
+#[test]
+fn fingerprint_changes_with_each_input() {
+    let fingerprint = |change: fn(&mut Centre)| {
+        let mut centre = Centre::idle();
+        change(&mut centre);
+        centre.with_inputs(|inputs| inputs.fingerprint())
+    };
+    let unchanged = fingerprint(|_| {});
+    assert_eq!(fingerprint(|_| {}), unchanged);
+    let changes: [fn(&mut Centre); 5] = [
+        |centre| centre.day.model.agents[0].skills.push(german()),
+        |centre| centre.day.model.queues[BILLING].steps[0].sites = vec![site("kyiv")],
+        |centre| centre.day.shifts.truncate(1),
+        |centre| centre.topology.members[1].is_up = false,
+        |centre| centre.add_gateway("kyiv", &[]),
+    ];
+    assert!(!changes.map(fingerprint).contains(&unchanged));
 }
 
 #[test]

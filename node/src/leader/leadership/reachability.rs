@@ -10,7 +10,8 @@ use std::time::Duration;
 use acd::Centre;
 use acd::ids::SiteId;
 
-use crate::peers::{LinkState, NodeLinks};
+use crate::leader::clock_check::PROBE_INTERVAL;
+use crate::peers::{LinkState, NodeLinks, UNREACHABLE_TIMEOUT};
 use crate::raft::NodeId;
 
 /// Maximum age of a peer's report that counts as evidence of a working link: two rounds of probes.
@@ -19,6 +20,9 @@ const REPORT_AGE_MAX: Duration = Duration::from_secs(3);
 /// failure or recovery of a whole site a second or two apart, which must not look like a partial
 /// partition.
 const STABLE_PERIOD: Duration = Duration::from_secs(3);
+/// The time from the failure of one of the leader's links until the leader starts a transfer.
+pub(crate) const LINK_TRANSFER_DELAY: Duration =
+    PROBE_INTERVAL.saturating_add(UNREACHABLE_TIMEOUT).saturating_add(STABLE_PERIOD);
 
 /// The state of the links between nodes, as known to the leader.
 #[derive(Clone, Debug, Default)]

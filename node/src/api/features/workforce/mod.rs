@@ -9,6 +9,7 @@
 //! | `cancellation` | stops a query whose request is gone |
 //! | `days` | local days, and each day's shifts and forecast |
 //! | `rebalancing`, `plan`, `what_if`, `adherence`, `resilience` | one query each |
+//! | `single_points` | the failure matrix's verdict, for the metrics |
 //! | `rebalancer` | the leader's task |
 
 mod adherence;
@@ -19,6 +20,7 @@ mod plan;
 mod rebalancer;
 mod rebalancing;
 mod resilience;
+mod single_points;
 mod what_if;
 
 use std::sync::{Arc, Mutex};
@@ -34,6 +36,7 @@ use workforce::rebalance::Advisor;
 
 pub(super) use self::inputs::Inputs;
 use self::resilience::ResilienceQuery;
+pub(crate) use self::single_points::SinglePoints;
 use super::StateGauge;
 use crate::api::auth::permissions::ScopePolicy::{Commands, Denied};
 use crate::api::auth::permissions::{AccessRule, ApiKeyUse, Method, READERS};
@@ -199,12 +202,20 @@ impl<RT: AsyncRuntime> Workforce for WorkforceService<RT> {
         let cluster = self.reads.cluster(&caller, api::GetClusterRequest::default()).await?.cluster;
         let topology = resilience::topology(&cluster.unwrap_or_default(), self.timing);
         let inventories = self.reads.data_inventories();
-        let (_, query) = self.reads.read_current_state(Viewer::Caller(&caller), |centre, _| {
-            ResilienceQuery::new(request, centre, topology, inventories)
-        })?;
+        let heartbeats = self.reads.node().own_vitals().service_reports.current();
+        let (_, (query, overdue_gateways)) =
+            self.reads.read_current_state(Viewer::Caller(&caller), |centre, _| {
+                let query = ResilienceQuery::new(request, centre, topology, inventories)?;
+                Ok((query, resilience::overdue_gateways(centre, &heartbeats)))
+            })?;
         let permit = if request.critical_only { &self.live_permit } else { &self.planning_permit };
         let answer = self.run(permit, message.map(|_| query), resilience::respond);
         let (freshness, incomplete, answer) = answer.await?;
-        Ok(Response::new(api::GetResilienceResponse { freshness, incomplete, ..answer }))
+        Ok(Response::new(api::GetResilienceResponse {
+            freshness,
+            incomplete,
+            overdue_gateways,
+            ..answer
+        }))
     }
 }

@@ -1,10 +1,12 @@
 //! The failure matrix, from the state, the nodes' probes and the latest drills.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use acd::Centre;
 use acd::drill::{Drill, Scenario};
 use acd::features::service_health::GatewayHealth;
+use acd::features::service_health::limits::REPORT_INTERVAL;
 use acd::ids::SiteId;
 use acd::level;
 use acd::rejection::Rejection;
@@ -21,10 +23,17 @@ use crate::api::reads::live::last_copies::DataInventories;
 use crate::api::reads::service::malformed;
 use crate::config::Timing;
 use crate::errors;
+use crate::leader::LINK_TRANSFER_DELAY;
 use crate::peers::UNREACHABLE_TIMEOUT;
+use crate::peers::service_reports::{GatewayKey, ProcessReport};
+use crate::rpc::CONNECTOR_DETECTION_MAX;
 
 /// The round trips from a lease's expiry to the new leader's first offer (`docs/sizing.md`).
 const ELECTION_ROUND_TRIPS: u64 = 5;
+/// The round trips that commit a follower's command: to the leader, and from there to a quorum.
+const COMMIT_ROUND_TRIPS: u64 = 2;
+/// The age at which a gateway's heartbeat is overdue.
+const HEARTBEAT_AGE_MAX: Duration = REPORT_INTERVAL.saturating_mul(2);
 /// The fewest recent contacts from which a service level is predicted.
 const CONTACTS_MIN: usize = 20;
 
@@ -79,13 +88,32 @@ pub(super) fn topology(cluster: &api::ClusterStatus, timing: Timing) -> Topology
     let failed_links: BTreeSet<_> =
         down.filter_map(|link| Some([site_up(&link.from)?, site_up(&link.to)?])).collect();
     let Timing { rtt_ms, heartbeat_ms, election_ms: (_, lease_ms) } = timing;
+    let millis = |duration: Duration| Millis(duration.as_millis() as u64);
+    let election = Millis(lease_ms + heartbeat_ms + ELECTION_ROUND_TRIPS * rtt_ms);
     Topology {
         members,
         leader: cluster.nodes.iter().find(|status| status.leads).map(|status| status.node),
         failed_links,
-        election: Millis(lease_ms + heartbeat_ms + ELECTION_ROUND_TRIPS * rtt_ms),
-        detection: Millis(timing.site_delays().lost.as_millis() as u64),
+        election,
+        detection: millis(timing.site_delays().lost),
+        link_recovery: Millis(millis(LINK_TRANSFER_DELAY).0 + election.0),
+        connector_recovery: Millis(millis(CONNECTOR_DETECTION_MAX).0 + COMMIT_ROUND_TRIPS * rtt_ms),
     }
+}
+
+/// Returns the gateways that are not recorded as silent, but lack a recent heartbeat in `reports`.
+///
+/// The matrix still counts them, because a gateway may merely be unable to reach this node.
+pub(super) fn overdue_gateways(
+    centre: &Centre,
+    reports: &BTreeMap<GatewayKey, Vec<ProcessReport>>,
+) -> Vec<String> {
+    let is_overdue = |gateway: &&GatewayHealth| {
+        let mut processes = reports.get(&gateway.key()).into_iter().flatten();
+        gateway.silent_since.is_none()
+            && !processes.any(|process| !process.has_stopped && process.age < HEARTBEAT_AGE_MAX)
+    };
+    centre.gateways().filter(is_overdue).map(|it| format!("{}@{}", it.principal, it.site)).collect()
 }
 
 pub(super) fn respond(
@@ -104,8 +132,7 @@ pub(super) fn respond(
     let is_cancelled = || inputs.cancellation.check().is_err();
     let predictor = predicts.then(|| Predictor::coarse(&situation, &is_cancelled));
     let predictor = predictor.transpose().map_err(malformed)?;
-    let up = topology.members.iter().filter(|member| member.is_up);
-    let up: Vec<_> = up.map(|member| member.node).collect();
+    let up = topology.nodes_up();
     let last_copies = |lost: &[u64]| inventories.lost_with(lost, &up);
     let mut matrix = Matrix::new(MatrixInputs {
         board: &inputs.board,

@@ -49,6 +49,7 @@ export function showResilience(panel, signal) {
       h('label', {class: 'row'}, h('input', pairs), t('resilience-pairs')),
       button(t('resilience-refresh'), {onclick: () => load()}),
     ]
+    const overdue = report?.overdue_gateways.join(', ') || null
     // The fixed structure keeps the focus on the controls.
     patch(
       panel,
@@ -57,6 +58,7 @@ export function showResilience(panel, signal) {
         {class: 'stack'},
         report && summary(report),
         report?.incomplete && callout(t('resilience-incomplete'), 'warn'),
+        overdue && callout(t('resilience-overdue-gateways', {gateways: overdue}), 'warn'),
       ),
       card({title: t('resilience-matrix'), actions, class: 'admin-card config-card'}, body),
     )
