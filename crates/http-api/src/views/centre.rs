@@ -1,6 +1,6 @@
 //! Views of queues, agents and sites.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use client::counters::{AgentCounts, QueueCounters, Target, share};
 use client::labels::not_ready;
@@ -315,12 +315,8 @@ pub(crate) fn site(site: &api::SiteStatus, alarms: &[stored::Alarm]) -> Site {
 
 /// Returns the sites that have only witnesses, and so serve no agents. Sorted by id.
 pub(crate) fn witness_sites(nodes: &[api::NodeStatus]) -> Vec<String> {
-    let sites = |is_witness: bool| -> BTreeSet<&str> {
-        let matching =
-            nodes.iter().filter(|it| (it.role() == stored::NodeRole::Witness) == is_witness);
-        matching.map(|node| node.site.as_str()).collect()
-    };
-    sites(true).difference(&sites(false)).map(|site| (*site).to_owned()).collect()
+    let nodes = nodes.iter().map(|it| (it.site.clone(), it.role() == stored::NodeRole::Witness));
+    acd::members::witness_sites(nodes)
 }
 
 #[cfg(test)]

@@ -7,13 +7,13 @@
 use std::borrow::Cow;
 use std::time::Duration;
 
-use acd::Centre;
 use acd::codec::{
     channel_to_stored, command_from_stored, event_to_stored, outcome_to_stored, overflow_to_stored,
 };
 use acd::command::{Command, Submission};
-use acd::ids::{ContactId, PrincipalId, SiteId};
+use acd::ids::{ContactId, PrincipalId};
 use acd::limits::COMMANDS_PER_ENTRY_MAX;
+use acd::members::witness_sites;
 use acd::preview::{
     AgentPrediction, ContactPrediction, Newcomers, PredictedState, Preview, Staffing,
 };
@@ -154,8 +154,10 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         response.newcomers.retain(|new_arrivals| has_queue(&scope, &new_arrivals.queue));
         if configures && scope.is_everything() {
             let (before, after) = (Model::of(&preview.before), Model::of(&preview.centre.board()));
-            response.weaknesses = new_weaknesses(&before, &after, &witness_sites(&preview.centre))
-                .map_err(malformed)?;
+            let nodes = preview.centre.members();
+            let witnesses =
+                witness_sites(nodes.map(|(node, at)| (at.clone(), node.role == NodeRole::Witness)));
+            response.weaknesses = new_weaknesses(&before, &after, &witnesses).map_err(malformed)?;
         }
         Ok(response)
     }
@@ -191,14 +193,6 @@ impl PreviewPlan {
         let submissions = commands.into_iter().map(submission).collect::<Result<_, _>>()?;
         Ok(Self { submissions, after })
     }
-}
-
-/// Returns the sites whose nodes are all witnesses.
-fn witness_sites(centre: &Centre) -> Vec<SiteId> {
-    let serves = |site: &SiteId| {
-        centre.members().any(|(node, at)| at == site && node.role != NodeRole::Witness)
-    };
-    centre.members().map(|(_, site)| site.clone()).filter(|site| !serves(site)).collect()
 }
 
 /// Encodes a preview whose events have already been filtered for the caller.
