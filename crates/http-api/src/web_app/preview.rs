@@ -36,13 +36,33 @@ enum PreviewAction {
     Reopen { queue: String },
     MoveAgent { agent: String, queues: Grades, home_site: String, for_ms: Option<u64> },
     EndMove { agent: String },
+    Rebalance { moves: Vec<AgentMove> },
     SteerAgent { agent: String, state: Wanted },
 }
 
+/// One agent's part in a rebalancing option.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct AgentMove {
+    agent: String,
+    /// The agent's new queues, or `None` to end a move.
+    queues: Option<Grades>,
+}
+
+impl AgentMove {
+    fn into_command(self) -> Group {
+        let Self { agent, queues } = self;
+        wrap_config_command(match queues {
+            Some(queues) => move_command(agent, queues, None, None, None),
+            None => config_command::Command::EndMove(EndMove { agent, expected: None }),
+        })
+    }
+}
+
 impl PreviewAction {
-    fn into_command(self) -> Result<Group, Problem> {
+    fn into_commands(self) -> Result<Vec<Group>, Problem> {
         let expected = None;
-        Ok(match self {
+        let command = match self {
             Self::Move { contact, queue: to } => {
                 wrap_contact_command(contact_command::Command::Move(Move { contact, to }))
             }
@@ -63,15 +83,17 @@ impl PreviewAction {
             Self::MoveAgent { agent, queues, home_site, for_ms } => {
                 wrap_config_command(move_command(agent, queues, Some(home_site), for_ms, expected))
             }
-            Self::EndMove { agent } => {
-                wrap_config_command(config_command::Command::EndMove(EndMove { agent, expected }))
+            Self::EndMove { agent } => AgentMove { agent, queues: None }.into_command(),
+            Self::Rebalance { moves } => {
+                return Ok(moves.into_iter().map(AgentMove::into_command).collect());
             }
             Self::SteerAgent { agent, state } => {
                 // The reason does not affect the preview.
                 let command = Some(state.command(agent, "?".to_owned()));
                 Group::Agent(stored::AgentCommand { command })
             }
-        })
+        };
+        Ok(vec![command])
     }
 }
 
@@ -86,7 +108,8 @@ async fn preview(
     headers: HeaderMap,
     PrivateJson(action): PrivateJson<PreviewAction>,
 ) -> Result<Response<Body>, Problem> {
-    let commands = vec![stored::AnyCommand { command: Some(action.into_command()?) }];
+    let commands = action.into_commands()?.into_iter();
+    let commands = commands.map(|command| stored::AnyCommand { command: Some(command) }).collect();
     let request = api::PreviewRequest { linearizable: true, commands, ..Default::default() };
     let api::PreviewResponse {
         answers,
@@ -97,9 +120,10 @@ async fn preview(
         weaknesses,
         ..
     } = context.query(request).await?;
-    let answer = answers.into_iter().next().and_then(|answer| answer.answer);
-    if let Some(Answer::Refused(refused)) = answer {
-        return Err(refused.into());
+    for answer in answers {
+        if let Some(Answer::Refused(refused)) = answer.answer {
+            return Err(refused.into());
+        }
     }
     let effects: Vec<_> = effects.into_iter().map(contact_effect).collect();
     let queues: Vec<_> = staffing.into_iter().map(staffing_json).collect();

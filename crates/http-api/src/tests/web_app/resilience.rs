@@ -26,7 +26,9 @@ async fn matrix_has_stable_values_and_translated_sentences() {
     let failure = &english["failures"][0];
     assert_eq!([&failure["kind"], &failure["verdict"]], ["site-and-agents", "critical"]);
     assert_eq!(failure.get("recovery_ms"), Some(&Value::Null));
-    let remedy = json!({ "kind": "give-skill", "site": "lviv", "subject": "de", "count": 3 });
+    let remedy = json!({
+        "kind": "give-skill", "site": "lviv", "subject": "de", "count": 3, "nodes": [], "links": [],
+    });
     assert_eq!(failure["weaknesses"][0]["remedy"], remedy);
     for path in ["/text/summary", "/text/failures/0/name", "/text/failures/0/weaknesses/0/remedy"] {
         let texts = [&english, &ukrainian].map(|report| report.pointer(path).expect("a text"));
@@ -48,8 +50,11 @@ async fn pairs_of_sites_are_assessed_on_request() {
 #[tokio::test]
 async fn plan_of_a_move_warns_of_a_new_single_point_of_failure() {
     let gateway = Gateway::start().await;
-    let action = json!({ "end-move": { "agent": "anna" } }).to_string();
-    let plan = request_in(&gateway, "uk", "POST /seat/forecast", &action).await;
-    let warning = &plan["warnings"][0];
-    assert!(is_translated(warning) && warning.to_string().contains("kyiv"), "{plan}");
+    let moves = json!([{ "agent": "anna", "queues": { "sales": 1 } }, { "agent": "petro" }]);
+    let rebalance = json!({ "rebalance": { "moves": moves } });
+    for action in [json!({ "end-move": { "agent": "anna" } }), rebalance] {
+        let plan = request_in(&gateway, "uk", "POST /seat/forecast", &action.to_string()).await;
+        let warning = &plan["warnings"][0];
+        assert!(is_translated(warning) && warning.to_string().contains("kyiv"), "{plan}");
+    }
 }

@@ -10,7 +10,7 @@ import {t} from '../../../core/i18n.js'
 import {queueChanger} from '../actions/close-queue.js'
 import {durationFields} from '../actions/duration.js'
 import {MOVE_MINUTES, undoMoves} from '../actions/move-agent.js'
-import {cached, planList} from '../actions/preview.js'
+import {cached, planList, preview} from '../actions/preview.js'
 import {findAgent, queueName, servedQueues, siteName} from '../centre.js'
 import {agentBadge, apiPath, plainTable} from '../shared.js'
 import {donorCosts, levelChange, optionTitle} from './options.js'
@@ -26,6 +26,15 @@ const BATCH_SIZE = 10
 
 /** @param {object} action @returns {Promise<RebalancingPreview>} */
 const assess = action => post('/v1/rebalancing/preview', action, {slow: true})
+
+/**
+ * Finds the single points of failure that moves create. Changes of routing only add agents, so they create none.
+ * @param {RebalancingPreview['moves']} moves
+ * @returns {Promise<import('../actions/preview.js').Preview>}
+ */
+const previewMoves = moves =>
+  // Each move reports its own rejection when it is sent.
+  preview({rebalance: {moves: moves.map(({agent, queues}) => ({agent, queues}))}}).catch(() => ({isUnknown: true}))
 
 /** @param {import('../centre.js').Centre} centre @param {RebalancingPreview} assessment */
 const describeAssessment = (centre, {option: {verdict, effects}}) => [
@@ -90,6 +99,7 @@ function applyMoves({live, signal}, option) {
   const {action, queue} = option
   const duration = action === 'move' ? durationFields(MOVE_MINUTES) : null
   const [checklist, predict] = [agentChecklist(live.current, option.agents), cached(assess)]
+  const findWeaknesses = cached(previewMoves)
   const selected = (/** @type {HTMLFormElement} */ form) => new FormData(form).getAll('agent').map(String)
   // Undo ends a move, which would not restore an earlier one.
   const canUndo = duration && option.agents.every(id => !findAgent(live.current, id)?.moved)
@@ -110,7 +120,8 @@ function applyMoves({live, signal}, option) {
     async plan(form) {
       const agents = selected(form)
       if (!agents.length) return planList([t('dashboard-select-agent')])
-      return planList(describeAssessment(live.current, await predict({action, queue, agents})))
+      const assessment = await predict({action, queue, agents})
+      return planList(describeAssessment(live.current, assessment), await findWeaknesses(assessment.moves))
     },
     async apply({form, reason}) {
       const agents = selected(form)
