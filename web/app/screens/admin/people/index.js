@@ -6,6 +6,7 @@ import {button, loadingState, searchBox} from '../../../components/widgets.js'
 import {h, icon, patch} from '../../../core/dom.js'
 import {t} from '../../../core/i18n.js'
 import {navigate} from '../../../core/router.js'
+import {homeSiteOptions} from '../../../core/sites.js'
 import {hasRole} from '../../../core/store.js'
 import {loadAccounts} from '../accounts.js'
 import {importPeople} from '../config/import.js'
@@ -100,7 +101,10 @@ export async function mount(context) {
   }
 
   function showFilters() {
-    const {role, site, team} = data.choices
+    const {role, team} = data.choices
+    const homes = new Set([...data.people.values()].map(({agent}) => agent?.home_site))
+    const usable = homeSiteOptions(data.choices.site, data.config)
+    const site = data.choices.site.filter(option => usable.includes(option) || homes.has(option.value))
     const status = STATUSES.map(value => ({value, label: t(`admin-status-${value}`)}))
     /** @type {['role' | 'site' | 'team' | 'status', {value: string, label: string}[]][]} */
     const lists = [
