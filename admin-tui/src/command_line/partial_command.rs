@@ -229,7 +229,6 @@ pub(crate) fn suggestions(
         );
         let views = View::MAIN
             .into_iter()
-            .chain(View::UNTABBED)
             .map(|view| (view.name().into(), tr!("console-completion-view").into()));
         found.extend(views);
     }

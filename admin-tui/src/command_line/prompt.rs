@@ -184,8 +184,8 @@ fn view(name: &str) -> Option<View> {
         "wallboard" => "overview",
         name => name,
     };
-    let views = View::MAIN.into_iter().chain([View::WallDisplay, View::Timeline, View::Help]);
-    views.chain(View::UNTABBED).find(|view| view.name() == name)
+    let mut views = View::MAIN.into_iter().chain([View::WallDisplay, View::Timeline, View::Help]);
+    views.find(|view| view.name() == name)
 }
 
 fn parse_elevate(text: &str) -> Result<PromptLine, String> {

@@ -53,7 +53,7 @@ pub(crate) enum View {
 
 impl View {
     /// The tabs, in order.
-    pub(crate) const MAIN: [Self; 10] = [
+    pub(crate) const MAIN: [Self; 12] = [
         Self::Overview,
         Self::Sites,
         Self::Queues,
@@ -64,10 +64,9 @@ impl View {
         Self::Audit,
         Self::Rebalance,
         Self::Incidents,
+        Self::Resilience,
+        Self::Services,
     ];
-
-    /// The lists that have a key but no tab, for which the tab bar has no room.
-    pub(crate) const UNTABBED: [Self; 2] = [Self::Resilience, Self::Services];
 
     /// Returns the name that opens the view at the `:` prompt.
     pub(crate) fn name(&self) -> &'static str {

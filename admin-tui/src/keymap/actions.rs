@@ -82,10 +82,6 @@ pub(crate) enum KeyAction {
     ToggleMouse,
     /// Opens the wall display view.
     WallDisplay,
-    /// Opens the failure matrix.
-    Resilience,
-    /// Opens the list of gateways and external services.
-    Services,
     /// Starts the drill of the selected failure.
     Rehearse,
     /// Adds pairs of sites to the failure matrix, or removes them.
@@ -293,7 +289,7 @@ mod tests {
                 let contacts = View::Contacts(String::new());
                 let exists = View::MAIN
                     .iter()
-                    .chain([&contacts, &View::Timeline, &View::Resilience])
+                    .chain([&contacts, &View::Timeline])
                     .any(|view| view.name() == name);
                 assert!(exists, "there is no view {name}");
             }
@@ -329,7 +325,7 @@ mod tests {
         let losses = [Loss::Drill(3), Loss::Site("lviv".into()), Loss::Drain("lviv".into())];
         let others = [View::Contacts("billing".into()), View::Help];
         let others = losses.map(View::Failover).into_iter().chain(others);
-        for view in View::MAIN.into_iter().chain(View::UNTABBED).chain(others) {
+        for view in View::MAIN.into_iter().chain(others) {
             for action in BINDINGS.iter().filter(|action| action.applies_to(&view)) {
                 let reached: Vec<_> = action.keys_in(&view).collect();
                 // In lists and texts, `/` filters instead of searching.

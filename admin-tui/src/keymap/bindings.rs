@@ -575,14 +575,14 @@ pub(crate) const BINDINGS: &[KeyBinding] = &[
     binding(
         &[Char('T')],
         BindingScope::Anywhere,
-        KeyAction::Resilience,
+        KeyAction::Go(10),
         "resilience",
         "The predicted effect of each failure, with its weaknesses and their remedies.",
     ),
     binding(
         &[Char('S')],
         BindingScope::Anywhere,
-        KeyAction::Services,
+        KeyAction::Go(11),
         "services",
         "Each site's gateways, PBXs, trunks and inboxes, and the state of recordings and backups.",
     ),

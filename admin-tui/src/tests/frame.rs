@@ -63,6 +63,9 @@ fn tabs_scroll_to_the_active_one() {
     assert!(session.line_containing("1 Overview").ends_with('›'), "{}", session.text());
     session.press("0");
     assert!(session.line_containing("0 Incidents").starts_with('‹'), "{}", session.text());
+    session.press("S");
+    session.click("T Resilience");
+    assert_eq!(*session.model.view(), View::Resilience, "{}", session.text());
 }
 
 #[test]

@@ -364,8 +364,6 @@ fn on_shortcut(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
         }
         KeyAction::ApplyOption => rebalancing::apply_selected(model, effects),
         KeyAction::UndoMove => rebalancing::undo_move(model, effects),
-        KeyAction::Resilience => resilience::open_at_worst_row(model, View::Resilience, effects),
-        KeyAction::Services => resilience::open_at_worst_row(model, View::Services, effects),
         KeyAction::Rehearse => resilience::rehearse_selected(model, effects),
         KeyAction::TogglePairs => resilience::toggle_pairs(model),
         KeyAction::ScrollWeaknesses(rows) => resilience::scroll_weaknesses(model, rows),

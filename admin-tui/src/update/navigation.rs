@@ -17,7 +17,10 @@ pub(super) fn go(model: &mut Model, view: View, effects: &mut Vec<Effect>) {
     unfreeze(model);
     model.open_top_level(view);
     // These lists start with the row that most needs attention.
-    if matches!(model.view(), View::Alarms | View::Rebalance | View::Incidents) {
+    if matches!(
+        model.view(),
+        View::Alarms | View::Rebalance | View::Incidents | View::Resilience | View::Services
+    ) {
         model.set_list_state(ListState { selected: None, selected_index: 0, ..model.list_state() });
     }
     read_view(model, effects);

@@ -5,7 +5,7 @@ use i18n::tr;
 use proto::api::v1 as api;
 
 use super::key_handling::run;
-use super::navigation::{open, reject_without_row};
+use super::navigation::reject_without_row;
 use crate::components::list::ListState;
 use crate::data::data_copies::DataCopies;
 use crate::data::resilience::drill_command;
@@ -56,16 +56,6 @@ fn keep_cursor_on_a_row(model: &mut Model, view: &View) {
     if model.view() == view {
         model.set_list_state(ListState { is_new: true, ..model.list_state() });
     }
-}
-
-/// Opens one of the two views with the cursor on its worst row.
-pub(super) fn open_at_worst_row(model: &mut Model, view: View, effects: &mut Vec<Effect>) {
-    // Switching between the views does not lengthen the way back.
-    if View::UNTABBED.contains(model.view()) {
-        model.pop_view();
-    }
-    open(model, view, effects);
-    model.set_list_state(ListState { selected: None, selected_index: 0, ..model.list_state() });
 }
 
 pub(super) fn toggle_pairs(model: &mut Model) {

@@ -121,10 +121,10 @@ pub(super) fn lines(model: &Model) -> Vec<StyledLine<'static>> {
 
         actions.sort_by_key(|it| it.on == BindingScope::Demo);
         all.extend(action_table(model, &view, &actions, row.as_deref()));
-        // The tab bar shows the keys of the tabs.
+        // The tab bar shows the digits' tabs, but often has no room for the later ones.
         let global: Vec<_> = everywhere
             .into_iter()
-            .filter(|it| !matches!(it.action, KeyAction::Go(_) | KeyAction::Help))
+            .filter(|it| !matches!(it.action, KeyAction::Go(0..=9) | KeyAction::Help))
             .collect();
         let (in_lists, global) = (hints(&view, &in_lists), hints(&view, &global));
         let width = in_lists.iter().chain(&global).map(|hint| cells(hint) + 2).max().unwrap_or(1);

@@ -147,7 +147,7 @@ pub(super) fn draw(
         View::Services => (model.services.failure.as_deref(), RichText::default()),
         _ => (None, RichText::default()),
     };
-    if View::UNTABBED.contains(model.view()) && !listing.is_loaded() {
+    if matches!(model.view(), View::Resilience | View::Services) && !listing.is_loaded() {
         let (text, tone) = match read_failure {
             Some(text) => (text, Tone::Warning),
             None => (tr!("console-loading"), Tone::Dim),

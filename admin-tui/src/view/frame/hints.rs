@@ -223,10 +223,11 @@ fn hint_rank(model: &Model, binding: &KeyBinding) -> Option<u8> {
         CommandLine | Elevate => Some(4),
         Timeline if *model.view() == View::Incidents => Some(2),
         KeyAction::MoveIncidentEvent(_) | KeyAction::ScrollWeaknesses(_) => None,
-        KeyAction::Resilience if *model.view() == View::Resilience => None,
-        KeyAction::Resilience if is_overview && has_single_points => Some(1),
-        KeyAction::Services if *model.view() == View::Services => None,
-        KeyAction::Resilience | KeyAction::Services => match model.view() {
+        Go(at) if View::MAIN[at] == *model.view() => None,
+        Go(at) if View::MAIN[at] == View::Resilience && is_overview && has_single_points => Some(1),
+        // These tabs are the first to be scrolled out of the tab bar.
+        Go(at) if matches!(View::MAIN[at], View::Resilience | View::Services) => match model.view()
+        {
             View::Overview | View::Resilience | View::Services => Some(4),
             View::Sites | View::Nodes => Some(2),
             _ => None,

@@ -7,7 +7,7 @@ use i18n::{localise_static, tr};
 
 use crate::components::canvas::Canvas;
 use crate::components::layout::is_compact;
-use crate::components::rich_text::{RichText, rich};
+use crate::components::rich_text::{RichText, cells, rich};
 use crate::components::theme::{Ground, Tone};
 use crate::data::dashboard::Dashboard;
 use crate::data::views::View;
@@ -18,6 +18,8 @@ use crate::view::heading::{position, title};
 
 /// The screen row of the tab bar.
 pub(crate) const TAB_BAR_ROW: u16 = 1;
+/// The terminal width from which the source node takes precedence over the last tabs.
+const SOURCE_NODE_WIDTH_MIN: u16 = 121;
 
 /// Returns the key that opens tab `at`.
 fn tab_key(at: usize) -> String {
@@ -36,9 +38,17 @@ fn active_view(model: &Model) -> &View {
     &model.breadcrumbs()[0]
 }
 
+/// Names the node that sent the snapshot, as in `via kyiv-1`.
+fn source_node(dashboard: &Dashboard) -> String {
+    let freshness = &dashboard.freshness;
+    tr!("console-status-via", node = format!("{}-{}", freshness.site, freshness.node))
+}
+
 /// Lays out the tabs that fit. On a narrow terminal, they scroll to keep the active one visible.
 fn tabs(model: &Model, dashboard: &Dashboard) -> Vec<Tab> {
-    let (width, active) = (model.size.0, active_view(model));
+    let is_wide = model.size.0 >= SOURCE_NODE_WIDTH_MIN;
+    let reserved = if is_wide { cells(&source_node(dashboard)) + 2 } else { 0 };
+    let (width, active) = (model.size.0.saturating_sub(reserved), active_view(model));
     let fits = |tabs: &Vec<Tab>| tabs.iter().all(|tab| tab.columns.end <= width);
     let whole = [false, true].map(|is_short| lay_out(model, dashboard, 0, is_short));
     whole.into_iter().find(fits).unwrap_or_else(|| {
@@ -123,8 +133,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard
     // Roles are ordered by privilege, so show the highest.
     let role = dashboard.viewer.roles().max();
     let role = role.map_or(tr!("console-no-role"), |role| localise_static(labels::role(role)));
-    let freshness = &dashboard.freshness;
-    let via = tr!("console-status-via", node = format!("{}-{}", freshness.site, freshness.node));
+    let via = source_node(dashboard);
     let forms = [format!("{role} · {via}"), via].map(|text| rich(text, Tone::Dim));
     if let Some(source) = forms.iter().find(|form| end + form.width() + 2 <= width) {
         canvas.put_right(width - 1, 0, source);
