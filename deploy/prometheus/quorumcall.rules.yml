@@ -540,6 +540,19 @@ groups:
             Agents have left without logging out, or their desktops do not show offers.
           runbook: docs/operations.md#long-waits
 
+      - alert: QuorumcallSinglePointOfFailure
+        expr: >-
+          max by (job) (
+            quorumcall_single_points_of_failure unless on (job, instance) quorumcall:node_frozen) > 0
+        for: 1h
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $value }} single points of failure"
+          description: >-
+            One failure would stop the quorum, a queue, a skill or a channel, or lose data. Run
+            `quorumcall resilience` for the remedies.
+          runbook: docs/operations.md#single-point-of-failure
+
       - alert: QuorumcallServiceFailing
         expr: >-
           max by (job) (

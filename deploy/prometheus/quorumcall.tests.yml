@@ -323,6 +323,17 @@ tests:
           - { labels: '{alertname="QuorumcallRecordingsFull",instance="kyiv-1"}', value: 1 }
           - { labels: '{alertname="QuorumcallRecordingsNotCopied",instance="kyiv-1"}', value: 1 }
 
+  - name: only a lasting single point of failure alerts
+    interval: 1m
+    input_series:
+      - { series: 'quorumcall_single_points_of_failure{job="lasting",instance="kyiv-1"}', values: "2x70" }
+      - { series: 'quorumcall_single_points_of_failure{job="brief",instance="kyiv-1"}', values: "0x40 1x30" }
+    promql_expr_test:
+      - expr: 'count by (job) (ALERTS{alertname="QuorumcallSinglePointOfFailure",alertstate="firing"})'
+        eval_time: 65m
+        exp_samples:
+          - { labels: '{job="lasting"}', value: 1 }
+
   - name: a service fails and a gateway stops reporting
     interval: 1m
     input_series:

@@ -259,6 +259,17 @@ fn sorted(mut nodes: Vec<NodeId>) -> Vec<NodeId> {
     nodes
 }
 
+/// Returns the sites whose nodes are all witnesses, in order. Such a site serves no agents.
+///
+/// `nodes` yields each node's site, and whether the node is a witness.
+pub fn witness_sites<S: Ord>(nodes: impl IntoIterator<Item = (S, bool)>) -> Vec<S> {
+    let mut sites = BTreeMap::new();
+    for (site, is_witness) in nodes {
+        *sites.entry(site).or_insert(true) &= is_witness;
+    }
+    sites.into_iter().filter_map(|(site, is_witness)| is_witness.then_some(site)).collect()
+}
+
 /// Which site failures a cluster's set of voters can tolerate without losing quorum.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[doc(alias = "FaultTolerance")]

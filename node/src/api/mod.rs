@@ -76,7 +76,7 @@ pub use commands::erasure::RECORDS_MISSING;
 pub use commands::work::SESSION_METADATA_KEY;
 pub use discovery::descriptor::{ApiDescriptor, api_descriptor};
 pub use events::dashboard_history::store_dashboard_snapshots;
-pub(crate) use features::session_sections;
+pub(crate) use features::{SinglePoints, session_sections};
 pub use features::{StateGauge, state_gauges};
 pub use reads::service::{ReadsService, Viewer};
 pub use reads::{objects_to_wire, preview_to_wire, rules_to_wire, submit_read_audits};

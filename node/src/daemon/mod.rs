@@ -39,7 +39,7 @@ use crate::environment::{
 };
 use crate::identity::Credentials;
 use crate::metric_types::Counter;
-use crate::metrics::{DaemonInfo, Endpoint, MetricSources};
+use crate::metrics::{DaemonInfo, Endpoint, MetricSources, ResilienceGauge};
 use crate::node::Node;
 use crate::runtime::TokioRuntime;
 use crate::setup::NodeSetup;
@@ -137,7 +137,7 @@ impl Daemon {
             None => Arc::new(TcpConnector),
             Some(source) => Arc::new(TcpConnectorFrom { source }),
         };
-        let data = config.data.clone();
+        let (data, timing) = (config.data.clone(), config.timing);
         let islands = Arc::new(FileIslandDirs::of(&data));
         let to_close = bootstrap.as_ref().map(|bootstrap| (dir, bootstrap.members.len()));
         let node = Node::start(Deps {
@@ -180,9 +180,10 @@ impl Daemon {
         }
         if let Some(endpoint) = &endpoint {
             tracing::info!(address = %endpoint.address(), "serving metrics without TLS");
-            let sources =
-                MetricSources { node: node.clone(), log: log.clone(), leader_changes, info };
-            sources.publish(endpoint);
+            let (node, log, resilience) = (node.clone(), log.clone(), ResilienceGauge::default());
+            let refresh = resilience.clone().refresh(node.clone(), timing);
+            background_tasks.push(TokioRuntime::spawn(refresh));
+            MetricSources { node, log, leader_changes, resilience, info }.publish(endpoint);
         }
         Ok(Self { node, log, metrics: endpoint, background_tasks })
     }

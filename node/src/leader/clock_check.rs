@@ -16,7 +16,7 @@ use crate::raft::NodeId;
 use crate::replica::HaltReason;
 use crate::submit::Answer;
 
-const PROBE_INTERVAL: Duration = Duration::from_secs(1);
+pub(super) const PROBE_INTERVAL: Duration = Duration::from_secs(1);
 /// Interval between probes of the peers' clocks while the log is empty. It is short because the
 /// first log entry cannot be timestamped until those clocks have been read.
 const INITIAL_PROBE_INTERVAL: Duration = Duration::from_millis(50);

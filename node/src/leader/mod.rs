@@ -18,6 +18,7 @@ mod term;
 mod timetable_extension;
 mod upgrade;
 
+pub(crate) use leadership::LINK_TRANSFER_DELAY;
 pub use leadership::{Leadership, TransferOutcome};
 pub use pulse::Pulse;
 pub use quorum::last_quorum_response;

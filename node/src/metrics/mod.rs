@@ -6,9 +6,9 @@
 //!                  data that the node already has, read on demand ◀┘
 //! ```
 //!
-//! Values are read from their source at scrape time; nothing is polled or measured solely for
-//! metrics. Label cardinality is bounded: label values are queues, sites, members, API methods and
-//! fixed strings.
+//! Values are read from their source at scrape time; only the single points of failure are assessed
+//! solely for metrics. Label cardinality is bounded: label values are queues, sites, members, API
+//! methods and fixed strings.
 //!
 //! A scrape locks the state while it copies one pointer per 32 contacts or agents, about 40 µs for
 //! 100,000 contacts and 10,000 agents. Counting them takes about 10 ms without the lock
@@ -26,9 +26,11 @@ mod peers;
 mod raft;
 mod readiness;
 mod recordings;
+mod resilience;
 mod sources;
 mod traffic;
 
 pub use monitoring::Endpoint;
 pub use readiness::serve_probes_while_starting;
+pub use resilience::ResilienceGauge;
 pub use sources::{DaemonInfo, MetricSources};

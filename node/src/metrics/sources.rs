@@ -11,6 +11,7 @@ use prometheus_client::registry::Registry;
 use storage::FileLog;
 
 use super::readiness::readiness;
+use super::resilience::ResilienceGauge;
 use super::{centre, disk, peers, raft, recordings, traffic};
 use crate::identity::Credentials;
 use crate::metric_types::Counter;
@@ -37,6 +38,7 @@ pub struct MetricSources {
     pub log: FileLog<TokioRuntime>,
     /// Counts leader changes.
     pub leader_changes: Arc<Counter>,
+    pub resilience: ResilienceGauge,
     pub info: DaemonInfo,
 }
 
@@ -57,7 +59,7 @@ impl fmt::Debug for MetricSources {
 
 impl Collector for MetricSources {
     fn encode(&self, encoder: DescriptorEncoder<'_>) -> fmt::Result {
-        let Self { node, log, leader_changes, info } = self;
+        let Self { node, log, leader_changes, resilience, info } = self;
         let mut page = MetricsWriter(encoder);
         let DaemonInfo { cluster, node: number, site, .. } = info;
         page.write_info(
@@ -71,6 +73,7 @@ impl Collector for MetricSources {
             [("version", env!("CARGO_PKG_VERSION"))],
         )?;
         centre::write(&mut page, node)?;
+        resilience.write(&mut page)?;
         raft::write(&mut page, node, leader_changes)?;
         peers::write(&mut page, node)?;
         disk::write(&mut page, node, log, &info.data)?;

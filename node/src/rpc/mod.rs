@@ -21,6 +21,6 @@ pub use http2::{Executor, Timer};
 pub use island_router::{GatedRoutes, IslandRouter};
 pub use routes::Routes;
 pub use server::Server;
-pub(crate) use silence::SilenceVerdict;
+pub(crate) use silence::{CONNECTOR_DETECTION_MAX, SilenceVerdict};
 pub use stats::{CallGuard, ConnectionRejection, MethodStats, OTHER, RpcStats, STATUSES};
 pub use unauthenticated::{UNAUTHENTICATED_MAX, UnauthenticatedCallers};

@@ -32,6 +32,7 @@ mod workforce;
 use acd::Centre;
 use openraft_rt::AsyncRuntime;
 
+pub(crate) use self::workforce::SinglePoints;
 use super::auth::permissions::Method;
 use super::context::ServiceContext;
 use crate::rpc::Routes;

@@ -9,4 +9,5 @@ mod stall;
 mod task;
 mod transfer;
 
+pub(crate) use reachability::LINK_TRANSFER_DELAY;
 pub use transfer::{Leadership, TransferOutcome};

@@ -358,6 +358,15 @@ async fn metrics_reflect_cluster_and_node_state() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn queue_with_agents_at_one_site_is_a_single_point_of_failure() {
+    let cluster = bootstrap_centre().await;
+    let count = wait_for("an assessment", async || {
+        cluster.scrape(1).await.find("quorumcall_single_points_of_failure", &[])
+    });
+    assert!(count.await >= 1.0);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn leader_without_quorum_reports_neither_leadership_nor_quorum() {
     let mut cluster = cluster_with_metrics(&SITES).await;
     let gauges = |scrape: &Scrape| {
