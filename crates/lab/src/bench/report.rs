@@ -181,7 +181,7 @@ impl BenchReport {
     pub(super) fn rate_failure(&self) -> Option<Failure> {
         let rate = self.paced.as_ref().filter(|paced| !paced.sustained)?.target_per_s;
         Some(Failure::new(
-            ErrorCode::NoResult,
+            ErrorCode::NotAsExpected,
             tr!("bench-rate-not-sustained", rate),
             tr!("bench-rate-not-sustained-cause"),
             tr!("bench-rate-not-sustained-remedy"),
