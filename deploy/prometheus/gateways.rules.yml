@@ -122,7 +122,7 @@ groups:
       - alert: QuorumcallGatewayStreamsNearLimit
         expr: >-
           quorumcall_gateway_http_streams{route="/v1/events"} > 0.8 * 200
-          or quorumcall_gateway_http_streams{route=~"/seat/(events|softphone)"} > 0.8 * 4000
+          or quorumcall_gateway_http_streams{route=~"/seat/(events|softphone)"} > 0.8 * 6500
           or quorumcall_gateway_http_streams{route="/chat/events"} > 0.8 * 2000
         for: 10m
         labels: { severity: ticket }

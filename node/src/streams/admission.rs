@@ -31,9 +31,9 @@ pub(super) struct AdmissionRate {
 
 /// The rate limit for admitting agent logins: 10,000 in 10 s, a third of the maximum wait. That
 /// rate is 1 % of the 100,000 commands per second that a cluster can handle. As many logins may
-/// wait as the server allows connections.
+/// wait as that rate admits within the maximum wait.
 pub(super) const LOGIN_RATE: AdmissionRate =
-    AdmissionRate { per_second: 1_000, concurrent_max: 64, waiting_max: 16_384 };
+    AdmissionRate { per_second: 1_000, concurrent_max: 64, waiting_max: 30_000 };
 /// The rate limit for admitting ingress streams. It is low because ingresses are few, and each
 /// disconnect costs a scan of all contacts.
 pub(super) const ATTACH_RATE: AdmissionRate =

@@ -3,6 +3,7 @@
 mod drains;
 pub mod islands;
 pub mod joining;
+mod large_centres;
 mod old_levels;
 mod recovery;
 mod relay;

@@ -11,9 +11,9 @@ use tokio::time::Instant;
 
 use super::problem::Problem;
 
-/// Maximum number of concurrent HTTP connections, sized for 2,500 agent workspaces with two or
+/// Maximum number of concurrent HTTP connections, sized for 5,000 agent workspaces with two or
 /// three connections each.
-pub(crate) const CONNECTIONS_MAX: usize = 8_192;
+pub(crate) const CONNECTIONS_MAX: usize = 16_384;
 /// Maximum number of concurrent HTTP connections that have not yet presented a valid API key or
 /// session.
 pub(crate) const UNAUTHENTICATED_MAX: usize = 4_096;
@@ -54,10 +54,10 @@ pub(crate) const STREAMS_PER_KEY_MAX: usize = 8;
 /// Maximum number of concurrent API event streams on this gateway. All streams share one connection
 /// to a node, and a node accepts 256 concurrent gRPC calls per connection.
 pub(crate) const STREAMS_MAX: usize = 200;
-/// Maximum number of concurrent agent workspace event streams. It allows one stream for each of
-/// 2,500 agents. The rest is headroom for failover from a lost site and for streams that are
-/// closing.
-pub(crate) const WORKSPACES_MAX: usize = 4_000;
+/// Maximum number of concurrent agent workspace event streams. It allows for a site of 2,500
+/// agents, and for all agents of another such site, whose browsers fail over to the same gateway.
+/// The rest is headroom for streams that are closing.
+pub(crate) const WORKSPACES_MAX: usize = 6_500;
 /// Maximum number of concurrent agent workspace event streams per sign-in session. More than one
 /// can overlap briefly, but each new stream ends the earlier ones.
 pub(crate) const WORKSPACES_PER_SESSION_MAX: usize = 4;

@@ -10,8 +10,8 @@ use crate::pages::Invite;
 use crate::sdp;
 use crate::sip::{Message, StartLine, Status, TransactionId, random_token};
 
-/// Two legs for each of 4,000 pages.
-const LEGS_MAX: usize = 8_000;
+/// Two legs for each of 6,500 pages.
+const LEGS_MAX: usize = 13_000;
 /// Enough for a conversation, consultations and their replacement legs.
 pub(super) const LEGS_PER_OWNER_MAX: usize = 8;
 /// An auto-answer leg that is cancelled after this time counts as a media failure.

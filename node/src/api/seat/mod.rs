@@ -4,6 +4,7 @@
 mod csat_scores;
 mod daily_stats;
 mod names;
+mod own_queues;
 mod reassigned;
 mod screen_pop;
 mod search;
@@ -19,6 +20,7 @@ use storage::records::RecordStore;
 use tonic::{Request, Response, Status};
 
 use self::daily_stats::DailyStatsCache;
+use self::own_queues::QueueOverviewCache;
 use super::common::intake::{authenticated_caller, caller};
 use super::reads::service::{ReadsService, Viewer, malformed, not_found_status};
 use crate::island::HostResources;
@@ -29,6 +31,7 @@ pub(super) struct WorkspaceService<RT: AsyncRuntime> {
     /// If this node serves a site in island mode, its host node's resources, which provide the
     /// records from before the partition.
     island_host: Option<HostResources>,
+    queue_overview: QueueOverviewCache<RT::Instant>,
     stats_cache: DailyStatsCache<RT::Instant>,
 }
 
@@ -38,7 +41,14 @@ impl<RT: AsyncRuntime> WorkspaceService<RT> {
         records: Arc<RecordStore>,
         island_host: Option<HostResources>,
     ) -> Self {
-        Self { reads, records, island_host, stats_cache: DailyStatsCache::default() }
+        let queue_overview = QueueOverviewCache::default();
+        Self {
+            reads,
+            records,
+            island_host,
+            queue_overview,
+            stats_cache: DailyStatsCache::default(),
+        }
     }
 }
 

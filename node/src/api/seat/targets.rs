@@ -1,6 +1,4 @@
-//! The queues and colleagues to which an agent can transfer a contact, and the agent's own queues.
-
-use std::cmp::Reverse;
+//! The queues and colleagues to which an agent can transfer a contact.
 
 use acd::agent::Agent;
 use acd::board::{Board, QueueRow};
@@ -37,39 +35,9 @@ impl<RT: AsyncRuntime> WorkspaceService<RT> {
         let (_, targets) = scan.await?;
         Ok(targets)
     }
-
-    pub(super) async fn own_queues(&self, agent: AgentId) -> Result<api::OwnQueues, Status> {
-        let scan = self.reads.scan(
-            Viewer::Unscoped,
-            false,
-            |_, _| Ok(()),
-            move |board, _, ()| own_queues(board, &agent),
-        );
-        let (_, queues) = scan.await?;
-        Ok(queues)
-    }
 }
 
-fn own_queues(board: &Board, own: &AgentId) -> api::OwnQueues {
-    let Some(agent) = board.agents().find(|agent| agent.id() == own) else {
-        return api::OwnQueues::default();
-    };
-    let missed = board.missed_by(agent);
-    let mut rows = board.queue_rows(None);
-    rows.retain(|row| {
-        let id = row.queue.id();
-        agent.queues().iter().any(|served| served.queue == *id) || missed.contains(&id)
-    });
-    rows.sort_by_key(|row| (Reverse(row.oldest_wait), row.queue.id().clone()));
-    let ids: Vec<_> = rows.iter().map(|row| row.queue.id().to_string()).collect();
-    let queues = rows.iter().zip(board.names_of_queues(&ids)).map(|(row, name)| {
-        let status = Some(queue_status(row, name, missed.contains(&row.queue.id())));
-        api::own_queues::Queue { status, target_ms: row.queue.config.target.within.0 }
-    });
-    api::OwnQueues { queues: queues.collect() }
-}
-
-fn queue_status(row: &QueueRow<'_>, name: String, needs_you: bool) -> Queue {
+pub(super) fn queue_status(row: &QueueRow<'_>, name: String, needs_you: bool) -> Queue {
     let channels = Channel::ALL.iter().filter(|it| row.queue.config.channels.contains(**it));
     Queue {
         id: row.queue.id().to_string(),
