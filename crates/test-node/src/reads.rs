@@ -232,6 +232,7 @@ impl Reads for TestService {
             dispositions: None,
             surveys: None,
             scoped: false,
+            next_from_ms: None,
         }))
     }
 

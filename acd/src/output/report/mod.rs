@@ -354,6 +354,14 @@ impl Report {
         }
     }
 
+    /// Adds precomputed figures, without their comparison, to the row of `id` in the interval that
+    /// contains `at`. Does nothing if `at` is outside the report's period.
+    pub fn add_row(&mut self, at: LogTime, id: &str, figures: Row) {
+        if let Some(row) = self.row(at, id) {
+            row.merge(figures);
+        }
+    }
+
     fn row(&mut self, at: LogTime, id: &str) -> Option<&mut Row> {
         let interval = self.time.contains(&at).then(|| self.scale.interval(at).start)?;
         let key = (interval.max(self.time.start), String::from(id));
