@@ -149,16 +149,7 @@ impl<T: Transport> MembershipScenario<T> {
         let site = SiteId::new(site).expect("a valid site ID");
         let ttl = TOKEN_TTL;
         self.must_commit(SiteCommand::IssueToken { hash, site: site.clone(), role, ttl }).await;
-        let members = self.cluster.members();
-        let address = |node: &u64| Host::Node(*node).address(PORT);
-        let token = Token {
-            cluster: self.cluster.cluster_id(),
-            ca_hash: self.cluster.ca_hash(),
-            secret,
-            addresses: members.iter().map(address).collect(),
-            site,
-            role: acd::codec::node_role_to_stored(&role).try_into().unwrap_or_default(),
-        };
+        let token = join_token(&self.cluster, secret, site, role);
         let (key, incarnation) = (self.random(), self.random());
         let setup = join::join(&self.cluster, token, node_id, key, incarnation).await;
         // In production, too, a new node may be started some time after joining.
@@ -168,9 +159,32 @@ impl<T: Transport> MembershipScenario<T> {
     }
 }
 
+/// Returns the join token with the given secret, as the command line would print it.
+fn join_token(cluster: &Cluster, secret: [u8; 32], site: SiteId, role: NodeRole) -> Token {
+    let address = |node: &u64| Host::Node(*node).address(PORT);
+    Token {
+        cluster: cluster.cluster_id(),
+        ca_hash: cluster.ca_hash(),
+        secret,
+        addresses: cluster.members().iter().map(address).collect(),
+        site,
+        role: acd::codec::node_role_to_stored(&role).try_into().unwrap_or_default(),
+    }
+}
+
+/// Joins the spare machine `node_id` to the cluster and starts it. A token with `secret` must have
+/// been issued for a voter at `site`.
+pub async fn add_node(cluster: &Arc<Cluster>, node_id: u64, site: SiteId, secret: [u8; 32]) {
+    let token = join_token(cluster, secret, site, NodeRole::Voter);
+    let unique = u128::from(node_id);
+    let setup = join::join(cluster, token, node_id, unique, unique).await;
+    cluster.install(node_id, setup, unique);
+    cluster.start(node_id).await;
+}
+
 /// Returns whether the Raft membership matches the intended membership in the leader's state, and
 /// no removed node is still running.
-pub(crate) fn has_converged(cluster: &Cluster) -> bool {
+pub fn has_converged(cluster: &Cluster) -> bool {
     let Some(leader) = cluster.leader().and_then(|leader| cluster.node(leader)) else {
         return false;
     };
