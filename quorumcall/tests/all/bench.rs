@@ -52,6 +52,19 @@ fn routed_contact_takes_three_commands_on_every_path() {
 }
 
 #[test]
+fn paced_run_exits_with_its_verdict() {
+    let _turn = ClusterPermit::acquire_idle();
+    let output = bench(&small(&["--nodes", "1", "--path", "sessions", "--rate", "60"]));
+    let paced: Value = serde_json::from_slice(&output.stdout).expect("JSON");
+    check_routed_result(&paced, 60);
+    assert!(paced["seconds"].as_f64().is_some_and(|seconds| seconds >= 0.98), "{paced}");
+    assert_eq!(paced["paced"]["target_per_s"], 60);
+    // A busy machine may not sustain even this rate.
+    let is_sustained = paced["paced"]["sustained"].as_bool().expect("a verdict");
+    assert_eq!(output.status.code(), Some(i32::from(!is_sustained)), "{}", text(&output.stderr));
+}
+
+#[test]
 fn agents_fail_over_when_their_node_dies() {
     let _turn = ClusterPermit::acquire_idle();
     let lost = result(&small(&["--path", "sessions", "--lose-node"]));
