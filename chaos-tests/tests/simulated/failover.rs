@@ -15,7 +15,7 @@ use crate::cluster::{noop_observers, put_skill, start_all, submit_as_operator};
 const THREE_NODES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 const FIVE_NODES: [&str; 5] = ["kyiv", "lviv", "dnipro", "kyiv", "lviv"];
 /// One direction of a link: 40 ± 10 ms.
-const WAN_LINK: Link = Link {
+pub(super) const WAN_LINK: Link = Link {
     delay: Duration::from_millis(30),
     jitter: Duration::from_millis(20),
     loss: 0.0,

@@ -13,6 +13,7 @@ mod history_builder;
 mod islands;
 mod layer1;
 mod load;
+mod many_sites;
 mod membership;
 mod mutation_gate;
 mod one_centre;

@@ -1,8 +1,8 @@
 //! Queries made by the agent workspace.
 
-use acd::command::{ConfigCommand, Put, WorkCommand};
+use acd::command::{AgentCommand, ConfigCommand, Put, WorkCommand};
 use acd::config::{CardPage, CardUrl, PastFor, QueueConfig, ScreenPopRules, WholeQueue};
-use acd::ids::{ContactId, OfferToken, QueueId};
+use acd::ids::{AgentId, ContactId, NodeId, OfferToken, QueueId};
 use acd::text::{Attributes, Notes};
 use proto::api::v1 as api;
 use proto::api::v1::card::Why;
@@ -167,6 +167,20 @@ async fn agent_finds_customers_only_in_visible_queues() {
     let iryna = SeatClient::with_origin(centre.channel(1, "iryna"), origin());
     let request = api::ListOwnQueuesRequest {};
     let own = with_retry(async || iryna.clone().list_own_queues(request).await).await;
-    let ids = own.queues.into_iter().filter_map(|queue| Some(queue.status?.id));
-    assert_eq!(ids.collect::<Vec<_>>(), ["loans"]);
+    let summary = |own: api::OwnQueues| {
+        let statuses = own.queues.into_iter().filter_map(|queue| queue.status);
+        statuses.map(|it| (it.id, it.waiting, it.needs_you)).collect::<Vec<_>>()
+    };
+    assert_eq!(summary(own), [("loans".to_owned(), 0, false)]);
+
+    // Iryna is the queue's only agent, and is not ready.
+    centre.cluster.wait_serving(1).await;
+    let log_in = AgentCommand::LogIn { agent: AgentId::new("iryna").unwrap(), node: NodeId(1) };
+    centre.submit(1, "iryna", log_in).await;
+    arrive(&centre, "call-2", "loans").await;
+    wait_for("that the queue needs Iryna", async || {
+        let own = with_retry(async || iryna.clone().list_own_queues(request).await).await;
+        (summary(own) == [("loans".to_owned(), 1, true)]).then_some(())
+    })
+    .await;
 }
