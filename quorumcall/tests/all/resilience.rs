@@ -68,6 +68,7 @@ fn weakness_is_planned_found_and_repaired() {
     });
     let weakness = &row(&matrix, "site", &["lviv"])["weaknesses"][0];
     assert_eq!(weakness["remedy"]["kind"], "repair-cluster", "{matrix}");
+    assert_eq!(weakness["remedy"]["nodes"], json!([3]), "{matrix}");
     cluster.kill(2);
     operator.retry_until(&["cluster", "status"], |output| {
         text(&output.stderr).contains("E-NOTHING-DECIDED")

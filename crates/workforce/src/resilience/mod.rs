@@ -191,8 +191,8 @@ impl<'a> Matrix<'a> {
         })
     }
 
-    fn survivors(&self, failure: &Failure) -> Survivors<'_> {
-        Survivors::of(&self.roster, failure.sites(), &self.inputs.topology.unusable_sites())
+    fn survivors(&self, failed: &[SiteId]) -> Survivors<'_> {
+        Survivors::of(&self.roster, failed, &self.inputs.topology.unusable_sites())
     }
 
     /// Returns whether the failure takes away the calls of its sites.
@@ -219,7 +219,9 @@ impl<'a> Matrix<'a> {
             };
             is_on_line && failure.sites().contains(board.site(contact.site).id())
         });
-        if self.stops_pbx(failure) { calls.count() as u32 } else { 0 }
+        // A PBX keeps its calls while its gateway is down.
+        let disconnects = self.stops_pbx(failure) && !matches!(failure, Failure::Gateway(_));
+        if disconnects { calls.count() as u32 } else { 0 }
     }
 
     fn agent_impact(
@@ -228,7 +230,11 @@ impl<'a> Matrix<'a> {
         after: &Topology,
     ) -> Result<AgentImpact, Rejection> {
         let MatrixInputs { situation, predictor, peak, .. } = self.inputs;
-        let survivors = self.survivors(failure);
+        let mut failed = failure.sites().to_vec();
+        if matches!(failure, Failure::Link(_)) {
+            failed.retain(|site| after.is_isolated(site));
+        }
+        let survivors = self.survivors(&failed);
         let relocation = |from: &SiteId| {
             let to = (*survivors.sites.first()?).clone();
             Some(AgentLoss::Sessions { from: from.clone(), to })
@@ -236,8 +242,9 @@ impl<'a> Matrix<'a> {
         let loss = match failure {
             Failure::Site(site) => relocation(site),
             Failure::Node(_, site) if !after.sites_up().contains(site) => relocation(site),
-            Failure::SiteAndAgents(_) | Failure::SitePair(_) => {
-                Some(AgentLoss::Agents(failure.sites().to_vec()))
+            // Even in island mode, a partitioned site's agents serve no other site's contacts.
+            Failure::SiteAndAgents(_) | Failure::SitePair(_) | Failure::Link(_) => {
+                (!failed.is_empty()).then(|| AgentLoss::Agents(failed.clone()))
             }
             Failure::Gateway(site) | Failure::Pbx(site) if self.stops_pbx(failure) => {
                 Some(AgentLoss::Phones(site.clone()))
@@ -250,7 +257,7 @@ impl<'a> Matrix<'a> {
         }
         let mut impact = AgentImpact::default();
         // The loss of all sites needs no list of queues.
-        if self.roster.sites.len() > failure.sites().len() {
+        if self.roster.sites.len() > failed.len() {
             let required = |queue: &QueueId| {
                 let at = situation.model.position(queue).filter(|_| predictor.is_some());
                 at.map_or(1.0, |at| situation.queues[at].required.ceil().max(1.0)) as u32
@@ -303,7 +310,7 @@ impl<'a> Matrix<'a> {
         if missing.is_empty() {
             return Vec::new();
         }
-        let duplicate = self.survivors(failure).remedy(RemedyKind::Duplicate, None, "", 0);
+        let duplicate = self.survivors(failure.sites()).remedy(RemedyKind::Duplicate, None, "", 0);
         missing
             .into_iter()
             .map(|(kind, subject)| weakness(kind, subject, duplicate.clone()))

@@ -270,6 +270,19 @@ fn quorum_remedy_names_the_cause() {
 }
 
 #[test]
+fn link_that_partitions_a_site_loses_its_agents() {
+    let mut centre = Centre::idle();
+    centre.day.model.agents[1].skills.push(german());
+    let link = || Failure::Link([site("kyiv"), site("lviv")]);
+    assert_eq!(centre.weaknesses(link()), []);
+    centre.topology = topology(&["kyiv", "kyiv", "lviv"]);
+    assert_eq!(
+        centre.weaknesses(link())[1],
+        expected(Kind::Skill, "de", Remedy::GiveSkill, "kyiv")
+    );
+}
+
+#[test]
 fn repair_names_only_what_the_quorum_needs() {
     let repairs = |topology| {
         let assessment = Centre { topology, ..Centre::idle() }.assess(Failure::Site(site("kyiv")));
