@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
 use super::plan::{Fault, FaultKind, Site};
 
@@ -12,6 +13,9 @@ pub struct Ledger {
     /// By telephone number, e-mail address or chat name. No key contains another.
     pub customers: BTreeMap<String, Customer>,
     pub faults: Vec<InjectedFault>,
+    /// The output of `resilience`, by the start of the fault before which it was requested.
+    #[serde(default)]
+    pub matrices: BTreeMap<u64, Value>,
     pub restore: Option<Restore>,
     /// When the upgrade from the previous release was finalised, or 0 without one.
     pub finalised_ms: u64,

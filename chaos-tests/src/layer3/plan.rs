@@ -98,6 +98,13 @@ pub struct Fault {
     pub seconds: u64,
 }
 
+impl Fault {
+    /// Returns a site that still takes calls, and whose callers wait for the recovery.
+    pub fn probe_site(self) -> Site {
+        if self.kind == FaultKind::Link { self.site } else { self.site.next().next() }
+    }
+}
+
 impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.kind.serialize(&mut *f)?;

@@ -8,13 +8,15 @@ use acd::features::service_health::{
     GatewayHealth, ServiceHealthCommand, ServiceKind, ServiceState,
 };
 use acd::ids::PrincipalId;
-use chaos_tests::cluster::Cluster;
+use chaos_tests::cluster::{ADMIN, Cluster};
 use chaos_tests::sim::{Host, Network, NodeRuntime, World, run};
 use chaos_tests::transport::SimTransport;
 use chaos_tests::workload::Transport;
+use hyper::Uri;
 use node::config::Profile;
 use openraft_rt::AsyncRuntime;
-use proto::api::v1::{ReportServicesRequest, ServiceReport};
+use proto::api::v1::workforce_client::WorkforceClient;
+use proto::api::v1::{GetResilienceRequest, ReportServicesRequest, ServiceReport};
 
 use crate::cluster::{noop_observers, start_all};
 use crate::partial_partition::{configure, register_connector};
@@ -88,6 +90,15 @@ impl Fixture {
         self.cluster.read(self.observer, |centre| centre.gateways().next().cloned()).unwrap()
     }
 
+    /// Returns the gateways that the local node's failure matrix merely assumes to work.
+    async fn overdue_gateways(&self) -> Vec<String> {
+        let channel = self.transport.channel(&PrincipalId::new(ADMIN).unwrap(), self.local);
+        let mut client =
+            WorkforceClient::with_origin(channel, Uri::from_static("https://quorumcall"));
+        let request = GetResilienceRequest { pairs: false, critical_only: true };
+        client.get_resilience(request).await.unwrap().into_inner().overdue_gateways
+    }
+
     fn isolate(&self, node: u64) {
         let others: Vec<_> = (1..=3).filter(|other| *other != node).map(Host::Node).collect();
         self.network.partition(&[&[Host::Node(node)], &others]);
@@ -120,8 +131,13 @@ fn silent_gateway_raises_an_alarm_until_it_reports_or_is_retired() {
     run(2, |world: World| async move {
         let fixture = Fixture::start(&world).await;
         fixture.report(1, 1, ServiceState::Healthy, &NONE).await;
-        NodeRuntime::sleep(Duration::from_secs(40)).await;
+        assert_eq!(fixture.overdue_gateways().await, NONE);
+        NodeRuntime::sleep(Duration::from_secs(10)).await;
+        let gateway = format!("pbx@{}", SITES[fixture.local as usize - 1]);
+        assert_eq!(fixture.overdue_gateways().await, [gateway]);
+        NodeRuntime::sleep(Duration::from_secs(30)).await;
         assert_eq!(fixture.alarms(), ["gateway-silent"]);
+        assert_eq!(fixture.overdue_gateways().await, NONE);
         assert_eq!(fixture.health().unwrap().services[0].state, ServiceState::Unknown);
         fixture.report(1, 2, ServiceState::Healthy, &NONE).await;
 

@@ -1,6 +1,7 @@
 //! Compares the customers' ledger with the product's reports.
 
 mod counts;
+mod matrix;
 mod outreach;
 mod recovery;
 mod service;
@@ -12,6 +13,7 @@ use std::fmt;
 use super::ledger::{Call, Ending, InjectedFault, Ledger, Line};
 use super::plan::FaultKind;
 use super::reports::Reports;
+pub use matrix::{Evidence, RowComparison, compare_row, matrix_row_kind};
 pub use service::is_owed_contact;
 
 /// The allowed difference between the customers' and the product's times. An event this close to
@@ -35,6 +37,8 @@ pub enum Guarantee {
     Counts,
     /// Service continues or resumes, recovery times agree, and unobserved intervals are unknown.
     Recovery,
+    /// The failure matrix's row for a fault agrees with what customers and agents experienced.
+    Prediction,
 }
 
 /// A broken guarantee.
@@ -69,6 +73,7 @@ pub fn check(ledger: &Ledger, reports: &Reports) -> Vec<Violation> {
         checker.check_recovery(fault);
         checker.check_island(fault);
         checker.check_unknown_interval(fault);
+        checker.check_prediction(fault);
     }
     checker.check_service_continued();
     checker.check_totals();

@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 
-use super::Guarantee::{self, Accounted, Counts, Once, Position, Recovery, Rescued};
-use super::check;
+use super::Guarantee::{self, Accounted, Counts, Once, Position, Prediction, Recovery, Rescued};
+use super::{Evidence, check, compare_row};
 use crate::layer3::ledger::{
     Call, Delivery, Ending, InjectedFault, Ledger, Line, Objection, Request, RequestChannel,
     Restore,
@@ -119,6 +119,35 @@ fn expect_after(change: impl FnOnce(&mut Run), expected: &[Guarantee]) {
     run.expect(&[]);
     change(&mut run);
     run.expect(expected);
+}
+
+/// Adds a matrix from `now_ms`, whose row for the power cut has the given weaknesses.
+fn add_matrix(run: &mut Run, now_ms: u64, weaknesses: Value) {
+    let row = json!({
+        "kind": "site", "sites": ["kyiv"], "keeps_quorum": true, "callers_to_rescue": 0,
+        "weaknesses": weaknesses,
+    });
+    let matrix = json!({ "freshness": { "now_ms": now_ms }, "failures": [row] });
+    run.ledger.matrices.insert(100_000, matrix);
+}
+
+#[test]
+fn served_queue_contradicts_only_an_earlier_matrix() {
+    let unserved = || json!([{ "kind": "queue", "subject": "expert" }]);
+    expect_after(|run| add_matrix(run, 99_000, json!([])), &[]);
+    expect_after(|run| add_matrix(run, 99_000, unserved()), &[Prediction]);
+    expect_after(|run| add_matrix(run, 101_000, unserved()), &[]);
+}
+
+#[test]
+fn idle_queue_and_miscounted_callers_confirm_nothing() {
+    let mut run = Run::correct();
+    add_matrix(&mut run, 99_000, json!([]));
+    let row = compare_row(&run.ledger, &run.ledger.faults[0]).unwrap();
+    let evidence =
+        |start| row.statements.iter().find(|(text, _)| text.starts_with(start)).unwrap().1;
+    assert_eq!(["the quorum", "queue expert"].map(evidence), [Evidence::Confirmed; 2]);
+    assert_eq!(["queue sales", "0 callers"].map(evidence), [Evidence::Unconfirmed; 2]);
 }
 
 #[test]

@@ -4,6 +4,7 @@ use std::fs::{self, File};
 use std::io::{self, Read};
 use std::sync::atomic::Ordering::SeqCst;
 
+use chaos_tests::layer3::checks::matrix_row_kind;
 use chaos_tests::layer3::ledger::{Ending, InjectedFault, Line};
 use chaos_tests::layer3::plan::{Fault, FaultKind, Site, arrivals};
 use phone_lab::{AutoResponse, network};
@@ -16,6 +17,8 @@ use super::{now_ms, poll, sleep_ms, sleep_until, wait_until};
 
 /// The time from the staged customers' arrival to the fault.
 const LEAD_MS: u64 = 4_000;
+/// The time from the staged customers' arrival until the failure matrix is read.
+const MATRIX_DELAY_MS: u64 = 2_500;
 /// The time from the fault until the expert logs in. A dead site's calls must no longer be offered
 /// after 5 s.
 const EXPERT_DELAY_MS: u64 = 5_500;
@@ -28,6 +31,15 @@ impl Workload<'_, '_> {
         let safe_site = if kind == FaultKind::Restore { site } else { site.next().next() };
         *centre.safe_site.lock().unwrap() = safe_site;
         let backups = (kind == FaultKind::Restore).then(|| self.take_backups(site));
+        self.state.is_desk_paused.store(true, SeqCst);
+        self.set_expert(None).expect("the experts take a break");
+        let matrix = matrix_row_kind(kind).map(|_| {
+            self.scope.spawn(move || {
+                sleep_ms(MATRIX_DELAY_MS);
+                // Null if the release has no such command.
+                centre.query("resilience")
+            })
+        });
         self.stage_customers(fault);
 
         centre.log(&format!("fault {fault}"));
@@ -37,6 +49,9 @@ impl Workload<'_, '_> {
             self.set_expert(Some(safe_site))
         });
         self.start_call(Caller::patient(safe_site, Line::Expert));
+        if matrix.is_some() {
+            self.start_call(Caller::patient(fault.probe_site(), Line::Support));
+        }
         let due_ms = started_ms + fault.seconds * 1_000;
         self.scope.spawn(move || self.keep_calling(fault, due_ms));
         // A partitioned site's chat waits throughout the partition.
@@ -61,6 +76,8 @@ impl Workload<'_, '_> {
         centre.wait_until_in_service();
         probe.join().unwrap();
         let (expert_ready_ms, recovered_ms) = (expert.join().unwrap(), now_ms());
+        let matrix = matrix.map(|reader| (started_ms, reader.join().unwrap()));
+        self.ledger().matrices.extend(matrix);
         self.ledger().faults.push(InjectedFault {
             fault,
             started_ms,
@@ -87,8 +104,6 @@ impl Workload<'_, '_> {
     /// Gives the site a conversation, a caller in the IVR, two waiting callers, a waiting chat and a
     /// scheduled callback. An e-mail waits too.
     fn stage_customers(self, Fault { site, seconds, .. }: Fault) {
-        self.state.is_desk_paused.store(true, SeqCst);
-        self.set_expert(None).expect("the experts take a break");
         let redial_ms = Some(500 + (self.state.seed.wrapping_add(seconds) % 5) * 500);
         self.start_call(Caller { talk_ms: 2 * LEAD_MS, ..Caller::patient(site, Line::Support) });
         self.start_call(Caller { menu_ms: 2 * LEAD_MS, ..Caller::patient(site, Line::Ivr) });

@@ -17,12 +17,13 @@ mod requests;
 mod runbooks;
 mod workload;
 
+use std::collections::BTreeSet;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 use std::{env, fs, thread};
 
-use chaos_tests::layer3::checks::check;
+use chaos_tests::layer3::checks::{check, compare_row};
 use chaos_tests::layer3::ledger::{Ledger, Line};
 use chaos_tests::layer3::plan::{self, Fault, FaultKind};
 use phone_lab::network::run_isolated_alone;
@@ -43,14 +44,33 @@ fn customers_ledger_agrees_with_the_reports() {
         let ledger: Ledger = serde_json::from_slice(&read("ledger.json")).unwrap();
         let violations = check(&ledger, &serde_json::from_slice(&read("reports.json")).unwrap());
         violations.iter().for_each(|violation| println!("{violation}"));
+        let confirmed_rows = report_matrix_rows(&ledger);
         assert!(violations.is_empty(), "{} violations; see {}", violations.len(), dir.display());
         assert_coverage(&ledger);
+        let required = number("QUORUMCALL_MATRIX_ROWS", 0) as usize;
+        assert!(confirmed_rows.len() >= required, "only {confirmed_rows:?} are confirmed");
     });
+}
+
+/// Reads a number from the environment variable `name`.
+fn number(name: &str, default: u64) -> u64 {
+    env::var(name).map_or(default, |it| it.parse().expect(name))
+}
+
+/// Prints the evidence for each fault's row of the failure matrix, and returns the confirmed rows.
+fn report_matrix_rows(ledger: &Ledger) -> BTreeSet<String> {
+    let mut confirmed = BTreeSet::new();
+    for row in ledger.faults.iter().filter_map(|fault| compare_row(ledger, fault)) {
+        for (statement, evidence) in &row.statements {
+            println!("{}: {statement}: {evidence:?}", row.name);
+        }
+        confirmed.extend(row.is_confirmed().then_some(row.name));
+    }
+    confirmed
 }
 
 /// Runs the faults that the environment selects, and returns the directory with the results.
 fn run() -> PathBuf {
-    let number = |name, default| env::var(name).map_or(default, |it| it.parse().expect(name));
     let seed = number("QUORUMCALL_SEED", CI_SEED);
     let seconds = number("QUORUMCALL_SECONDS", CI_SECONDS);
     let faults: Vec<Fault> = match env::var("QUORUMCALL_FAULTS") {
