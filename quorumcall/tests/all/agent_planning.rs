@@ -8,26 +8,28 @@ use std::time::{Duration, Instant};
 
 use acd::channel::Channel;
 use acd::command::{AgentCommand, Command, ContactCommand, Enqueue};
+use acd::features::service_health::{ServiceKind, ServiceState};
 use acd::ids::{AgentId, ContactId, NodeId, QueueId};
 use acd::reply::Reply;
 use client::{Client, Identity};
 use lab::local::LocalCluster;
+use proto::api::v1::{ReportServicesRequest, ServiceReport};
 use serde_json::{Value, json};
 use test_support::{ClusterPermit, principal, quorumcall_binary};
 use tokio::runtime::Runtime;
 
 use crate::drain::workload::execute_all;
 use crate::http::Gateway;
-use crate::sites::{Operator, TEST_TIMEOUT, bootstrap_three_sites, text, with_long_timeout};
+use crate::sites::{Operator, SITES, TEST_TIMEOUT, bootstrap_sites, text, with_long_timeout};
 use crate::world::{json as parsed, reserve_address};
 
-/// Returns a centre in which all agents serve `billing`, and none `sales`.
-fn centre(agents: usize) -> String {
+/// The most that concurrent predictions may multiply the median routing latency by.
+const LATENCY_RATIO_MAX: f64 = 2.0;
+
+/// Returns a centre in which all agents serve `billing`, and none `sales`. The agents are spread
+/// over `homes`.
+fn centre(agents: usize, homes: &[&str]) -> String {
     let mut centre = r#"
-        [[site]]
-        id = "lviv"
-        name = "Lviv"
-        hourly_rate = 12.5
         [[queue]]
         id = "sales"
         name = "Sales"
@@ -36,6 +38,8 @@ fn centre(agents: usize) -> String {
         [[queue]]
         id = "billing"
         name = "Billing"
+        offer_timeout = "10m"
+        site_policy = { local-first = { spill_after = "1s" } }
         [[principal]]
         id = "desk"
         roles = ["gateway"]
@@ -48,34 +52,50 @@ fn centre(agents: usize) -> String {
         site = "lviv"
     "#
     .to_owned();
-    for number in 0..agents {
-        let entry = "home_site = \"lviv\"\nqueues = { billing = 1 }";
+    for site in homes {
+        writeln!(centre, "[[site]]\nid = \"{site}\"\nname = \"{site}\"\nhourly_rate = 12.5")
+            .unwrap();
+    }
+    for (number, site) in (0..agents).zip(homes.iter().cycle()) {
+        let entry = format!("home_site = \"{site}\"\nqueues = {{ billing = 1 }}");
         writeln!(centre, "[[agent]]\nid = \"a{number}\"\nname = \"Agent {number}\"\n{entry}")
             .unwrap();
     }
     centre
 }
 
-/// Three sites at which all agents are ready.
+/// A cluster with one node per site, in which all agents are ready.
 struct Floor {
     cluster: LocalCluster,
     operator: Operator,
     agents: usize,
+    /// The sites that have agents.
+    homes: &'static [&'static str],
 }
 
 impl Floor {
+    /// Starts three sites, with all agents at Lviv.
     fn open(name: &str, agents: usize) -> Self {
-        let (cluster, operator) = bootstrap_three_sites(name);
-        let floor = Self { cluster, operator, agents };
+        Self::open_at(name, agents, &SITES, &["lviv"])
+    }
+
+    fn open_at(name: &str, agents: usize, sites: &[&str], homes: &'static [&'static str]) -> Self {
+        let (cluster, operator) = bootstrap_sites(sites, name, "metro");
+        let floor = Self { cluster, operator, agents, homes };
         floor.apply("");
-        let agents =
-            || (0..floor.agents).map(|number| AgentId::new(&format!("a{number}")).unwrap());
-        let log_ins = agents().map(|agent| AgentCommand::LogIn { agent, node: NodeId(2) }.into());
-        let ready = agents().zip(floor.submit("desk", log_ins.collect())).map(|(agent, reply)| {
-            let Reply::LoggedIn { epoch, .. } = reply else { panic!("{reply:?}") };
-            AgentCommand::Ready { agent, epoch }.into()
-        });
-        floor.submit("desk", ready.collect());
+        for (node, site) in (1..).zip(sites) {
+            let Some(first) = homes.iter().position(|home| home == site) else { continue };
+            let numbers = || (first..agents).step_by(homes.len());
+            let ids = || numbers().map(|number| AgentId::new(&format!("a{number}")).unwrap());
+            let log_ins =
+                ids().map(|agent| AgentCommand::LogIn { agent, node: NodeId(node) }.into());
+            let replies = floor.submit(node, "desk", log_ins.collect());
+            let ready = ids().zip(replies).map(|(agent, reply)| {
+                let Reply::LoggedIn { epoch, .. } = reply else { panic!("{reply:?}") };
+                AgentCommand::Ready { agent, epoch }.into()
+            });
+            floor.submit(node, "desk", ready.collect());
+        }
         floor
     }
 
@@ -86,7 +106,8 @@ impl Floor {
     }
 
     fn apply(&self, settings: &str) {
-        let file = self.write("centre.toml", &format!("{settings}\n{}", centre(self.agents)));
+        let file =
+            self.write("centre.toml", &format!("{settings}\n{}", centre(self.agents, self.homes)));
         self.operator.retry_until(&["apply", "-f", &file, "--yes", "--reason", "test"], |output| {
             output.status.success()
         });
@@ -96,25 +117,70 @@ impl Floor {
         parsed(&self.operator.run_ok(&[args, &["-o", "json"]].concat()))
     }
 
-    fn submit(&self, who: &str, commands: Vec<Command>) -> Vec<Reply> {
+    /// Returns a client of `node`. Needs a Tokio runtime.
+    fn client(&self, node: u64, who: &str) -> Client {
         self.cluster.identity(&principal(who)).expect("an identity");
         let identity =
             Identity::load(&self.cluster.identity_path(&principal(who))).expect("an identity");
-        let addresses = [self.cluster.endpoint(2).expect("a node").to_owned()];
-        Runtime::new().expect("threads").block_on(async {
-            let client = Client::new(&identity, &addresses, TEST_TIMEOUT).expect("endpoints");
-            execute_all(&client, who, commands).await
-        })
+        let addresses = [self.cluster.endpoint(node).expect("a node").to_owned()];
+        Client::new(&identity, &addresses, TEST_TIMEOUT).expect("endpoints")
     }
 
-    fn call_sales(&self, count: usize) {
-        let calls = (0..count).map(|number| {
-            let (contact, queue) =
-                (ContactId::new(&format!("c{number}")).unwrap(), QueueId::new("sales").unwrap());
-            ContactCommand::Enqueue(Enqueue::new(contact, queue, Channel::Voice)).into()
-        });
-        self.submit("edge", calls.collect());
+    fn submit(&self, node: u64, who: &str, commands: Vec<Command>) -> Vec<Reply> {
+        let submit = async { execute_all(&self.client(node, who), who, commands).await };
+        Runtime::new().expect("threads").block_on(submit)
     }
+
+    fn call(&self, queue: &str, count: usize) {
+        let calls = (0..count).map(|number| enqueue(&format!("c{number}"), queue));
+        self.submit(2, "edge", calls.collect());
+    }
+
+    /// Compares the time to enqueue and offer a contact with and without concurrent calls of
+    /// `predict`, and returns the duration of each call.
+    fn assert_routing_is_not_delayed(&self, predict: impl Fn() + Sync) -> Vec<Duration> {
+        const SAMPLES: usize = 100;
+        let runtime = Runtime::new().unwrap();
+        // The operator's commands reach this node too.
+        let client = runtime.block_on(async { self.client(1, "edge") });
+        let measure = |prefix: &str| {
+            let route = |number| {
+                let call = enqueue(&format!("{prefix}{number}"), "billing");
+                std::thread::sleep(Duration::from_millis(100));
+                let start = Instant::now();
+                runtime.block_on(execute_all(&client, "edge", vec![call]));
+                start.elapsed()
+            };
+            let mut times: Vec<_> = (0..SAMPLES).map(route).collect();
+            times.sort();
+            (times[SAMPLES / 2], times[SAMPLES * 99 / 100 - 1])
+        };
+        let (alone, is_done) = (measure("alone"), AtomicBool::new(false));
+        let (beside, durations) = std::thread::scope(|scope| {
+            let predictions = scope.spawn(|| {
+                let mut durations = Vec::new();
+                while !is_done.load(Ordering::Relaxed) {
+                    let start = Instant::now();
+                    predict();
+                    durations.push(start.elapsed());
+                }
+                durations
+            });
+            let beside = measure("beside");
+            is_done.store(true, Ordering::Relaxed);
+            (beside, predictions.join().unwrap())
+        });
+        println!("median and p99: {alone:.1?} alone, {beside:.1?} beside {durations:.1?}");
+        let ratio = beside.0.div_duration_f64(alone.0);
+        println!("ratio of the medians: {ratio:.2}");
+        assert!(!durations.is_empty() && ratio <= LATENCY_RATIO_MAX);
+        durations
+    }
+}
+
+fn enqueue(contact: &str, queue: &str) -> Command {
+    let (contact, queue) = (ContactId::new(contact).unwrap(), QueueId::new(queue).unwrap());
+    ContactCommand::Enqueue(Enqueue::new(contact, queue, Channel::Voice)).into()
 }
 
 #[test]
@@ -122,7 +188,7 @@ fn idle_agents_are_recommended_and_a_schedule_is_planned() {
     let _turn = ClusterPermit::acquire_idle();
     let mut floor = Floor::open("workforce", 30);
     assert_eq!(floor.read(&["rebalance"])["options"], json!([]), "there is no demand yet");
-    floor.call_sales(6);
+    floor.call("sales", 6);
 
     let operator = &floor.operator;
     // An unoptimised prediction takes seconds of CPU time.
@@ -190,7 +256,7 @@ fn automatic_move_is_reverted_by_the_next_leader() {
     // The burst below counts as up to 72 erlangs, which the move must be able to serve.
     let mut floor = Floor::open("automatic-moves", 100);
     floor.apply("[settings.rebalancing]\nautomatic = true\nagents_max = 90");
-    floor.call_sales(16);
+    floor.call("sales", 16);
     let history = ["rebalance", "history"];
     let moved = floor.operator.watch_until(&history, |history| history["moves"][0].is_object());
     assert_eq!(moved["moves"][0]["queue"], "sales", "{moved}");
@@ -205,54 +271,50 @@ fn automatic_move_is_reverted_by_the_next_leader() {
     assert!(!audit.contains("request-too-old"), "{audit}");
 }
 
-/// Compares the time to enqueue and offer a contact with and without concurrent predictions.
 #[test]
 #[ignore = "benchmark: `chaos-tests/before-release` runs it"]
 fn measure_routing_latency_during_predictions() {
-    const SAMPLES: usize = 100;
-    const RATIO_MAX: f64 = 2.0;
     let _turn = ClusterPermit::acquire_idle();
     let floor = Floor::open("prediction-latency", 2_500);
-    floor.call_sales(200);
-    floor.operator.watch_until(&["rebalance"], |balance| balance["queue"] == "sales");
-    let identity = Identity::load(&floor.cluster.identity_path(&principal("edge"))).unwrap();
-    let runtime = Runtime::new().unwrap();
-    // The operator's commands reach this node too.
-    let addresses = [floor.cluster.endpoint(1).unwrap().to_owned()];
-    let client = runtime.block_on(async { Client::new(&identity, &addresses, TEST_TIMEOUT) });
-    let client = client.unwrap();
-    let measure = |prefix: &str| {
-        let route = |number| {
-            let contact = ContactId::new(&format!("{prefix}{number}")).unwrap();
-            let call = Enqueue::new(contact, QueueId::new("billing").unwrap(), Channel::Voice);
-            std::thread::sleep(Duration::from_millis(100));
-            let start = Instant::now();
-            runtime.block_on(execute_all(
-                &client,
-                "edge",
-                vec![ContactCommand::Enqueue(call).into()],
-            ));
-            start.elapsed()
-        };
-        let mut times: Vec<_> = (0..SAMPLES).map(route).collect();
-        times.sort();
-        (times[SAMPLES / 2], times[SAMPLES * 99 / 100 - 1])
-    };
-    let alone = measure("alone");
-    let (is_done, operator) = (AtomicBool::new(false), &floor.operator);
-    let (beside, predictions) = std::thread::scope(|scope| {
-        let predictions = scope.spawn(|| {
-            let running = (1..).take_while(|_| !is_done.load(Ordering::Relaxed));
-            let what_if = ["plan", "tomorrow", "--hours", "10-10:30", "--add", "20@lviv/sales"];
-            let predict = |_| [&what_if[..], &["rebalance"]].map(|args| operator.run_ok(args));
-            running.flat_map(predict).count()
-        });
-        let beside = measure("beside");
-        is_done.store(true, Ordering::Relaxed);
-        (beside, predictions.join().unwrap())
+    floor.call("sales", 200);
+    let operator = &floor.operator;
+    operator.watch_until(&["rebalance"], |balance| balance["queue"] == "sales");
+    floor.assert_routing_is_not_delayed(|| {
+        operator.run_ok(&["plan", "tomorrow", "--hours", "10-10:30", "--add", "20@lviv/sales"]);
+        operator.run_ok(&["rebalance"]);
     });
-    println!("median and p99: {alone:.1?} alone, {beside:.1?} beside {predictions} predictions");
-    let ratio = beside.0.div_duration_f64(alone.0);
-    println!("ratio of the medians: {ratio:.2}");
-    assert!(predictions > 0 && ratio <= RATIO_MAX);
+}
+
+#[test]
+#[ignore = "benchmark: `chaos-tests/before-release` runs it"]
+fn measure_routing_latency_during_failure_matrix() {
+    const FIVE_SITES: &[&str] = &["kyiv", "lviv", "dnipro", "odesa", "sumy"];
+    /// Each site with and without its agents, its node, its gateway and its PBX, and ten links.
+    const ROWS: usize = 35;
+    const DURATION_MAX: Duration = Duration::from_secs(5);
+    let _turn = ClusterPermit::acquire_idle();
+    let floor = Floor::open_at("matrix-latency", 2_500, FIVE_SITES, FIVE_SITES);
+    let (runtime, operator) = (Runtime::new().unwrap(), &floor.operator);
+    let gateway = runtime.block_on(async { floor.client(1, "desk") });
+    let send_heartbeats = || {
+        for site in FIVE_SITES.iter().map(ToString::to_string) {
+            let (kind, state) = (ServiceKind::Pbx.to_wire(), ServiceState::Healthy.to_wire());
+            let services =
+                vec![ServiceReport { kind, name: site.clone(), state, ..Default::default() }];
+            let report =
+                ReportServicesRequest { site, services, relay: true, ..Default::default() };
+            runtime.block_on(gateway.report_services(&report, TEST_TIMEOUT)).unwrap();
+        }
+    };
+    send_heartbeats();
+    operator.watch_until(&["resilience"], |matrix| matrix["failures"][ROWS - 1].is_object());
+    // The node infers a busy centre's arrival rate from this burst.
+    floor.call("billing", 250);
+    let durations = floor.assert_routing_is_not_delayed(|| {
+        send_heartbeats();
+        let matrix = parsed(&operator.run_ok(&["resilience", "-o", "json"]));
+        let rows = matrix["failures"].as_array().unwrap();
+        assert_eq!(rows.iter().filter(|row| row["service_level"].is_number()).count(), ROWS);
+    });
+    assert!(durations.iter().all(|duration| *duration <= DURATION_MAX));
 }
