@@ -18,6 +18,7 @@ mod membership;
 mod mutation_gate;
 mod one_centre;
 mod partial_partition;
+mod resilience;
 mod service_health;
 mod sim_raft;
 mod slow_link;
