@@ -26,8 +26,9 @@ const RING: Millis = Millis(2_000);
 const WRAP_UP: Millis = Millis(20_000);
 /// The name of exactly one customer, in the middle of the year. The benchmark searches for it.
 const UNIQUE_NAME: &str = "Needle Haystack";
-/// Customers with ten contacts each, spread over the year. The benchmark erases them.
-const REGULAR_CUSTOMERS: [&str; 2] = ["+380670000001", "+380670000002"];
+/// The number of customers, from +380670000000, who have ten contacts each, spread over the year.
+/// The benchmark erases them.
+const REGULAR_CUSTOMERS: u64 = 20;
 
 /// A deterministic generator of records.
 pub struct Traffic {
@@ -125,10 +126,11 @@ impl Traffic {
     }
 
     fn attributes(&mut self, n: u64) -> Attributes {
-        let regular = REGULAR_CUSTOMERS.get((n % (self.contacts / 10)) as usize);
-        let from = match regular.filter(|_| n < self.contacts / 10 * 10) {
-            Some(number) => (*number).to_owned(),
-            None => format!("+38044{:07}", self.below(CUSTOMERS)),
+        let (round, turn) = (n / (self.contacts / 10), n % (self.contacts / 10));
+        let from = if round < 10 && turn < REGULAR_CUSTOMERS {
+            format!("+38067{turn:07}")
+        } else {
+            format!("+38044{:07}", self.below(CUSTOMERS))
         };
         let name = if n == self.contacts / 20 * 11 { UNIQUE_NAME.to_owned() } else { self.text(2) };
         let pairs = [("from", from.as_str()), ("name", name.as_str()), ("to", "600")];
