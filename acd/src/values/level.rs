@@ -272,6 +272,8 @@ pub const CALLER_CONTINUITY: u32 = 6;
 pub const CHANNELS: u32 = 6;
 /// The feature level from which users change their own passwords, and nodes enrol their gateways.
 pub const SELF_SERVICE_CREDENTIALS: u32 = 6;
+/// The feature level that introduced incremental backups.
+pub const INCREMENTAL_BACKUPS: u32 = 6;
 /// The feature level from which the settings can rename the centre.
 pub const CENTRE_NAME: u32 = 6;
 /// The feature level that introduced routing changes that expire.

@@ -141,6 +141,8 @@ backup:
   endpoint: ""
   # Number of backups to retain.
   keep: 14
+  # Upload only the records and audio that the bucket lacks. Needs feature level 6.
+  incremental: false
   # Further options of `quorumcall snapshot save`.
   args: []
   # In UTC.

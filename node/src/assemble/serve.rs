@@ -232,7 +232,8 @@ impl<RT: AsyncRuntime> Assembly<RT> {
         };
         api.add_to(routes)
             .add_service(
-                BackupsServer::new(backups).max_decoding_message_size(joining::MESSAGE_BYTES_MAX),
+                BackupsServer::new(backups)
+                    .max_decoding_message_size(BackupsService::<RT>::REQUEST_BYTES_MAX),
             )
             .add_service(
                 JoiningServer::new(joining).max_decoding_message_size(joining::MESSAGE_BYTES_MAX),

@@ -5,6 +5,7 @@
 //! client side is in `peers`.
 
 mod arrivals;
+mod compression;
 mod history;
 mod records;
 mod thrifty;

@@ -31,7 +31,6 @@ audit-target-reporting-days = отчётные дни
 backup-ciphertext-corrupt = зашифрованные данные повреждены или неполны
 backup-corrupt-at-byte = повреждено на байте { $at }: { $what }
 backup-download-timed-out = резервную копию не успели передать
-backup-download-too-long = резервную копию не передали за час
 backup-events-unwritable = этот узел не может записать события и является единственным в кластере, поэтому резервное копирование может привести к их потере; проверьте его каталог events и повторите попытку
 backup-file-checksum = контрольная сумма всей копии не совпадает
 backup-file-exists = { $file } уже существует

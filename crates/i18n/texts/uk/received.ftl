@@ -31,7 +31,6 @@ audit-target-reporting-days = звітні дні
 backup-ciphertext-corrupt = зашифровані дані пошкоджені або неповні
 backup-corrupt-at-byte = пошкоджено на байті { $at }: { $what }
 backup-download-timed-out = резервну копію не встигли передати
-backup-download-too-long = резервну копію не передали за годину
 backup-events-unwritable = цей вузол не може записати події і є єдиним у кластері, тож резервне копіювання може призвести до їх втрати; перевірте його каталог events і повторіть спробу
 backup-file-checksum = контрольна сума всієї копії не збігається
 backup-file-exists = { $file } уже існує

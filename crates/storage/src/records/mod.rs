@@ -3,7 +3,8 @@
 //! ```text
 //! apply → records of a log range → synced segment → only then may the log be purged
 //!                                     │
-//!                                     └→ index: by time, contact, queue, agent, principal
+//!                                     ├→ index: by time, contact, queue, agent, principal
+//!                                     └→ column file: for searches by text and disposition
 //! ```
 //!
 //! The index is derived from the segments. All replicas write the same records, but each chooses
@@ -19,6 +20,7 @@
 //!
 //! All methods block and must run on a blocking thread.
 
+mod columns;
 mod compression;
 mod customer_erasure;
 mod expiry;
@@ -43,6 +45,11 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock};
 use acd::time::LogTime;
 use tokio::sync::Notify;
 
+use self::columns::Columns;
+pub use self::columns::{
+    COLUMN_DIR, CUSTOMER_ATTRIBUTES, ColumnFilter, RecordView, SearchRange, SearchTarget, Tag,
+    is_number, searchable_text,
+};
 pub use self::customer_erasure::ErasedCustomers;
 use self::customer_erasure::RecordErasure;
 pub use self::expiry::Expiry;
@@ -54,7 +61,8 @@ pub use self::marks::{ContactFlag, FlagScope};
 pub use self::orphans::UnrecordedContacts;
 pub use self::search::{RecordPage, RecordQuery, cursor_at, cursor_of, cursor_time};
 pub use self::segments::{
-    LoggedRecord, Period, RECORD_DIR, SegmentIdentity, SegmentInfo, segment_file,
+    LoggedRecord, Period, RECORD_DIR, SegmentIdentity, SegmentInfo, SegmentSummary, segment_file,
+    segment_fingerprint,
 };
 use self::segments::{PlacedRecord, Segments};
 pub use self::sorted::{SORTED_INDEX_DIR, SortedIndex};
@@ -95,6 +103,7 @@ pub struct RecordStore {
     disk: Arc<dyn Disk>,
     segments: Segments,
     index: Box<dyn RecordIndex>,
+    columns: Columns,
     /// Notified when the index needs maintenance.
     maintenance_due: Notify,
     /// Notified when records may have gone missing and need to be backfilled from a peer.
@@ -132,6 +141,7 @@ impl RecordStore {
         let damaged = segments.list().into_iter().filter(|segment| segment.records.is_none());
         let unread = damaged.map(|segment| segment.from).collect();
         let store = Self {
+            columns: Columns::open(disk.clone(), &segments.identities())?,
             segments,
             erasure: Mutex::new(RecordErasure::open(&*disk, RECORD_DIR)),
             disk,
@@ -272,6 +282,7 @@ impl RecordStore {
     ) -> Result<(), StorageError> {
         let (segment, keys) = self.segments.append(range, records)?;
         self.add_to_index(&segment, keys);
+        self.columns.on_segment_written(segment.from, records);
         self.maintenance_due.notify_one();
         Ok(())
     }
@@ -285,6 +296,25 @@ impl RecordStore {
     /// Returns the segments, oldest first.
     pub fn segments(&self) -> Vec<SegmentInfo> {
         self.segments.list()
+    }
+
+    /// Returns the segments with readable headers, oldest first.
+    pub fn segment_summaries(&self) -> Vec<SegmentSummary> {
+        self.segments.summaries()
+    }
+
+    /// Reads and verifies all records of the segment at log index `first`, including expired ones
+    /// that have not been deleted yet.
+    ///
+    /// # Errors
+    ///
+    /// See [`records`](Self::records).
+    pub fn segment_records(
+        &self,
+        first: u64,
+    ) -> Result<(SegmentIdentity, Vec<LoggedRecord>), StorageError> {
+        let (identity, placed) = self.read_segment(first)?;
+        Ok((identity, placed.into_iter().map(|placed| placed.record).collect()))
     }
 
     /// Reads and verifies the records of a log range, in order, for sending to a peer.
@@ -401,7 +431,8 @@ impl RecordStore {
         *self.expiry.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Rewrites a segment with only the `retained` records.
+    /// Rewrites a segment with only the `retained` records. The caller must hold the maintenance
+    /// lock.
     fn replace_segment(
         &self,
         segment: u64,
@@ -412,10 +443,13 @@ impl RecordStore {
         let Some(mut written) = self.segments.rewrite(segment, &retained, expiry)? else {
             return Ok(());
         };
+        // The column file goes first: after a crash, nothing would show that it is left to erase.
+        self.columns.remove(segment)?;
         let keys = std::mem::take(&mut written.keys);
         let _unread = self.rewrite_lock.write().unwrap_or_else(PoisonError::into_inner);
         without_yielding(|| {
             let identity = self.segments.publish(written)?;
+            self.columns.on_segment_written(segment, &retained);
             // The segment's index file must be merged or rebuilt.
             self.maintenance_due.notify_one();
             // Reindex even if the rename is not durable: the old offsets are wrong for the new

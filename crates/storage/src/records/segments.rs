@@ -17,6 +17,7 @@
 
 mod gaps;
 mod pieces;
+mod reader;
 mod writing;
 
 use std::collections::BTreeMap;
@@ -30,7 +31,8 @@ use prost::Message;
 use proto::stored::v1;
 use xxhash_rust::xxh3::xxh3_128;
 
-use self::pieces::{RECORD_BYTES_MAX, RECORD_HEADER_BYTES, decode_record_at};
+use self::pieces::decode_record_at;
+pub(super) use self::reader::SegmentReader;
 use super::expiry::Expiry;
 use super::index::SearchKey;
 use crate::disk::Disk;
@@ -99,6 +101,30 @@ pub struct SegmentIdentity {
     /// records and the expiry cutoffs applied to them.
     pub(super) length: u64,
     pub(super) checksum: u128,
+}
+
+impl SegmentIdentity {
+    pub fn first_index(&self) -> u64 {
+        self.from
+    }
+
+    pub fn last_index(&self) -> u64 {
+        self.to
+    }
+
+    /// Returns a hash of the segment's contents, which changes with every rewrite.
+    pub fn fingerprint(&self) -> u128 {
+        self.checksum
+    }
+}
+
+/// What a segment's header says about its records.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct SegmentSummary {
+    pub identity: SegmentIdentity,
+    /// The times of the oldest and the newest record. Both are 0 if there are no records.
+    pub period: Period,
+    pub records: u64,
 }
 
 #[derive(Clone, Debug)]
@@ -202,6 +228,19 @@ pub fn segment_file(from: u64, to: u64) -> String {
     path(RECORD_DIR, &name(from, to))
 }
 
+/// Returns bytes that identify the content of an open segment file, without reading its records:
+/// the header, which includes their checksum. `path` names the file in errors.
+///
+/// # Errors
+///
+/// Returns [`StorageError::SegmentDamaged`] or [`StorageError::Io`].
+pub fn segment_fingerprint(
+    file: &dyn crate::disk::DiskFile,
+    path: &str,
+) -> Result<Vec<u8>, StorageError> {
+    Ok(FORMAT.read(file, path)?.0.to_stored().encode_to_vec())
+}
+
 fn parse(file: &str) -> Option<(u64, u64)> {
     let (from, to) = file.strip_suffix(SUFFIX)?.split_once('-')?;
     let (from, to) = (from.parse().ok()?, to.parse().ok()?);
@@ -285,6 +324,23 @@ impl Segments {
             .values()
             .filter_map(|segment| Some(segment.header.as_ref()?.identity()))
             .collect()
+    }
+
+    /// Returns the summaries of all segments with readable headers, oldest first.
+    pub fn summaries(&self) -> Vec<SegmentSummary> {
+        let summary = |head: &SegmentHeader| SegmentSummary {
+            identity: head.identity(),
+            period: Period { from: head.oldest, to: head.newest },
+            records: head.records,
+        };
+        self.read().values().filter_map(|segment| segment.header.as_ref()).map(summary).collect()
+    }
+
+    /// Returns whether the segment exists and has not been rewritten.
+    pub fn is_current(&self, identity: &SegmentIdentity) -> bool {
+        let segments = self.read();
+        let header = segments.get(&identity.from).and_then(|segment| segment.header.as_ref());
+        header.is_some_and(|header| header.identity() == *identity)
     }
 
     pub fn has(&self, from: u64) -> bool {
@@ -402,44 +458,6 @@ impl Segments {
     pub fn file(&self, from: u64) -> Option<String> {
         let to = self.read().get(&from)?.to;
         Some(segment_file(from, to))
-    }
-
-    /// Reads and verifies one record. Returns `None` if the segment no longer exists.
-    pub fn read_record(
-        &self,
-        from: u64,
-        offset: u64,
-    ) -> Result<Option<LoggedRecord>, StorageError> {
-        let existing = self.read().get(&from).map(|segment| (segment.to, segment.header.clone()));
-        let Some((to, head)) = existing else { return Ok(None) };
-        let full = path(RECORD_DIR, &name(from, to));
-        let failed = || StorageError::io("read", &full);
-        let damaged =
-            |what: &str| StorageError::SegmentDamaged { file: full.clone(), what: what.into() };
-        let file = match self.disk.open(&full) {
-            Ok(file) => file,
-            Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
-                return Err(damaged("the file was removed while the node was running"));
-            }
-            Err(error) => return Err(StorageError::io("open", &full)(error)),
-        };
-        if let Some(head) = head.filter(|head| !head.pieces.is_empty()) {
-            let bytes = self.decompress_at(&head, &*file, offset).map_err(failed())?;
-            let read = decode_record_at(&bytes, 0).map(|(record, _)| Some(record));
-            return read.map_err(|what| damaged(&what));
-        }
-        let mut head = [0; RECORD_HEADER_BYTES];
-        file.read_at(offset, &mut head).map_err(failed())?;
-        let length = u32::from_be_bytes([head[0], head[1], head[2], head[3]]) as usize;
-        if length > RECORD_BYTES_MAX {
-            return Err(damaged("record checksum mismatch"));
-        }
-        let mut bytes = vec![0; RECORD_HEADER_BYTES + length];
-        let read = file.read_at(offset, &mut bytes).map_err(failed())?;
-        bytes.truncate(read);
-        decode_record_at(&bytes.into(), 0)
-            .map(|(record, _)| Some(record))
-            .map_err(|what| damaged(&what))
     }
 
     /// Reads and verifies a segment's header, and returns it with the offset of the records.

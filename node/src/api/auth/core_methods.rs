@@ -63,6 +63,8 @@ pub(crate) const METHODS: &[Method] = &[
     )
     .administrative(),
     Method::new("/quorumcall.api.v1.Backups/Save", AnyOf(&[Admin]), Denied).administrative(),
+    Method::new("/quorumcall.api.v1.Backups/SaveIncremental", AnyOf(&[Admin]), Denied)
+        .administrative(),
     Method::new(
         "/quorumcall.api.v1.Administration/SteerDrill",
         AnyOf(&[Operator, Admin]),
