@@ -8,7 +8,7 @@ use std::pin::pin;
 use std::time::Duration;
 
 use acd::time::LogTime;
-use bytes::BytesMut;
+use bytes::{Bytes, BytesMut};
 use futures::stream::{self, BoxStream};
 use futures::{Stream, StreamExt};
 use openraft_rt::AsyncRuntime;
@@ -18,6 +18,7 @@ use proto::stored::v1::ScreenMinute;
 use storage::events::{BlockHeader, EventBlock, EventGap};
 use tonic::{Code, Status};
 
+use super::compression::{compress, decompress};
 use super::{PeerService, error_status, refused};
 use crate::peers::Pacer;
 use crate::rpc::Channel;
@@ -47,7 +48,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         request: v1::FetchEventsRequest,
         pacer: Pacer<RT>,
     ) -> BoxStream<'static, Result<v1::EventsChunk, Status>> {
-        let v1::FetchEventsRequest { from, to, since_ms } = request;
+        let v1::FetchEventsRequest { from, to, since_ms, accepts_compression } = request;
         let (events, state) = (self.events.clone(), self.state.clone());
         let blocks = stream::unfold(Some(to), move |to| {
             let (events, state) = (events.clone(), state.clone());
@@ -56,14 +57,18 @@ impl<RT: AsyncRuntime> PeerService<RT> {
                 // Sampled before the read, so that later entries are not mistaken for a gap.
                 let applied = state.last_applied();
                 let read = RT::spawn_blocking(move || {
-                    events.last_block(from..=to, LogTime(since_ms), applied)
+                    let block = events.last_block(from..=to, LogTime(since_ms), applied)?;
+                    Some((block.header(), encode_block(&block, accepts_compression)))
                 });
-                let block = read.await.ok()??;
-                let next = block.header().from.checked_sub(1).filter(|next| *next >= from);
-                Some((block, next))
+                let (header, encoded) = read.await.ok()??;
+                let next = header.from.checked_sub(1).filter(|next| *next >= from);
+                Some((encoded, next))
             }
         });
-        let chunks = blocks.flat_map(move |block| split_block(block, pacer.clone()).map(Ok));
+        let chunks = blocks.flat_map(move |encoded| match encoded {
+            Ok(block) => split_block(block, pacer.clone()).map(Ok).left_stream(),
+            Err(status) => stream::iter([Err(status)]).right_stream(),
+        });
         Box::pin(chunks)
     }
 
@@ -161,7 +166,8 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         since: LogTime,
     ) -> Result<usize, Status> {
         let (from, to) = (*gap.range.start(), *gap.range.end());
-        let wanted = v1::FetchEventsRequest { from, to, since_ms: since.0 };
+        let wanted =
+            v1::FetchEventsRequest { from, to, since_ms: since.0, accepts_compression: true };
         let mut chunks = peer.fetch_events(wanted).await?.into_inner();
         let (mut blocks, mut bytes, mut filled) = (Vec::new(), 0, 0);
         let mut data = BytesMut::new();
@@ -177,9 +183,13 @@ impl<RT: AsyncRuntime> PeerService<RT> {
             }
             data.extend_from_slice(&chunk.data);
             let Some(head) = chunk.head else { continue };
-            let block =
-                EventBlock::verified(BlockHeader::decode_stored(&head), data.split().freeze());
-            let Some(block) = block else { break Err(refused("received a corrupt event block")) };
+            let (header, whole) = (BlockHeader::decode_stored(&head), data.split().freeze());
+            let is_compressed = chunk.is_compressed;
+            let decoded = RT::spawn_blocking(move || decode_block(header, whole, is_compressed));
+            let block = match decoded.await.map_err(error_status)? {
+                Ok(block) => block,
+                Err(status) => break Err(status),
+            };
             bytes += block.bytes().len();
             blocks.push(block);
             if bytes >= BACKFILL_BATCH_BYTES {
@@ -338,20 +348,36 @@ impl Backoff {
     }
 }
 
-/// Splits an event block into messages sized for the link's current throughput.
+/// Encodes an event block as a single message. Blocks while it compresses.
+fn encode_block(block: &EventBlock, is_compressed: bool) -> Result<v1::EventsChunk, Status> {
+    let data = if is_compressed { compress(block.bytes())? } else { block.bytes().clone() };
+    Ok(v1::EventsChunk { head: Some(block.header().to_stored()), data, is_compressed })
+}
+
+/// Verifies a received event block. Blocks while it decompresses.
+fn decode_block(
+    header: BlockHeader,
+    data: Bytes,
+    is_compressed: bool,
+) -> Result<EventBlock, Status> {
+    let bytes = if is_compressed { decompress(&data, BLOCK_BYTES_MAX)? } else { data };
+    EventBlock::verified(header, bytes).ok_or_else(|| refused("received a corrupt event block"))
+}
+
+/// Splits an encoded event block into messages sized for the link's current throughput.
 fn split_block<RT: AsyncRuntime>(
-    block: EventBlock,
+    block: v1::EventsChunk,
     pacer: Pacer<RT>,
 ) -> impl Stream<Item = v1::EventsChunk> + Send + 'static {
-    let head = block.header().to_stored();
-    stream::unfold(Some(block.bytes().clone()), move |rest| {
+    let v1::EventsChunk { head, data, is_compressed } = block;
+    stream::unfold(Some(data), move |rest| {
         let pacer = pacer.clone();
         async move {
             let mut rest = rest?;
             let data = rest.split_to(rest.len().min(pacer.chunk_bytes()));
             pacer.throttle(data.len()).await;
             let is_last = rest.is_empty();
-            let chunk = v1::EventsChunk { head: is_last.then_some(head), data };
+            let chunk = v1::EventsChunk { head: head.filter(|_| is_last), data, is_compressed };
             Some((chunk, (!is_last).then_some(rest)))
         }
     })
@@ -360,6 +386,24 @@ fn split_block<RT: AsyncRuntime>(
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn event_blocks_are_compressed_only_on_request() {
+        let bytes = Bytes::from("event ".repeat(1_000));
+        let head = proto::stored::v1::EventBlockHead {
+            length: bytes.len() as u32,
+            checksum: xxhash_rust::xxh3::xxh3_64(&bytes),
+            ..Default::default()
+        };
+        let header = BlockHeader::decode_stored(&head);
+        let block = EventBlock::verified(header, bytes.clone()).unwrap();
+        for is_compressed in [false, true] {
+            let sent = encode_block(&block, is_compressed).unwrap();
+            assert_eq!(sent.data.len() < bytes.len(), is_compressed);
+            let received = decode_block(header, sent.data, sent.is_compressed).unwrap();
+            assert_eq!(received.bytes(), &bytes);
+        }
+    }
 
     #[test]
     fn screen_backfill_backs_off_except_for_new_gaps() {

@@ -2,7 +2,8 @@
 //!
 //! A new or returning node receives the state as a snapshot, then fetches the records that precede
 //! it, newest first. It votes and serves in the meantime. Received records are persisted in
-//! segments, so an interrupted backfill resumes.
+//! segments, so an interrupted backfill resumes. Each message is compressed if the caller accepts
+//! that.
 
 use std::ops::RangeInclusive;
 use std::time::Duration;
@@ -12,12 +13,14 @@ use acd::time::LogTime;
 use futures::stream::{self, BoxStream};
 use futures::{Stream, StreamExt, future};
 use openraft_rt::{AsyncRuntime, Instant as _};
+use prost::Message;
 use proto::peer::v1;
 use proto::peer::v1::peer_client::PeerClient;
 use storage::records::{LoggedRecord, Period, SegmentInfo};
 use time::OffsetDateTime;
 use tonic::Status;
 
+use super::compression::{compress, decompress};
 use super::{PeerService, error_status, refused};
 use crate::environment::DiskSpace;
 use crate::peers::{Pacer, convert};
@@ -31,6 +34,8 @@ const BACKFILL_INTERVAL: Duration = Duration::from_secs(2);
 const RANGE_RETRY_DELAY: Duration = Duration::from_secs(60);
 /// Interval between warnings that this node still lacks records, which it must backfill from peers.
 const LOG_INTERVAL: Duration = Duration::from_secs(60);
+/// Maximum size of a decompressed message, in bytes. A single record can have 16 MiB.
+const DECOMPRESSED_BYTES_MAX: usize = 32 << 20;
 
 /// A peer's response to a request for the records of a log range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,12 +57,17 @@ impl ReceivedRecords {
         Self { from: *wanted.start(), wanted, records: Vec::new() }
     }
 
-    /// Adds a chunk. Returns the segment's last log index if the segment is now complete.
+    /// Adds a chunk. Returns the segment's last log index if the segment is now complete. Blocks
+    /// while it decodes the chunk.
     fn add(&mut self, chunk: v1::RecordsChunk) -> Result<Option<u64>, Status> {
-        let v1::RecordsChunk { from, records, covered_to, .. } = chunk;
+        let v1::RecordsChunk { from, mut records, covered_to, compressed, .. } = chunk;
         let to = covered_to.unwrap_or(from);
         if from > to || !self.wanted.contains(&from) || !self.wanted.contains(&to) {
             return Err(refused("the records cover a different log range than requested"));
+        }
+        if !compressed.is_empty() {
+            let encoded = decompress(&compressed, DECOMPRESSED_BYTES_MAX)?;
+            records = v1::RecordsChunk::decode(encoded).map_err(refused)?.records;
         }
         // The peer may lack the earlier entries.
         self.from = self.from.max(from);
@@ -92,9 +102,9 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         request: v1::FetchRecordsRequest,
         pacer: Pacer<RT>,
     ) -> Result<BoxStream<'static, Result<v1::RecordsChunk, Status>>, Status> {
-        let v1::FetchRecordsRequest { from, to, latest } = request;
+        let v1::FetchRecordsRequest { from, to, latest, accepts_compression } = request;
         if latest {
-            return self.stream_latest_records(from..=to, pacer).await;
+            return self.stream_latest_records(from..=to, accepts_compression, pacer).await;
         }
         if self.records.is_missing(from) {
             // Older releases assume that anything before the first record received was deleted.
@@ -108,11 +118,11 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         let chunks = stream::iter(ranges).then(move |range| {
             let (store, pacer) = (store.clone(), pacer.clone());
             async move {
-                let (first_index, covered_to) = (*range.start(), *range.end());
+                let covered = range.clone();
                 let records = RT::spawn_blocking(move || store.records(range)).await;
                 match records.map_err(error_status).and_then(|read| read.map_err(error_status)) {
                     Ok(records) => {
-                        split_records(records, first_index, covered_to, pacer).map(Ok).left_stream()
+                        split_records(records, covered, accepts_compression, pacer).left_stream()
                     }
                     Err(status) => stream::iter([Err(status)]).right_stream(),
                 }
@@ -125,14 +135,14 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     async fn stream_latest_records(
         &self,
         range: RangeInclusive<u64>,
+        is_compressed: bool,
         pacer: Pacer<RT>,
     ) -> Result<BoxStream<'static, Result<v1::RecordsChunk, Status>>, Status> {
         let to = *range.end();
         let store = self.records.clone();
         let read = RT::spawn_blocking(move || store.latest_records(range)).await;
         if let Some((range, records)) = read.map_err(error_status)?.map_err(error_status)? {
-            let chunks = split_records(records, *range.start(), *range.end(), pacer);
-            return Ok(Box::pin(chunks.map(Ok)));
+            return Ok(Box::pin(split_records(records, range, is_compressed, pacer)));
         }
         if to <= self.state.last_applied() && !self.records.is_missing(to) {
             // The records are only in memory. A snapshot flushes them in time for the peer's retry.
@@ -253,14 +263,19 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         range: RangeInclusive<u64>,
     ) -> Result<RangeResponse, Status> {
         let (from, to) = (*range.start(), *range.end());
-        let wanted = v1::FetchRecordsRequest { from, to, latest: true };
+        let wanted = v1::FetchRecordsRequest { from, to, latest: true, accepts_compression: true };
         let mut chunks = peer.fetch_records(wanted).await?.into_inner();
         let mut arriving = ReceivedRecords::new(range);
         let mut sent = RangeResponse::Nothing;
         loop {
             let (complete_to, cut) = match chunks.message().await {
                 Ok(Some(chunk)) if chunk.deleted => return Ok(sent),
-                Ok(Some(chunk)) => (arriving.add(chunk)?, None),
+                Ok(Some(chunk)) => {
+                    let decoded = RT::spawn_blocking(move || (arriving.add(chunk), arriving));
+                    let (added, received) = decoded.await.map_err(error_status)?;
+                    arriving = received;
+                    (added?, None)
+                }
                 Ok(None) => return Ok(sent),
                 Err(status) => (arriving.complete_to(), Some(status)),
             };
@@ -306,30 +321,45 @@ fn format_time(at: LogTime) -> String {
 /// Splits the records of a range into messages sized for the link's current throughput.
 fn split_records<RT: AsyncRuntime>(
     records: Vec<LoggedRecord>,
-    from: u64,
-    covered_to: u64,
+    range: RangeInclusive<u64>,
+    is_compressed: bool,
     pacer: Pacer<RT>,
-) -> impl Stream<Item = v1::RecordsChunk> {
-    stream::unfold(Some(records.into_iter()), move |rest| {
+) -> impl Stream<Item = Result<v1::RecordsChunk, Status>> {
+    let (from, to) = range.into_inner();
+    stream::try_unfold(Some(records.into_iter()), move |rest| {
         let pacer = pacer.clone();
         async move {
-            let mut rest = rest?;
-            let piece_bytes = pacer.chunk_bytes();
-            let (mut records, mut bytes) = (Vec::new(), 0);
-            while bytes < piece_bytes
-                && let Some(record) = rest.next()
-            {
-                let record = convert::record_to_wire(&record);
-                bytes += record.record.len();
-                records.push(record);
-            }
-            pacer.throttle(bytes).await;
-            let is_last = bytes < piece_bytes;
-            let covered_to = is_last.then_some(covered_to);
-            let chunk = v1::RecordsChunk { from, records, covered_to, deleted: false };
-            Some((chunk, (!is_last).then_some(rest)))
+            let Some(mut rest) = rest else { return Ok(None) };
+            // Larger messages compress better. Even an incompressible one only fills the window.
+            let target_bytes = pacer.chunk_bytes() * if is_compressed { 2 } else { 1 };
+            let encode = move || (encode_chunk(&mut rest, target_bytes, is_compressed), rest);
+            let (chunk, rest) = RT::spawn_blocking(encode).await.map_err(error_status)?;
+            let is_last = rest.as_slice().is_empty();
+            let chunk = v1::RecordsChunk { from, covered_to: is_last.then_some(to), ..chunk? };
+            pacer.throttle(chunk.encoded_len()).await;
+            Ok::<_, Status>(Some((chunk, (!is_last).then_some(rest))))
         }
     })
+}
+
+/// Encodes the next records, until they reach `target_bytes` before compression.
+fn encode_chunk(
+    rest: &mut impl Iterator<Item = LoggedRecord>,
+    target_bytes: usize,
+    is_compressed: bool,
+) -> Result<v1::RecordsChunk, Status> {
+    let (mut chunk, mut bytes) = (v1::RecordsChunk::default(), 0);
+    while bytes < target_bytes
+        && let Some(record) = rest.next()
+    {
+        let record = convert::record_to_wire(&record);
+        bytes += record.encoded_len();
+        chunk.records.push(record);
+    }
+    if !is_compressed || chunk.records.is_empty() {
+        return Ok(chunk);
+    }
+    Ok(v1::RecordsChunk { compressed: compress(&chunk.encode_to_vec())?, ..Default::default() })
 }
 
 #[cfg(test)]
@@ -356,9 +386,10 @@ mod tests {
     async fn record_chunks_grow_with_link_throughput() {
         let pace = Pacer::<TokioRuntime>::new(Duration::from_millis(100));
         let all = (0..20_000).map(|index| record(index, 0)).collect();
-        let mut chunks = Box::pin(split_records(all, 0, 19_999, pace.clone()));
+        let mut chunks = Box::pin(split_records(all, 0..=19_999, false, pace.clone()));
         let mut counts = Vec::new();
         while let Some(chunk) = chunks.next().await {
+            let chunk = chunk.unwrap();
             // Heartbeats are acknowledged immediately.
             pace.start_request().on_response();
             counts.push(chunk.records.len());
@@ -367,12 +398,31 @@ mod tests {
         assert!(counts[1] > counts[0] && counts[2] > counts[1], "{counts:?}");
     }
 
+    #[tokio::test(start_paused = true)]
+    async fn records_are_compressed_only_on_request() {
+        let all: Vec<_> = (0..2_000).map(|index| record(index, 0)).collect();
+        let mut sent_bytes = Vec::new();
+        for is_compressed in [false, true] {
+            let pacer = Pacer::<TokioRuntime>::new(Duration::from_millis(100));
+            let chunks = split_records(all.clone(), 0..=2_500, is_compressed, pacer);
+            let chunks: Vec<_> = chunks.map(Result::unwrap).collect().await;
+            assert!(chunks.iter().all(|chunk| chunk.records.is_empty() == is_compressed));
+            sent_bytes.push(chunks.iter().map(Message::encoded_len).sum::<usize>());
+            let mut arriving = ReceivedRecords::new(0..=2_500);
+            let ends: Vec<_> =
+                chunks.into_iter().filter_map(|it| arriving.add(it).unwrap()).collect();
+            assert_eq!(ends, [2_500]);
+            assert_eq!(arriving.take(2_500).1, all);
+        }
+        assert!(sent_bytes[1] < sent_bytes[0] / 2, "{sent_bytes:?}");
+    }
+
     #[test]
     fn records_received_before_disconnect_are_kept() {
         let chunk = |from, entries: &[(u64, u32)], covered_to| {
             let records = entries.iter().map(|(index, ordinal)| record(*index, *ordinal));
             let records = records.map(|record| convert::record_to_wire(&record)).collect();
-            v1::RecordsChunk { from, records, covered_to, deleted: false }
+            v1::RecordsChunk { from, records, covered_to, ..Default::default() }
         };
         let places = |records: &[LoggedRecord]| {
             records.iter().map(|record| (record.index, record.ordinal)).collect::<Vec<_>>()
