@@ -19,6 +19,8 @@ pub const ITEM_BYTES_MAX: usize = 1 << 20;
 /// Size in bytes of the chunks into which a backup splits state, record and asset data, one
 /// chunk per item.
 pub const PIECE_BYTES: usize = 256 << 10;
+/// Maximum number of stored objects that a request for an incremental backup can name.
+pub const STORED_OBJECTS_MAX: usize = 1_000_000;
 /// Size in bytes of a backup's file header: the magic bytes and the format version.
 const FILE_HEADER_BYTES: usize = 12;
 /// Size in bytes of the frame header before each item in a backup.

@@ -5,11 +5,13 @@ use std::time::Duration;
 use bytes::Bytes;
 use proto::api::v1 as api;
 use proto::api::v1::backups_client::BackupsClient;
+use proto::error_text::ErrorText;
 use proto::record_gaps::RecordGaps;
 use proto::stored::v1::BackupSegment;
 use tokio::time::{sleep, timeout};
-use tonic::{Code, Streaming};
+use tonic::{Code, Status, Streaming};
 
+use crate::calls::older_node::explain_unknown_query;
 use crate::connection::Client;
 use crate::connection::error::{
     ClientError, can_retry_elsewhere, failed, format_status, is_retry_later,
@@ -31,7 +33,33 @@ const NO_CA_KEY: &str = "does not keep the authority's key";
 pub struct Backup {
     endpoint: String,
     stream: Streaming<api::SaveBackupResponse>,
-    first: Option<Bytes>,
+    first: Option<api::SaveBackupResponse>,
+}
+
+/// The options of a backup request that are the same for every attempt.
+#[derive(Default)]
+struct BackupOptions<'a> {
+    reason: Option<&'a str>,
+    /// The records that the backup may lack.
+    lost: Vec<BackupSegment>,
+    /// The caller's objects, for an incremental backup.
+    stored: Option<&'a api::StoredBackupObjects>,
+    /// The endpoint to try first.
+    preferred: Option<&'a str>,
+}
+
+fn ranges_to_wire(gaps: &RecordGaps) -> Vec<BackupSegment> {
+    gaps.ranges.iter().map(|it| BackupSegment { from: *it.start(), to: *it.end() }).collect()
+}
+
+/// Converts a node's rejection of a backup request.
+fn rejected(status: &Status, is_incremental: bool) -> ClientError {
+    let needs_upgrade = status.code() == Code::Unimplemented
+        || ErrorText::from_status(status).is_some_and(|text| text.id.ends_with("needs-upgrade"));
+    match is_incremental && needs_upgrade {
+        true => explain_unknown_query(failed(status), acd::level::INCREMENTAL_BACKUPS),
+        false => failed(status),
+    }
 }
 
 impl Client {
@@ -44,7 +72,8 @@ impl Client {
         passphrase: Option<&str>,
         reason: Option<&str>,
     ) -> Result<Backup, ClientError> {
-        self.request_backup(passphrase, reason, &[], &mut false).await
+        let options = BackupOptions { reason, ..BackupOptions::default() };
+        self.request_backup(passphrase, &options, &mut false).await
     }
 
     /// Requests a backup like [`backup`](Self::backup), but leaves the CA key out if no reachable
@@ -65,15 +94,37 @@ impl Client {
         reason: Option<&str>,
         lost: &RecordGaps,
     ) -> Result<Backup, ClientError> {
-        let lost: Vec<_> = lost
-            .ranges
-            .iter()
-            .map(|it| BackupSegment { from: *it.start(), to: *it.end() })
-            .collect();
+        let options = BackupOptions { reason, lost: ranges_to_wire(lost), ..Default::default() };
+        self.request_with_ca_key_if_available(passphrase, &options).await
+    }
+
+    /// Like [`Self::backup_without_records`], but omits the content of the `stored` objects. Read the
+    /// result with `next_message`. Needs feature level 6.
+    ///
+    /// The endpoint `preferred` is tried first. It should be the source of the stored objects,
+    /// because each node divides the records into its own files.
+    pub async fn incremental_backup(
+        &self,
+        passphrase: Option<&str>,
+        reason: Option<&str>,
+        lost: &RecordGaps,
+        stored: &api::StoredBackupObjects,
+        preferred: Option<&str>,
+    ) -> Result<Backup, ClientError> {
+        let options =
+            BackupOptions { reason, lost: ranges_to_wire(lost), stored: Some(stored), preferred };
+        self.request_with_ca_key_if_available(passphrase, &options).await
+    }
+
+    async fn request_with_ca_key_if_available(
+        &self,
+        passphrase: Option<&str>,
+        options: &BackupOptions<'_>,
+    ) -> Result<Backup, ClientError> {
         let mut lacks_key = false;
-        match self.request_backup(passphrase, reason, &lost, &mut lacks_key).await {
+        match self.request_backup(passphrase, options, &mut lacks_key).await {
             Err(ClientError::Unavailable { .. } | ClientError::NotYet { .. }) if lacks_key => {
-                self.request_backup(None, reason, &lost, &mut false).await
+                self.request_backup(None, options, &mut false).await
             }
             result => result,
         }
@@ -84,10 +135,11 @@ impl Client {
     async fn request_backup(
         &self,
         passphrase: Option<&str>,
-        reason: Option<&str>,
-        lost: &[BackupSegment],
+        options: &BackupOptions<'_>,
         lacks_key: &mut bool,
     ) -> Result<Backup, ClientError> {
+        let mut nodes: Vec<_> = self.nodes().collect();
+        nodes.sort_by_key(|(endpoint, _)| Some(*endpoint) != options.preferred);
         let (mut last, mut are_all_too_early) = (String::new(), false);
         for round in 0..ROUNDS_MAX {
             if round > 0 {
@@ -95,23 +147,30 @@ impl Client {
             }
             last.clear();
             are_all_too_early = true;
-            for (endpoint, channel) in self.nodes() {
+            for (endpoint, channel) in nodes.iter().copied() {
                 // Use a new request per node, so that each node's backup gets its own audit entry.
                 let rpc_request = api::SaveBackupRequest {
                     passphrase: passphrase.map(str::to_owned),
                     request: Some(self.attach_elevation(self.new_request().await)),
-                    reason: reason.map(str::to_owned),
-                    without_records: lost.to_vec(),
+                    reason: options.reason.map(str::to_owned),
+                    without_records: options.lost.clone(),
                 };
                 let mut client = BackupsClient::new(channel.clone());
                 let started = timeout(FIRST_CHUNK_TIMEOUT, async {
-                    let mut stream = client.save(rpc_request).await?.into_inner();
+                    let response = match options.stored.cloned() {
+                        None => client.save(rpc_request).await?,
+                        stored => {
+                            let backup = Some(rpc_request);
+                            let request = api::SaveIncrementalBackupRequest { backup, stored };
+                            client.save_incremental(request).await?
+                        }
+                    };
+                    let mut stream = response.into_inner();
                     let first = stream.message().await?;
                     Ok((stream, first))
                 });
                 match started.await {
                     Ok(Ok((stream, first))) => {
-                        let first = first.map(|piece| piece.bytes);
                         return Ok(Backup { endpoint: endpoint.to_owned(), stream, first });
                     }
                     Ok(Err(status)) if can_retry_elsewhere(&status) => {
@@ -121,7 +180,7 @@ impl Client {
                         are_all_too_early &= has_no_key || is_retry_later(status.metadata());
                         last.push_str(&format!("{endpoint}: {}; ", format_status(&status)));
                     }
-                    Ok(Err(status)) => return Err(failed(&status)),
+                    Ok(Err(status)) => return Err(rejected(&status, options.stored.is_some())),
                     Err(_) => {
                         are_all_too_early = false;
                         last.push_str(&format!("{endpoint}: no response before the timeout; "));
@@ -149,14 +208,32 @@ impl Backup {
     /// Returns the next chunk, or `None` once the backup is complete.
     #[doc(alias = "next_chunk")]
     pub async fn piece(&mut self) -> Result<Option<Bytes>, ClientError> {
+        Ok(self.next_message().await?.map(|message| message.bytes))
+    }
+
+    /// Like [`Self::piece`], but includes the objects of an incremental backup.
+    pub async fn next_message(&mut self) -> Result<Option<api::SaveBackupResponse>, ClientError> {
         if let Some(first) = self.first.take() {
             return Ok(Some(first));
         }
         let broken = |message: String| ClientError::Failed { code: Code::Unavailable, message };
         match timeout(CHUNK_TIMEOUT, self.stream.message()).await {
-            Ok(Ok(piece)) => Ok(piece.map(|piece| piece.bytes)),
+            Ok(Ok(message)) => Ok(message),
             Ok(Err(status)) => Err(failed(&status)),
             Err(_) => Err(broken(format!("{} stopped sending data", self.endpoint))),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn node_without_incremental_backups_needs_an_upgrade() {
+        let error = rejected(&Status::unimplemented(""), true);
+        assert!(matches!(error, ClientError::Refused { code, .. } if code == "needs-upgrade"));
+        let error = rejected(&Status::failed_precondition("another cause"), true);
+        assert!(matches!(error, ClientError::Failed { .. }));
     }
 }

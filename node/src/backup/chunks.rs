@@ -6,13 +6,15 @@ use std::sync::Arc;
 
 use acd::asset::Asset;
 use bytes::Bytes;
+use proto::api::v1::SaveBackupResponse as Chunk;
 use proto::backup::{PIECE_BYTES, Writer};
 use proto::stored::v1::backup_item::Item;
 use proto::stored::v1::{BackupHead, BackupSegment, SealedAuthority};
 use storage::assets::{ASSET_DIR, AssetStore};
-use storage::records::{RecordStore, SegmentInfo};
+use storage::records::{RecordStore, SegmentInfo, segment_fingerprint};
 use storage::{PayloadReader, Snapshot, StorageError};
 
+use super::StoredObjects;
 use crate::environment::{Disk, DiskFile};
 use crate::identity::ClusterId;
 use crate::raft::NodeId;
@@ -31,10 +33,12 @@ pub(crate) struct BackupInputs {
     pub segments: Vec<(SegmentInfo, String)>,
     /// The latest time that the accepted gaps between `segments` affect, if there are any.
     pub incomplete_until_ms: Option<u64>,
-    /// The assets that the snapshot names. All must be in `asset_store`.
+    /// The assets that the snapshot names. All must be in `asset_store` or in `stored`.
     pub assets: Vec<Asset>,
     pub asset_store: Arc<AssetStore>,
     pub sealed_ca: Option<SealedAuthority>,
+    /// The client's objects, if the backup is incremental.
+    pub stored: Option<StoredObjects>,
 }
 
 /// A backup being streamed. Each chunk is read on demand.
@@ -51,6 +55,7 @@ pub(crate) struct BackupChunks {
     /// The unsent part of the current asset.
     asset_data: Bytes,
     sealed_ca: Option<SealedAuthority>,
+    stored: Option<StoredObjects>,
     ended: bool,
 }
 
@@ -74,6 +79,7 @@ impl BackupChunks {
             assets,
             asset_store,
             sealed_ca,
+            stored,
         } = inputs;
         let mut record_bytes = 0;
         for (_, file) in &segments {
@@ -106,6 +112,7 @@ impl BackupChunks {
             asset_store,
             asset_data: Bytes::new(),
             sealed_ca,
+            stored,
             ended: false,
         })
     }
@@ -115,13 +122,13 @@ impl BackupChunks {
     /// # Errors
     ///
     /// Returns a [`StorageError`] if reading fails, after which the backup cannot continue.
-    pub fn next_chunk(&mut self) -> Result<Option<Bytes>, StorageError> {
-        if let Some(ready) = self.ready.pop_front() {
-            return Ok(Some(ready));
+    pub fn next_chunk(&mut self) -> Result<Option<Chunk>, StorageError> {
+        if let Some(bytes) = self.ready.pop_front() {
+            return Ok(Some(Chunk { bytes, ..Chunk::default() }));
         }
         if let Some(payload) = &mut self.payload {
             match payload.next_chunk()? {
-                Some(piece) => return Ok(Some(self.writer.item(Item::State(piece)))),
+                Some(piece) => return Ok(Some(self.item(Item::State(piece), None))),
                 None => self.payload = None,
             }
         }
@@ -131,34 +138,72 @@ impl BackupChunks {
             piece.truncate(read);
             *at += read as u64;
             if read > 0 {
-                return Ok(Some(self.writer.item(Item::Records(piece.into()))));
+                return Ok(Some(self.content(piece.into(), Item::Records)));
             }
             self.segment = None;
         }
-        if let Some((SegmentInfo { from, to, .. }, name)) = self.segments.pop_front() {
-            // A corrupt file would make the whole backup impossible to restore.
-            self.records.verify_segment(from)?;
-            let file = self.disk.open(&name).map_err(StorageError::io("open", &name))?;
-            self.segment = Some((name, file, 0));
-            return Ok(Some(self.writer.item(Item::Segment(BackupSegment { from, to }))));
+        if let Some((SegmentInfo { from, to, .. }, path)) = self.segments.pop_front() {
+            return self.start_segment(BackupSegment { from, to }, path).map(Some);
         }
         if !self.asset_data.is_empty() {
             let data = self.asset_data.split_to(self.asset_data.len().min(PIECE_BYTES));
-            return Ok(Some(self.writer.item(Item::AssetData(data))));
+            return Ok(Some(self.content(data, Item::AssetData)));
         }
         if let Some(asset) = self.assets.pop_front() {
-            let path = format!("{ASSET_DIR}/{}", asset.id);
-            let missing = || StorageError::io("read", &path)(io::ErrorKind::NotFound.into());
-            self.asset_data = self.asset_store.read(asset)?.ok_or_else(missing)?;
-            return Ok(Some(self.writer.item(Item::Asset(asset.into()))));
+            return self.start_asset(asset).map(Some);
         }
         if let Some(sealed_ca) = self.sealed_ca.take() {
-            return Ok(Some(self.writer.item(Item::Authority(sealed_ca))));
+            return Ok(Some(self.item(Item::Authority(sealed_ca), None)));
         }
         if self.ended {
             return Ok(None);
         }
         self.ended = true;
-        Ok(Some(std::mem::take(&mut self.writer).end()))
+        Ok(Some(Chunk { bytes: std::mem::take(&mut self.writer).end(), ..Chunk::default() }))
+    }
+
+    fn start_segment(
+        &mut self,
+        segment: BackupSegment,
+        path: String,
+    ) -> Result<Chunk, StorageError> {
+        // The name and the content come from one open file, because an erasure may replace it.
+        let file = self.disk.open(&path).map_err(StorageError::io("open", &path))?;
+        let name = self.stored.as_ref().map(|stored| {
+            segment_fingerprint(&*file, &path).map(|fingerprint| stored.segment_name(&fingerprint))
+        });
+        if !matches!(name, Some(Ok(name)) if self.is_stored(name)) {
+            // A corrupt file would make the whole backup impossible to restore.
+            self.records.verify_segment(segment.from)?;
+            self.segment = Some((path, file, 0));
+        }
+        Ok(self.item(Item::Segment(segment), name.transpose()?))
+    }
+
+    fn start_asset(&mut self, asset: Asset) -> Result<Chunk, StorageError> {
+        let name = self.stored.as_ref().map(|stored| stored.asset_name(asset));
+        if !name.is_some_and(|name| self.is_stored(name)) {
+            let path = format!("{ASSET_DIR}/{}", asset.id);
+            let missing = || StorageError::io("read", &path)(io::ErrorKind::NotFound.into());
+            self.asset_data = self.asset_store.read(asset)?.ok_or_else(missing)?;
+        }
+        Ok(self.item(Item::Asset(asset.into()), name))
+    }
+
+    fn is_stored(&self, name: u128) -> bool {
+        self.stored.as_ref().is_some_and(|stored| stored.contains(name))
+    }
+
+    fn item(&mut self, item: Item, object_name: Option<u128>) -> Chunk {
+        let object_name = object_name.map(|name| name.to_be_bytes().to_vec()).unwrap_or_default();
+        Chunk { bytes: self.writer.item(item), object_name: object_name.into(), ..Chunk::default() }
+    }
+
+    /// Returns the chunk for a part of a segment or an asset.
+    fn content(&mut self, data: Bytes, item: fn(Bytes) -> Item) -> Chunk {
+        if self.stored.is_some() {
+            return Chunk { object_data: data, ..Chunk::default() };
+        }
+        self.item(item(data), None)
     }
 }

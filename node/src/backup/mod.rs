@@ -8,6 +8,9 @@
 //! restore  verify the whole file ─▶ records, new epoch, identity ─▶ a new node's directory
 //! ```
 //!
+//! An incremental backup omits the segments and assets that the client has. The client assembles a
+//! single file before it restores one.
+//!
 //! The CA key leaves a voter only for another voter, or in sealed form. A restore starts a new
 //! epoch on a new node, like a recovery from quorum loss (`crate::recovery`).
 
@@ -20,6 +23,7 @@ mod restore;
 mod safeguards;
 mod sealed;
 mod source;
+mod stored_objects;
 #[cfg(test)]
 mod tests;
 
@@ -30,3 +34,4 @@ pub use restore::{Request, Restored, restore};
 pub use safeguards::{Reapplied, SavedList};
 pub use sealed::Passphrase;
 pub(crate) use sealed::seal;
+pub(crate) use stored_objects::StoredObjects;

@@ -1,6 +1,7 @@
 //! Tests that restore the backup of a small cluster.
 
 mod gaps;
+mod incremental;
 mod safeguards;
 
 use std::collections::BTreeMap;
@@ -185,6 +186,7 @@ impl Fixture {
             assets: Vec::new(),
             asset_store,
             sealed_ca,
+            stored: None,
         }
     }
 
@@ -192,7 +194,7 @@ impl Fixture {
         let mut pieces = BackupChunks::start(inputs)?;
         let mut bytes = Vec::new();
         while let Some(piece) = pieces.next_chunk()? {
-            bytes.extend_from_slice(&piece);
+            bytes.extend_from_slice(&piece.bytes);
         }
         let file = self.path("backup");
         fs::write(&file, bytes).unwrap();

@@ -1,4 +1,4 @@
-//! `Backups.Save`: streams a backup of the cluster.
+//! The `Backups` service: streams a full or incremental backup of the cluster.
 
 mod gaps;
 
@@ -9,13 +9,14 @@ use std::time::Duration;
 
 use acd::asset::Asset;
 use acd::ids::PrincipalId;
-use bytes::Bytes;
+use acd::rejection::Rejection;
 use futures::stream::{self, BoxStream};
 use i18n::{error_text, rejection_error};
 use openraft_rt::watch::WatchReceiver as _;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::api::v1::backups_server::Backups;
-use proto::api::v1::{SaveBackupRequest, SaveBackupResponse};
+use proto::api::v1::{SaveBackupRequest, SaveBackupResponse, SaveIncrementalBackupRequest};
+use proto::backup::STORED_OBJECTS_MAX;
 use proto::record_gaps::RecordGaps;
 use proto::stored::v1 as stored;
 use proto::stored::v1::submission::Command as Group;
@@ -28,7 +29,7 @@ use super::administration::NO_REQUEST;
 use crate::api::auth::core_methods::check_stream_access;
 use crate::api::common::intake::{admin_submission, authenticated_caller};
 use crate::api::common::missing_records::{retry_later_error, still_replicating};
-use crate::backup::{BackupChunks, BackupInputs, LAST_BACKUP, Passphrase, seal};
+use crate::backup::{BackupChunks, BackupInputs, LAST_BACKUP, Passphrase, StoredObjects, seal};
 use crate::environment::Disk;
 use crate::errors;
 use crate::identity::{ClusterId, SecretStore};
@@ -42,10 +43,7 @@ const CONCURRENT_BACKUPS_MAX: usize = 2;
 /// Timeout for building a snapshot. A snapshot of 200,000 contacts takes seconds.
 const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(120);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
-/// Timeout for a whole backup.
-const BACKUP_TIMEOUT: Duration = Duration::from_secs(3_600);
-
-/// Timeout for the client to read one chunk of about 1 MiB.
+/// Timeout for the client to read one chunk of about 1 MiB. A whole backup has no time limit.
 const CHUNK_READ_TIMEOUT: Duration = Duration::from_secs(60);
 /// Rejection code for a caller that no longer has the required role.
 const NOT_PERMITTED: &str = "not-permitted";
@@ -62,6 +60,9 @@ pub struct BackupsService<RT: AsyncRuntime> {
 }
 
 impl<RT: AsyncRuntime> BackupsService<RT> {
+    /// Maximum size of a request in bytes: the names of the client's objects, and 4 KiB.
+    pub(crate) const REQUEST_BYTES_MAX: usize = STORED_OBJECTS_MAX * size_of::<u128>() + (4 << 10);
+
     pub fn new(
         node: Node<RT>,
         snapshots: Arc<SnapshotStore>,
@@ -103,9 +104,18 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
 
     /// Verifies this node's copies of `assets` and fetches missing ones. Returns the assets to back
     /// up. An asset that no node has is left out, so that its loss does not prevent all backups.
-    async fn gather_assets(&self, assets: BTreeSet<Asset>) -> Result<Vec<Asset>, Status> {
+    /// The assets in `stored` need no local copy.
+    async fn gather_assets(
+        &self,
+        assets: BTreeSet<Asset>,
+        stored: Option<&StoredObjects>,
+    ) -> Result<Vec<Asset>, Status> {
         let mut available = Vec::new();
         for asset in assets {
+            if stored.is_some_and(|stored| stored.contains(stored.asset_name(asset))) {
+                available.push(asset);
+                continue;
+            }
             match self.node.assets().ensure_local(asset, None).await {
                 Ok(()) => available.push(asset),
                 Err(status) if status.code() == Code::NotFound => {
@@ -198,7 +208,8 @@ fn error_status(error: impl std::fmt::Display) -> Status {
 }
 
 /// The next chunk of a backup or the error that aborted it. `None` once the backup is complete.
-type NextChunk = Option<Result<Bytes, Status>>;
+type NextChunk = Option<Result<SaveBackupResponse, Status>>;
+type BackupStream = BoxStream<'static, Result<SaveBackupResponse, Status>>;
 
 /// A backup in progress and its concurrency permit.
 struct BackupInProgress {
@@ -213,9 +224,8 @@ struct BackupInProgress {
 
 impl BackupInProgress {
     /// Streams the backup until it completes, or the client stalls or loses permission. The
-    /// timeouts ensure that the permit is released.
+    /// timeout ensures that the permit is released.
     async fn send<RT: AsyncRuntime>(mut self) {
-        let until = RT::Instant::now() + BACKUP_TIMEOUT;
         loop {
             let read = RT::spawn_blocking(move || {
                 let mut sending = self;
@@ -229,11 +239,7 @@ impl BackupInProgress {
                 }
             };
             self = sending;
-            let left = until.saturating_duration_since(RT::Instant::now());
             let next = match piece {
-                _ if left.is_zero() => {
-                    Some(Err(errors::deadline_exceeded(error_text!("backup-download-too-long"))))
-                }
                 Ok(piece) => match check_stream_access(&self.state, &self.principal, SAVE_PATH) {
                     Ok(()) => piece.map(Ok),
                     Err(why) => Some(Err(why.status(SAVE_PATH))),
@@ -241,9 +247,7 @@ impl BackupInProgress {
                 Err(error) => Some(Err(error_status(error))),
             };
             let (is_last, is_complete) = (!matches!(next, Some(Ok(_))), next.is_none());
-            match RT::timeout(CHUNK_READ_TIMEOUT.min(left.max(POLL_INTERVAL)), self.to.send(next))
-                .await
-            {
+            match RT::timeout(CHUNK_READ_TIMEOUT, self.to.send(next)).await {
                 Ok(Ok(())) if !is_last => {}
                 Ok(Ok(())) if is_complete => {
                     // From feature level 5, a backup counts only once its client has verified it.
@@ -265,9 +269,7 @@ impl BackupInProgress {
     }
 }
 
-fn backup_response_stream(
-    mut from: mpsc::Receiver<NextChunk>,
-) -> BoxStream<'static, Result<SaveBackupResponse, Status>> {
+fn backup_response_stream(mut from: mpsc::Receiver<NextChunk>) -> BackupStream {
     let mut is_over = false;
     Box::pin(stream::poll_fn(move |context| {
         if is_over {
@@ -278,18 +280,55 @@ fn backup_response_stream(
             None => Some(Err(errors::deadline_exceeded(error_text!("backup-download-timed-out")))),
         };
         is_over = !matches!(next, Some(Ok(_)));
-        Poll::Ready(next.map(|next| next.map(|bytes| SaveBackupResponse { bytes })))
+        Poll::Ready(next)
     }))
 }
 
 #[service_macro::grpc_service]
 impl<RT: AsyncRuntime> Backups for BackupsService<RT> {
-    type SaveStream = BoxStream<'static, Result<SaveBackupResponse, Status>>;
+    type SaveStream = BackupStream;
+    type SaveIncrementalStream = BackupStream;
 
     async fn save(
         &self,
         request: Request<SaveBackupRequest>,
     ) -> Result<Response<Self::SaveStream>, Status> {
+        let caller = authenticated_caller(&request)?;
+        self.start(caller, request.into_inner(), None).await
+    }
+
+    async fn save_incremental(
+        &self,
+        request: Request<SaveIncrementalBackupRequest>,
+    ) -> Result<Response<Self::SaveIncrementalStream>, Status> {
+        let caller = authenticated_caller(&request)?;
+        // Before finalisation, a rollback would leave backups that the release cannot restore.
+        let now = self.node.catch_up().await?.centre().version();
+        let needs = acd::level::INCREMENTAL_BACKUPS;
+        if now < needs {
+            let rejection = Rejection::NeedsUpgrade { now, needs };
+            return Err(errors::failed_precondition(errors::rejection(&rejection)));
+        }
+        let SaveIncrementalBackupRequest { backup, stored } = request.into_inner();
+        let stored = RT::spawn_blocking(move || stored.as_ref().and_then(StoredObjects::parse));
+        let stored = stored.await.map_err(error_status)?.ok_or_else(|| {
+            errors::invalid_argument(error_text!(
+                "backup-objects-invalid",
+                max = STORED_OBJECTS_MAX
+            ))
+        })?;
+        self.start(caller, backup.unwrap_or_default(), Some(stored)).await
+    }
+}
+
+impl<RT: AsyncRuntime> BackupsService<RT> {
+    /// Audits a backup and starts to stream it. With `stored`, the backup is incremental.
+    async fn start(
+        &self,
+        caller: Caller,
+        request: SaveBackupRequest,
+        stored: Option<StoredObjects>,
+    ) -> Result<Response<BackupStream>, Status> {
         let place = self.permits.clone().try_acquire_owned();
         let place = place.map_err(|_| {
             errors::unavailable(error_text!(
@@ -297,9 +336,7 @@ impl<RT: AsyncRuntime> Backups for BackupsService<RT> {
                 count = CONCURRENT_BACKUPS_MAX
             ))
         })?;
-        let caller = authenticated_caller(&request)?;
-        let SaveBackupRequest { passphrase, request, reason, without_records } =
-            request.into_inner();
+        let SaveBackupRequest { passphrase, request, reason, without_records } = request;
         let sealed_ca = match passphrase {
             None => None,
             Some(passphrase) => Some(self.authority(passphrase).await?),
@@ -320,7 +357,7 @@ impl<RT: AsyncRuntime> Backups for BackupsService<RT> {
         let snapshot = self.take_snapshot().await?;
         // The snapshot was taken between these two views of the state.
         assets.extend(self.node.state().view().centre().assets());
-        let assets = self.gather_assets(assets).await?;
+        let assets = self.gather_assets(assets, stored.as_ref()).await?;
         let to = snapshot.meta.last_log_id.map_or(0, |id| id.index);
         let mut segments = self.records.segment_files(to);
         // A corrupt file counts as a gap.
@@ -348,6 +385,7 @@ impl<RT: AsyncRuntime> Backups for BackupsService<RT> {
             assets,
             asset_store: self.node.assets().store().clone(),
             sealed_ca,
+            stored,
         };
         let chunks = RT::spawn_blocking(move || BackupChunks::start(parts)).await;
         let chunks = chunks.map_err(error_status)?.map_err(error_status)?;

@@ -1,5 +1,6 @@
 //! Backups in S3-compatible storage.
 
+mod incremental;
 pub(super) mod storage;
 
 use std::fs;

@@ -8,12 +8,22 @@
 //! PREFIX/CLUSTER.erased                     the latest list, for earlier releases and their backups
 //! ```
 //!
-//! A save writes these objects in this order, and overwrites only the last. Names contain the
+//! An incremental backup has these objects in place of the `.qc` file:
+//!
+//! ```text
+//! PREFIX/CLUSTER.MILLISECONDS.references    the backup's objects, unencrypted, for pruning
+//! PREFIX/CLUSTER.objects/NAME.MILLISECONDS  a record file or an asset, shared between backups
+//! PREFIX/TIME-CLUSTER.qc.manifest           the state and the order of the objects
+//! ```
+//!
+//! A save writes the objects in this order, and overwrites only `CLUSTER.erased`. Names contain the
 //! cluster id, so that a new or foreign cluster cannot expire good backups.
 
 mod history;
 mod incomplete;
 mod lists;
+mod objects;
+mod references;
 
 use std::fs::File;
 use std::num::NonZeroUsize;
@@ -28,12 +38,15 @@ use serde::Serialize;
 
 pub(super) use self::history::Epoch;
 use self::history::{History, Newest};
-use super::bucket::{Bucket, WriteOutcome};
+pub(super) use self::objects::ObjectId;
 use super::file::{self, BackupSummary};
+use crate::bucket::{Bucket, WriteOutcome, invalid_url, split_url};
 use crate::failure::{ErrorCode, Failure};
 use crate::terminal::Terminal;
 
 const TIME_FORMAT: &str = "%Y%m%dT%H%M%S%.3fZ";
+/// Follows the name of a single-file backup in that of an incremental one.
+const MANIFEST_SUFFIX: &str = ".manifest";
 
 /// A backup in an [`Archive`].
 #[derive(Serialize)]
@@ -42,7 +55,9 @@ pub(super) struct StoredBackup {
     /// The cluster's id, in hex.
     pub id: String,
     pub taken_ms: u64,
+    /// The size of the file, or of the manifest without its objects.
     pub bytes: u64,
+    pub incremental: bool,
 }
 
 /// The location that an `s3://` URL names.
@@ -56,18 +71,9 @@ pub(super) struct Archive {
 impl Archive {
     /// Opens the prefix or backup that `argument` names. Returns `None` for a local path.
     pub fn open(argument: &Path) -> Result<Option<Self>, Failure> {
-        let url = argument.to_str().and_then(|text| text.split_once("://"));
-        let Some((_, location)) = url.filter(|(scheme, _)| scheme.eq_ignore_ascii_case("s3"))
-        else {
-            return Ok(None);
-        };
-        let (bucket, key) = location.split_once('/').unwrap_or((location, ""));
-        let is_valid = |byte: u8| byte.is_ascii_alphanumeric() || b".-_".contains(&byte);
-        if bucket.is_empty() || !bucket.bytes().all(is_valid) || location.len() > 1024 {
-            return Err(invalid_url(argument));
-        }
+        let Some((bucket, key)) = split_url(argument)? else { return Ok(None) };
         let parse = |key| Key::parse(key).map_err(|_| invalid_url(argument));
-        let (prefix, object) = match key.ends_with(".qc") {
+        let (prefix, object) = match key.ends_with(".qc") || is_manifest(key) {
             true => (key.rsplit_once('/').unwrap_or_default().0, Some(parse(key)?)),
             false => (key, None),
         };
@@ -86,8 +92,9 @@ impl Archive {
     pub fn list(&self, cluster: Option<&str>) -> Result<Vec<StoredBackup>, Failure> {
         let backups = self.bucket.list(&self.prefix)?.into_iter().filter_map(|object| {
             let (key, bytes) = (object.location, object.size);
-            let (taken_ms, id) = parse_name(key.filename()?)?;
-            Some(StoredBackup { url: self.bucket.url(&key), id, taken_ms, bytes })
+            let (name, url) = (key.filename()?, self.bucket.url(&key));
+            let (taken_ms, id) = parse_name(name.strip_suffix(MANIFEST_SUFFIX).unwrap_or(name))?;
+            Some(StoredBackup { url, id, taken_ms, bytes, incremental: is_manifest(name) })
         });
         let mut backups: Vec<_> =
             backups.filter(|it| cluster.is_none_or(|id| id == it.id)).collect();
@@ -114,8 +121,7 @@ impl Archive {
         terminal: &mut dyn Terminal,
     ) -> Result<Key, Failure> {
         let failed = |code, why: &str| {
-            let url = self.bucket.url(&self.prefix);
-            Failure::new(code, tr!("s3-failed", url), why, tr!("s3-list-remedy"))
+            Failure::new(code, tr!("s3-failed", url = self.url()), why, tr!("s3-list-remedy"))
         };
         let not_found = || failed(ErrorCode::NotFound, tr!("s3-no-backups"));
         let (cluster, epoch) = cluster.unzip();
@@ -124,7 +130,10 @@ impl Archive {
         if backups.iter().any(|backup| backup.id != latest.id) {
             return Err(failed(ErrorCode::InvalidArgument, tr!("s3-ambiguous")));
         }
-        let key = |taken_ms| self.key(&format_name(taken_ms, &latest.id));
+        let key = |taken_ms| {
+            let is_incremental = backups.iter().any(|it| it.taken_ms == taken_ms && it.incremental);
+            self.backup_key(&latest.id, taken_ms, is_incremental)
+        };
         match self.history(&latest.id)?.newest(epoch.flatten()).ok_or_else(not_found)? {
             Newest::Backup(taken_ms) => {
                 if taken_ms < latest.taken_ms {
@@ -147,7 +156,7 @@ impl Archive {
     }
 
     /// Uploads the verified backup at `path`, then downloads it and returns the stored copy's
-    /// summary. A damaged copy is deleted.
+    /// summary.
     pub fn store(
         &self,
         path: &Path,
@@ -155,12 +164,26 @@ impl Archive {
         passphrase: &str,
         terminal: &mut dyn Terminal,
     ) -> Result<BackupSummary, Failure> {
-        let key = self.key(&format_name(summary.taken_ms, &summary.id));
+        let verify =
+            |url: &str, copy: File| file::read(url.as_ref(), copy, || Ok(passphrase.into()));
+        self.upload_verified(&file::open(path)?, summary, false, verify, terminal)
+    }
+
+    /// Uploads a backup's file or manifest, and passes its URL and the stored copy to `verify`. A
+    /// damaged copy is deleted.
+    pub fn upload_verified<T>(
+        &self,
+        file: &File,
+        summary: &BackupSummary,
+        is_incremental: bool,
+        verify: impl FnOnce(&str, File) -> Result<T, Failure>,
+        terminal: &mut dyn Terminal,
+    ) -> Result<T, Failure> {
+        let key = self.backup_key(&summary.id, summary.taken_ms, is_incremental);
         let url = self.bucket.url(&key);
         terminal.say(&tr!("s3-uploading", url));
-        self.bucket.upload(&key, &file::open(path)?)?;
-        let stored =
-            file::read(url.as_ref(), self.bucket.download(&key)?, || Ok(passphrase.into()));
+        self.bucket.upload(&key, file)?;
+        let stored = verify(&url, self.bucket.download(&key)?);
         if stored.is_err()
             && let Ok(WriteOutcome::Locked(failure)) | Err(failure) = self.bucket.delete(&key)
         {
@@ -170,7 +193,7 @@ impl Archive {
     }
 
     /// Deletes the backups that the verified one of `taken_ms` makes obsolete, unless they are
-    /// locked, and the lists and markers that no backup needs.
+    /// locked, and the lists, markers and objects that no backup needs.
     pub fn expire(
         &self,
         cluster: &str,
@@ -178,10 +201,7 @@ impl Archive {
         keep: NonZeroUsize,
         terminal: &mut dyn Terminal,
     ) -> Result<(), Failure> {
-        let delete = |key: &Key| {
-            let remedy = tr!("s3-expire-remedy").into();
-            self.bucket.delete(key).map_err(|failure| Failure { remedy, ..failure })
-        };
+        let backups = self.list(Some(cluster))?;
         let (expired, protected) = self.history(cluster)?.expired(taken_ms, keep.get());
         let missing = self.missing_entries(cluster)?;
         let (expired, more_complete): (Vec<u64>, Vec<u64>) =
@@ -191,9 +211,15 @@ impl Archive {
         }
         // Oldest first, because a service may report a lock as a missing permission.
         for expired_ms in expired {
-            let key = self.key(&format_name(expired_ms, cluster));
-            let url = self.bucket.url(&key);
-            terminal.say(&match delete(&key)? {
+            let is_incremental =
+                backups.iter().any(|it| it.taken_ms == expired_ms && it.incremental);
+            let key = self.backup_key(cluster, expired_ms, is_incremental);
+            let (url, outcome) = (self.bucket.url(&key), self.delete(&key)?);
+            if is_incremental && matches!(outcome, WriteOutcome::Done) {
+                // A later run deletes a locked object.
+                let _: WriteOutcome = self.delete(&self.references_key(cluster, expired_ms))?;
+            }
+            terminal.say(&match outcome {
                 WriteOutcome::Done => tr!("s3-expired", url),
                 WriteOutcome::Locked(Failure { why, .. }) => tr!("s3-not-deleted", url, why),
             });
@@ -203,9 +229,25 @@ impl Archive {
         }
         for key in self.unused_sidecars(cluster, taken_ms)? {
             // A later run deletes a locked object.
-            let _: WriteOutcome = delete(&key)?;
+            let _: WriteOutcome = self.delete(&key)?;
         }
-        Ok(())
+        self.prune(cluster, terminal)
+    }
+
+    /// Deletes an obsolete object after a successful save.
+    fn delete(&self, key: &Key) -> Result<WriteOutcome, Failure> {
+        let remedy = tr!("s3-expire-remedy").into();
+        self.bucket.delete(key).map_err(|failure| Failure { remedy, ..failure })
+    }
+
+    /// Returns the URL of the prefix.
+    pub fn url(&self) -> String {
+        self.bucket.url(&self.prefix)
+    }
+
+    fn backup_key(&self, cluster: &str, taken_ms: u64, is_incremental: bool) -> Key {
+        let suffix = if is_incremental { MANIFEST_SUFFIX } else { "" };
+        self.key(&format!("{}{suffix}", format_name(taken_ms, cluster)))
     }
 
     fn key(&self, name: &str) -> Key {
@@ -213,10 +255,9 @@ impl Archive {
     }
 }
 
-/// The error for an argument that is not of the form `s3://BUCKET/PREFIX`.
-pub(super) fn invalid_url(argument: &Path) -> Failure {
-    let what = tr!("s3-failed", url = argument.display());
-    Failure::new(ErrorCode::InvalidArgument, what, tr!("s3-url-invalid"), tr!("s3-url-remedy"))
+/// Returns whether a key or URL names the manifest of an incremental backup.
+pub(super) fn is_manifest(name: &str) -> bool {
+    name.strip_suffix(MANIFEST_SUFFIX).is_some_and(|name| name.ends_with(".qc"))
 }
 
 fn format_name(taken_ms: u64, cluster: &str) -> String {
@@ -235,6 +276,8 @@ fn parse_name(name: &str) -> Option<(u64, String)> {
 
 #[cfg(test)]
 mod locked_bucket_tests;
+#[cfg(test)]
+mod prune_tests;
 
 #[cfg(test)]
 mod tests {

@@ -7,11 +7,12 @@ use acd::text::Label;
 use i18n::tr;
 use proto::api::v1::ListErasuresRequest;
 
-use super::file::{BackupSummary, Verification, temporary_failed};
+use super::file::{BackupSummary, Verification};
 use super::inspect::InspectArgs;
 use super::restore::{Purpose, RestoreArgs, restore};
 use super::scratch::ScratchDir;
 use super::source::BackupSource;
+use crate::bucket::temporary_failed;
 use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::Options;
@@ -52,7 +53,12 @@ fn check(
     let page = connection.read(ListErasuresRequest { linearizable: false, after: Some(u64::MAX) });
     let epoch = page.ok().map(|page| page.epoch);
     let cluster = connection.identity().cluster.as_str();
-    let source = BackupSource::open(&args.file, Some((cluster, epoch)), terminal)?;
+    let source = BackupSource::open(
+        &args.file,
+        args.passphrase_file.as_deref(),
+        Some((cluster, epoch)),
+        terminal,
+    )?;
     let directory = ScratchDir::create(&std::env::temp_dir()).map_err(temporary_failed)?;
     // The node is never started, so its site, address and profile do not matter.
     let target = RestoreArgs {

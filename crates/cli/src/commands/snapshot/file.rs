@@ -31,8 +31,11 @@ use crate::terminal::Terminal;
 /// A summary of a backup's contents.
 #[derive(Debug, Serialize)]
 pub(super) struct BackupSummary {
-    file: String,
-    bytes: u64,
+    pub file: String,
+    pub bytes: u64,
+    /// The bytes that an incremental backup added to the bucket. Only `save` knows them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub uploaded_bytes: Option<u64>,
     name: String,
     /// The cluster's id, in hex.
     pub id: String,
@@ -244,6 +247,7 @@ impl<'a> Verifier<'a> {
         Ok(BackupSummary {
             file: path.display().to_string(),
             bytes,
+            uploaded_bytes: None,
             name: crate::text::sanitise(&head.name).into_owned(),
             id: data_encoding::HEXLOWER.encode(&head.cluster),
             taken_ms: head.taken_ms,
@@ -336,11 +340,6 @@ pub(super) enum Verification {
     ReadBack,
     /// By restoring the stored copy.
     Restored,
-}
-
-/// The error for a temporary file or directory that cannot be written.
-pub(super) fn temporary_failed(error: io::Error) -> Failure {
-    Failure::write_failed(&std::env::temp_dir(), &error)
 }
 
 /// Why a backup cannot be read.

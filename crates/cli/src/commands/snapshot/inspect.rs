@@ -31,13 +31,14 @@ pub(super) fn run(
     terminal: &mut dyn Terminal,
 ) -> Result<String, Failure> {
     let InspectArgs { file: path, passphrase_file } = args;
-    let source = BackupSource::open(path, None, terminal)?;
-    let passphrase = || {
-        passphrase_input::obtain_existing(
+    let source = BackupSource::open(path, passphrase_file.as_deref(), None, terminal)?;
+    let passphrase = || match source.passphrase {
+        Some(passphrase) => Ok(passphrase),
+        None => passphrase_input::obtain_existing(
             PassphraseUse::Backup,
             passphrase_file.as_deref(),
             terminal,
-        )
+        ),
     };
     let summary = file::read(&source.name, source.file, passphrase)?;
     summary.warn_of_missing_data(terminal);

@@ -6,7 +6,8 @@ use clap::Args;
 use i18n::tr;
 use serde::Serialize;
 
-use super::archive::{Archive, StoredBackup, invalid_url};
+use super::archive::{Archive, StoredBackup};
+use crate::bucket::invalid_url;
 use crate::failure::Failure;
 use crate::options::Options;
 use crate::output::{Printable, Table, left, print, right, time, whole};

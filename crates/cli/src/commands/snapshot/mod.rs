@@ -1,10 +1,10 @@
-//! `quorumcall snapshot`: a whole cluster in one file.
+//! `quorumcall snapshot`: backups of a whole cluster.
 
 mod archive;
-mod bucket;
 mod check;
 mod file;
 mod held;
+mod incremental;
 mod inspect;
 mod list;
 mod passphrase_input;

@@ -115,7 +115,7 @@ impl InheritedFds {
 }
 
 pub(super) fn run(args: &RestoreArgs, terminal: &mut dyn Terminal) -> Result<String, Failure> {
-    let source = BackupSource::open(&args.file, None, terminal)?;
+    let source = BackupSource::open(&args.file, args.passphrase_file.as_deref(), None, terminal)?;
     restore(source, args, Purpose::Node, terminal).map(|_| String::new())
 }
 
@@ -134,7 +134,7 @@ pub(super) fn restore(
     purpose: Purpose,
     terminal: &mut dyn Terminal,
 ) -> Result<BackupSummary, Failure> {
-    let BackupSource { name, file: mut backup, archive } = source;
+    let BackupSource { name, file: mut backup, archive, passphrase: entered } = source;
     let unreadable = |error| Failure::read_failed(&name, &error);
     let (mut inherited, mut backup_path) = (InheritedFds::default(), args.file.clone());
     // Copy even a regular file on standard input: under `runuser`, the daemon may lack permission
@@ -150,7 +150,7 @@ pub(super) fn restore(
         |what| passphrase_input::obtain_existing(what, args.passphrase_file.as_deref(), terminal);
     let mut passphrase = None;
     let summary = file::read(&name, backup, || {
-        Ok(passphrase.insert(obtain(PassphraseUse::Backup)?).clone())
+        Ok(passphrase.insert(entered.map_or_else(|| obtain(PassphraseUse::Backup), Ok)?).clone())
     })?;
     let needs_key = summary.has_ca_key() && !args.new_authority && args.authority.is_none();
     if needs_key && passphrase.is_none() {

@@ -15,9 +15,11 @@ use proto::stored::v1::backup_item::Item;
 use rustix::fs::{OFlags, fcntl_getfl, fstat, stat};
 
 use super::archive::Archive;
-use super::file::{self, BackupSummary, Verification, Verifier, temporary_failed};
+use super::file::{self, BackupSummary, Verification, Verifier};
+use super::incremental::Increment;
 use super::passphrase_input::{self, PassphraseUse};
 use super::scratch::ScratchDir;
+use crate::bucket::temporary_failed;
 use crate::commands::customer::export_erasure_list;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
@@ -28,7 +30,7 @@ use crate::output::print;
 use crate::terminal::Terminal;
 
 /// The interval between progress messages while a backup is saved.
-const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
+pub(super) const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Arguments of `quorumcall snapshot save`.
 #[derive(Debug, Args)]
@@ -55,6 +57,9 @@ pub struct SaveArgs {
     /// After a verified upload to S3, keep only this many backups of the cluster. Default: all.
     #[arg(long, value_name = "COUNT")]
     pub keep: Option<NonZeroUsize>,
+    /// Upload only the records and audio that the S3 location lacks. Needs feature level 6.
+    #[arg(long)]
+    pub incremental: bool,
     /// Overwrite the file if it exists.
     #[arg(long)]
     pub force: bool,
@@ -84,11 +89,15 @@ pub(super) fn run(
 ) -> Result<CommandOutput, Failure> {
     let SaveArgs { file: path, passphrase_file, without_authority, keep, force, reason, .. } = args;
     let archive = Archive::open_prefix(path)?;
-    if keep.is_some() && archive.is_none() {
+    if (keep.is_some() || args.incremental) && archive.is_none() {
         return Err(Failure::new(
             ErrorCode::InvalidArgument,
             tr!("backup-not-created"),
-            tr!("s3-keep-without-s3"),
+            if args.incremental {
+                tr!("s3-incremental-without-s3")
+            } else {
+                tr!("s3-keep-without-s3")
+            },
             tr!("s3-url-remedy"),
         ));
     }
@@ -148,23 +157,7 @@ pub(super) fn run(
     let (summary, verification) = match archive.as_ref().zip(encrypts) {
         None => save_file(request, path, terminal)?,
         Some((archive, passphrase)) => {
-            let directory = ScratchDir::create(&std::env::temp_dir()).map_err(temporary_failed);
-            let saved =
-                directory.and_then(|it| Ok((save_file(request, &it.content(), terminal)?.0, it)));
-            if saved.is_err() {
-                // The existing backups need the latest erasures. The command fails either way.
-                let _ = export_erasure_list(&connection).and_then(|list| {
-                    archive.append_list(&connection.identity().cluster, &list, passphrase)
-                });
-            }
-            let (summary, directory) = saved?;
-            let staged = directory.content();
-            // The list goes first, so that no backup is stored without it.
-            let list = export_erasure_list(&connection)?;
-            archive.store_list(&summary.id, summary.taken_ms, summary.epoch, &list, passphrase)?;
-            archive.mark_incomplete(&summary.id, summary.taken_ms, &summary.missing_records)?;
-            let stored = archive.store(&staged, &summary, passphrase, terminal)?;
-            archive.update_shared_list(&stored.id, stored.taken_ms, &list, passphrase)?;
+            let stored = save_to_archive(request, archive, passphrase, args.incremental, terminal)?;
             (stored, Verification::ReadBack)
         }
     };
@@ -183,15 +176,54 @@ pub(super) fn run(
 }
 
 /// The source and protection of a new backup.
-struct BackupRequest<'a> {
-    connection: &'a ClusterConnection,
+#[derive(Clone, Copy)]
+pub(super) struct BackupRequest<'a> {
+    pub connection: &'a ClusterConnection,
     /// The passphrase for the whole backup.
     encrypts: Option<&'a str>,
     /// The passphrase for the CA key, which is otherwise omitted.
-    seals: Option<&'a str>,
-    reason: Option<&'a str>,
+    pub seals: Option<&'a str>,
+    pub reason: Option<&'a str>,
     /// The records that the backup may lack.
-    lost: &'a RecordGaps,
+    pub lost: &'a RecordGaps,
+}
+
+/// Receives a backup into a temporary directory, uploads it with its list, and verifies the upload.
+fn save_to_archive(
+    request: BackupRequest<'_>,
+    archive: &Archive,
+    passphrase: &str,
+    is_incremental: bool,
+    terminal: &mut dyn Terminal,
+) -> Result<BackupSummary, Failure> {
+    let connection = request.connection;
+    let directory = ScratchDir::create(&std::env::temp_dir()).map_err(temporary_failed);
+    let saved = directory.and_then(|directory| {
+        let staged = directory.content();
+        if !is_incremental {
+            return Ok((save_file(request, &staged, terminal)?.0, None, directory));
+        }
+        let (summary, increment) =
+            Increment::receive(request, archive, passphrase, staged, terminal)?;
+        Ok((summary, Some(increment), directory))
+    });
+    if saved.is_err() {
+        // The existing backups need the latest erasures. The command fails either way.
+        let _ = export_erasure_list(connection).and_then(|list| {
+            archive.append_list(&connection.identity().cluster, &list, passphrase)
+        });
+    }
+    let (summary, increment, directory) = saved?;
+    // The list goes first, so that no backup is stored without it.
+    let list = export_erasure_list(connection)?;
+    archive.store_list(&summary.id, summary.taken_ms, summary.epoch, &list, passphrase)?;
+    archive.mark_incomplete(&summary.id, summary.taken_ms, &summary.missing_records)?;
+    let stored = match increment {
+        None => archive.store(&directory.content(), &summary, passphrase, terminal)?,
+        Some(increment) => increment.store(archive, summary, passphrase, terminal)?,
+    };
+    archive.update_shared_list(&stored.id, stored.taken_ms, &list, passphrase)?;
+    Ok(stored)
 }
 
 /// Receives a backup into a file or stream, and verifies it.

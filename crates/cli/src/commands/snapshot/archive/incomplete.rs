@@ -6,7 +6,6 @@ use object_store::path::Path as Key;
 use proto::record_gaps::RecordGaps;
 
 use super::Archive;
-use crate::commands::snapshot::bucket::WriteOutcome;
 use crate::failure::Failure;
 
 impl Archive {
@@ -23,10 +22,7 @@ impl Archive {
         // Entry 0 has no records, and only some nodes count it as missing.
         let entries = gaps.entry_count() - u64::from(gaps.ranges[0].contains(&0));
         let key = self.incomplete_marker(cluster, taken_ms, entries);
-        match self.bucket.put(&key, Vec::new())? {
-            WriteOutcome::Done => Ok(()),
-            WriteOutcome::Locked(failure) => Err(failure),
-        }
+        self.bucket.put(&key, Vec::new())?.into_result()
     }
 
     pub(super) fn incomplete_marker(&self, cluster: &str, taken_ms: u64, entries: u64) -> Key {

@@ -11,8 +11,7 @@ use proto::erased::ErasedList;
 use proto::passphrase::candidates;
 
 use super::{Archive, Epoch, Newest};
-use crate::commands::snapshot::bucket::WriteOutcome;
-use crate::commands::snapshot::file::temporary_failed;
+use crate::bucket::temporary_failed;
 use crate::commands::snapshot::passphrase_input::wrong_passphrase;
 use crate::failure::{ErrorCode, Failure};
 use crate::terminal::Terminal;
@@ -73,9 +72,7 @@ impl Archive {
         let list = encrypt(list, passphrase).map_err(temporary_failed)?;
         for (suffix, content) in [(format!("{epoch}.epoch"), Vec::new()), ("erased".into(), list)] {
             let key = self.key(&format!("{cluster}.{taken_ms}.{suffix}"));
-            if let WriteOutcome::Locked(failure) = self.bucket.put(&key, content)? {
-                return Err(failure);
-            }
+            self.bucket.put(&key, content)?.into_result()?;
         }
         Ok(())
     }
@@ -137,8 +134,10 @@ impl Archive {
         let markers = self.missing_entries(cluster)?.into_iter();
         let markers = markers
             .map(|(at_ms, entries)| (at_ms, self.incomplete_marker(cluster, at_ms, entries)));
+        let references = self.reference_times(cluster)?.into_iter();
+        let references = references.map(|at_ms| (at_ms, self.references_key(cluster, at_ms)));
         let backups: BTreeSet<_> = self.list(Some(cluster))?.iter().map(|it| it.taken_ms).collect();
-        let unused = sidecars.chain(markers).filter(|(at_ms, _)| {
+        let unused = sidecars.chain(markers).chain(references).filter(|(at_ms, _)| {
             !backups.contains(at_ms) && taken_ms.saturating_sub(*at_ms) > UPLOAD_MS_MAX
         });
         Ok(unused.map(|(_, key)| key).collect())

@@ -12,12 +12,16 @@ use md5::{Digest, Md5};
 use super::*;
 use crate::terminal::StandardTerminal;
 
+const NO_SUCH_KEY: &str = "NoSuchKey";
+
 #[derive(Default)]
-struct MockBucket {
+pub(super) struct MockBucket {
     /// The size of each object.
-    objects: BTreeMap<String, usize>,
+    pub objects: BTreeMap<String, usize>,
+    /// The content of each object that was uploaded in one request.
+    pub contents: BTreeMap<String, Vec<u8>>,
     /// The objects whose retention has ended.
-    unlocked: BTreeSet<String>,
+    pub unlocked: BTreeSet<String>,
     uploaded_bytes: usize,
     is_deletion_denied: bool,
 }
@@ -28,7 +32,7 @@ impl MockBucket {
         line: &str,
         headers: &BTreeMap<String, String>,
         body: &[u8],
-    ) -> Result<String, &'static str> {
+    ) -> Result<Vec<u8>, &'static str> {
         let (method, target) =
             line.trim_end_matches(" HTTP/1.1").split_once(" /retention").unwrap();
         let (key, query) = target.split_once('?').unwrap_or((target, ""));
@@ -39,6 +43,10 @@ impl MockBucket {
         let has_md5 = headers.get("content-md5") == Some(&BASE64.encode(&Md5::digest(body)))
             && headers["authorization"].contains("content-md5");
         match method {
+            "GET" if !key.is_empty() => {
+                let content = self.contents.get(key).filter(|_| self.objects.contains_key(key));
+                return content.cloned().ok_or(NO_SUCH_KEY);
+            }
             "GET" => {
                 let mut list = String::new();
                 for (key, size) in &self.objects {
@@ -47,7 +55,7 @@ impl MockBucket {
                          <LastModified>2027-01-01T00:00:00Z</LastModified></Contents>"
                     );
                 }
-                return Ok(list);
+                return Ok(format!("<Result>{list}</Result>").into_bytes());
             }
             "PUT" if !has_md5 => return Err("MissingContentMD5"),
             "DELETE" if self.is_deletion_denied => return Err("AccessDenied"),
@@ -55,16 +63,19 @@ impl MockBucket {
                 return Err("RetentionPolicyNotMet");
             }
             "DELETE" => _ = self.objects.remove(key),
-            "PUT" if query.is_empty() => _ = self.objects.insert(key.into(), body.len()),
+            "PUT" if query.is_empty() => {
+                self.objects.insert(key.into(), body.len());
+                self.contents.insert(key.into(), body.to_vec());
+            }
             "PUT" => self.uploaded_bytes += body.len(),
             _ if query.starts_with("uploads") => self.uploaded_bytes = 0,
             _ => _ = self.objects.insert(key.into(), self.uploaded_bytes),
         }
-        Ok("<UploadId>1</UploadId><ETag>1</ETag>".into())
+        Ok("<Result><UploadId>1</UploadId><ETag>1</ETag></Result>".into())
     }
 }
 
-fn start() -> (Archive, Arc<Mutex<MockBucket>>) {
+pub(super) fn start() -> (Archive, Arc<Mutex<MockBucket>>) {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let endpoint = format!("http://{}", listener.local_addr().unwrap());
     let mock = Arc::<Mutex<MockBucket>>::default();
@@ -75,13 +86,16 @@ fn start() -> (Archive, Arc<Mutex<MockBucket>>) {
             let mut body =
                 vec![0; headers.get("content-length").map_or(0, |it| it.parse().unwrap())];
             stream.read_exact(&mut body).unwrap();
-            let (status, xml) = match served.lock().unwrap().respond(&line, &headers, &body) {
-                Ok(xml) => (200, format!("<Result>{xml}</Result>")),
-                Err(code) => (403, format!("<Error><Code>{code}</Code></Error>")),
+            let (status, content) = match served.lock().unwrap().respond(&line, &headers, &body) {
+                Ok(content) => (200, content),
+                Err(NO_SUCH_KEY) => (404, Vec::new()),
+                Err(code) => (403, format!("<Error><Code>{code}</Code></Error>").into_bytes()),
             };
-            let response =
-                format!("HTTP/1.1 {status} -\r\nETag: 1\r\nConnection: close\r\n\r\n{xml}");
-            stream.get_mut().write_all(response.as_bytes()).unwrap();
+            let head = format!(
+                "HTTP/1.1 {status} -\r\nETag: 1\r\nContent-Length: {}\r\nConnection: close\r\n\r\n",
+                content.len()
+            );
+            stream.get_mut().write_all(&[head.into_bytes(), content].concat()).unwrap();
         }
     });
     let variables = [

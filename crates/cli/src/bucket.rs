@@ -2,10 +2,12 @@
 
 use std::error::Error;
 use std::fs::File;
-use std::io::{Read, Seek, Write};
+use std::io::{self, Read, Seek, Write};
+use std::path::Path;
 use std::time::Duration;
 
 use data_encoding::BASE64;
+use futures::future::try_join_all;
 use i18n::tr;
 use md5::{Digest, Md5};
 use object_store::aws::{AmazonS3, AmazonS3Builder, AmazonS3ConfigKey as Setting};
@@ -17,12 +19,11 @@ use object_store::{
 };
 use tokio::runtime::{Builder, Runtime};
 
-use super::file::temporary_failed;
 use crate::failure::{ErrorCode, Failure};
 use crate::text::sanitise;
 
 /// The size of one upload or download request. S3 requires parts of at least 5 MiB.
-const PART_BYTES: u64 = 8 << 20;
+pub(crate) const PART_BYTES: u64 = 8 << 20;
 /// S3's limit on the parts of one object.
 const PARTS_MAX: u64 = 10_000;
 /// The default timeout of a request, in which a part passes a link of 250 kbit/s.
@@ -33,14 +34,24 @@ const LOCK_PHRASES: [&str; 7] =
 
 /// The result of replacing or deleting an object.
 #[must_use]
-pub(super) enum WriteOutcome {
+pub(crate) enum WriteOutcome {
     Done,
     /// A retention rule or a legal hold protects the object.
     Locked(Failure),
 }
 
+impl WriteOutcome {
+    /// Treats a lock as a failure.
+    pub fn into_result(self) -> Result<(), Failure> {
+        match self {
+            Self::Done => Ok(()),
+            Self::Locked(failure) => Err(failure),
+        }
+    }
+}
+
 /// A client for one bucket.
-pub(super) struct Bucket {
+pub(crate) struct Bucket {
     name: String,
     store: AmazonS3,
     /// The configuration of `store`, from which the client of each upload is derived.
@@ -107,6 +118,24 @@ impl Bucket {
     /// Lists the objects directly below `prefix`.
     pub fn list(&self, prefix: &Key) -> Result<Vec<ObjectMeta>, Failure> {
         Ok(self.request(prefix, self.store.list_with_delimiter(Some(prefix)))?.objects)
+    }
+
+    /// Reads an object into memory. Returns `None` if the object does not exist.
+    pub fn get(&self, key: &Key) -> Result<Option<Vec<u8>>, Failure> {
+        self.runtime.block_on(self.read(key))
+    }
+
+    /// Like [`Self::get`], for several objects at the same time.
+    pub fn get_all(&self, keys: &[Key]) -> Result<Vec<Option<Vec<u8>>>, Failure> {
+        self.runtime.block_on(try_join_all(keys.iter().map(|key| self.read(key))))
+    }
+
+    async fn read(&self, key: &Key) -> Result<Option<Vec<u8>>, Failure> {
+        match async { self.store.get(key).await?.bytes().await }.await {
+            Ok(content) => Ok(Some(content.into())),
+            Err(object_store::Error::NotFound { .. }) => Ok(None),
+            Err(error) => Err(storage_failed(&self.url(key), &describe(&error))),
+        }
     }
 
     /// Creates or replaces a small object atomically.
@@ -200,6 +229,31 @@ impl Bucket {
         let result = self.runtime.block_on(request);
         result.map_err(|error| storage_failed(&self.url(key), &describe(&error)))
     }
+}
+
+/// Splits an `s3://` URL into its bucket and its key. Returns `None` for a local path.
+pub(crate) fn split_url(argument: &Path) -> Result<Option<(&str, &str)>, Failure> {
+    let url = argument.to_str().and_then(|text| text.split_once("://"));
+    let Some((_, location)) = url.filter(|(scheme, _)| scheme.eq_ignore_ascii_case("s3")) else {
+        return Ok(None);
+    };
+    let (bucket, key) = location.split_once('/').unwrap_or((location, ""));
+    let is_valid = |byte: u8| byte.is_ascii_alphanumeric() || b".-_".contains(&byte);
+    if bucket.is_empty() || !bucket.bytes().all(is_valid) || location.len() > 1024 {
+        return Err(invalid_url(argument));
+    }
+    Ok(Some((bucket, key)))
+}
+
+/// The error for an argument that is not of the form `s3://BUCKET/PREFIX`.
+pub(crate) fn invalid_url(argument: &Path) -> Failure {
+    let what = tr!("s3-failed", url = argument.display());
+    Failure::new(ErrorCode::InvalidArgument, what, tr!("s3-url-invalid"), tr!("s3-url-remedy"))
+}
+
+/// The error for a temporary file or directory that cannot be written.
+pub(crate) fn temporary_failed(error: io::Error) -> Failure {
+    Failure::write_failed(&std::env::temp_dir(), &error)
 }
 
 /// Rejects the settings for which the client would panic, or fail without naming the cause.
