@@ -278,3 +278,5 @@ pub const INCREMENTAL_BACKUPS: u32 = 6;
 pub const CENTRE_NAME: u32 = 6;
 /// The feature level that introduced routing changes that expire.
 pub const TEMPORARY_ROUTING: u32 = 6;
+/// The feature level from which nodes keep column files, which earlier releases would not erase.
+pub const COLUMN_FILES: u32 = 6;

@@ -66,7 +66,7 @@ pub use key::text_key;
 pub use message::Message;
 pub use prompt::prompt_if_interactive;
 pub use refusal::{format_rejection, refusal, rejection_message, rejection_values};
-pub use search_term::SearchTerm;
+pub use search_term::{SearchTerm, search_key};
 pub use texts::error_explanations;
 pub use type_errors::reword_parser_error;
 pub use unicode::{CollationKey, fold};

@@ -9,6 +9,8 @@
 //! ├ records/….seg         closed contacts and audit entries, by log range   records
 //! ├ sorted-index/….index  record positions; `sled` lists the files          records
 //! │                       (can be rebuilt)
+//! ├ columns/….parquet     searchable columns of each record segment         records
+//! │                       (can be rebuilt)
 //! ├ assets/…              audio of prompts, by SHA-256                      assets
 //! ├ reads/…               uncommitted audit entries for customer reads      read_audit
 //! ├ observations          uncommitted periods without a quorum              observations

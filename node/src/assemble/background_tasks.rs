@@ -9,7 +9,9 @@ use crate::identity::CaKeyPresence;
 use crate::joining::{CaKeyReplicator, Renewal};
 use crate::peer_api::PeerService;
 use crate::peers::discover;
-use crate::replica::{expire_records, maintain_events, maintain_index, purge_erased_events};
+use crate::replica::{
+    expire_records, maintain_columns, maintain_events, maintain_index, purge_erased_events,
+};
 
 impl<RT: AsyncRuntime> Assembly<RT> {
     /// Starts peer discovery, CA key replication and certificate renewal.
@@ -48,6 +50,8 @@ impl<RT: AsyncRuntime> Assembly<RT> {
         let expire = expire_records::<RT>(self.state.clone(), records.clone());
         drop(RT::spawn(self.shutdown.cancel_on_shutdown::<RT>(expire)));
         if records.needs_maintenance() {
+            let columns = maintain_columns::<RT>(self.state.clone(), records.clone());
+            drop(RT::spawn(self.shutdown.cancel_on_shutdown::<RT>(columns)));
             drop(RT::spawn(
                 self.shutdown.cancel_on_shutdown::<RT>(maintain_index::<RT>(records.clone())),
             ));

@@ -7,6 +7,7 @@
 //!              └─▶ responses to submitters         └─▶ observer (tests only)
 //! ```
 
+mod column_maintenance;
 mod event_maintenance;
 mod index_maintenance;
 mod machine;
@@ -20,6 +21,7 @@ mod snapshots;
 mod state;
 mod watch;
 
+pub(crate) use column_maintenance::maintain_columns;
 pub(crate) use event_maintenance::{maintain_events, purge_erased_events};
 pub(crate) use index_maintenance::maintain_index;
 pub use machine::{LogTimeEvent, Raft, StateMachine, StateMachineParts};

@@ -296,7 +296,7 @@ pub fn cursor_time(cursor: &str) -> Result<LogTime, StorageError> {
     Ok(LogTime(place.first_chunk().copied().map_or(0, u64::from_be_bytes)))
 }
 
-fn cursor(place: &[u8]) -> String {
+pub(super) fn cursor(place: &[u8]) -> String {
     let mut text = String::new();
     for byte in place {
         // Writing to a string cannot fail.
@@ -305,7 +305,7 @@ fn cursor(place: &[u8]) -> String {
     text
 }
 
-fn parse_cursor(text: &str) -> Result<[u8; LOG_POSITION_BYTES], StorageError> {
+pub(super) fn parse_cursor(text: &str) -> Result<[u8; LOG_POSITION_BYTES], StorageError> {
     let bad = || StorageError::BadCursor { what: text.escape_debug().take(64).collect() };
     let mut place = [0; LOG_POSITION_BYTES];
     if text.len() != 2 * LOG_POSITION_BYTES || !text.is_ascii() {

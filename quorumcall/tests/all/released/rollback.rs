@@ -87,6 +87,9 @@ fn release_reads_and_erases_everything_written_before_finalisation() {
         [OLD, NEW, KEPT].iter().for_each(|customer| customer.assert_readable(&cluster));
 
         replace_binary(&mut cluster, current, released);
+        // Column files are compressed, so the search for traces would miss them.
+        let has_columns = |dir: PathBuf| dir.join(storage::records::COLUMN_DIR).exists();
+        assert_eq!(NODES.map(|node| has_columns(cluster.data_dir(node))), NODES.map(|_| false));
         [OLD, NEW, KEPT].iter().for_each(|customer| customer.assert_readable(&cluster));
         let traces = NEW.traces(&cluster.data_dir(1)).join("\n");
         for store in ["assets", "events", "log", "recordings", "records"] {
@@ -106,6 +109,9 @@ fn release_reads_and_erases_everything_written_before_finalisation() {
         cluster.finalise_upgrade();
         [KEPT, LATE].iter().for_each(|customer| customer.wait_until_attributed(&cluster));
         cluster.take_snapshots();
+        wait_for(Duration::from_secs(60), || {
+            has_columns(cluster.data_dir(1)).then_some(()).ok_or("no column files".to_owned())
+        });
         assert_only_erased_data_is_gone(&cluster);
         cluster.stop(&NODES);
         let mut run = node_command(released, "run", &cluster.data_dir(1));
