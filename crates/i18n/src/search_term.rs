@@ -20,6 +20,11 @@ impl SearchTerm {
         Self { phonetic_key: phonetic_key(&folded), folded }
     }
 
+    /// Returns the term's [`search_key`].
+    pub fn search_key(&self) -> &str {
+        &self.phonetic_key
+    }
+
     /// Returns whether the term occurs in `text`, which must already be [case-folded](crate::fold).
     ///
     /// If the term or the text is in Cyrillic, the two are also compared phonetically, because
@@ -31,6 +36,14 @@ impl SearchTerm {
                 && (is_cyrillic(text) || is_cyrillic(&self.folded))
                 && phonetic_key(text).contains(&self.phonetic_key)
     }
+}
+
+/// Returns the search key of a [case-folded](crate::fold) text. If a term
+/// [occurs in](SearchTerm::occurs_in) the text, the term's key is a substring of the text's.
+///
+/// Column files store these keys, so a change needs a new version of their format.
+pub fn search_key(text: &str) -> String {
+    phonetic_key(&without_accents(text))
 }
 
 /// Removes the accents of Latin and Greek letters, and spells letters such as `ł` and `æ` in ASCII.
@@ -125,7 +138,9 @@ mod tests {
             ("Oksana (VIP)", &["vip)", "оксана"]),
         ] {
             for word in words {
-                assert!(SearchTerm::new(word).occurs_in(&crate::fold(name)), "{word} in {name}");
+                let (term, text) = (SearchTerm::new(word), crate::fold(name));
+                assert!(term.occurs_in(&text), "{word} in {name}");
+                assert!(search_key(&text).contains(term.search_key()), "key of {word} in {name}");
             }
         }
     }

@@ -43,6 +43,38 @@ impl SegmentHeader {
         }
         records.into()
     }
+
+    /// Reads and decompresses block `number` of the segment's body.
+    pub(super) fn read_piece(&self, file: &dyn DiskFile, number: usize) -> io::Result<Bytes> {
+        let Some(length) = self.pieces.get(number) else { return Ok(Bytes::new()) };
+        let before: u64 = self.pieces[..number].iter().copied().map(u64::from).sum();
+        let mut packed = vec![0; *length as usize];
+        let read = file.read_at(self.body_offset + before, &mut packed)?;
+        packed.truncate(read);
+        Ok(decompress(&packed, self.piece_length(number)).into())
+    }
+
+    /// Returns the unverified bytes of the record at `offset` in a compressed segment, possibly
+    /// followed by further bytes. `piece` returns a decompressed block by its number.
+    pub(super) fn decompress_at(
+        &self,
+        offset: u64,
+        mut piece: impl FnMut(usize) -> io::Result<Bytes>,
+    ) -> io::Result<Bytes> {
+        let at = offset.saturating_sub(self.body_offset) as usize;
+        let mut number = at / PIECE_BYTES;
+        let first = piece(number)?;
+        let bytes = first.slice((at % PIECE_BYTES).min(first.len())..);
+        if bytes.len() >= record_length(&bytes) {
+            return Ok(bytes);
+        }
+        let mut bytes = bytes.to_vec();
+        while bytes.len() < record_length(&bytes) && number + 1 < self.pieces.len() {
+            number += 1;
+            bytes.extend_from_slice(&piece(number)?);
+        }
+        Ok(bytes.into())
+    }
 }
 
 impl Segments {
@@ -51,42 +83,20 @@ impl Segments {
         self.last_piece.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Returns the unverified bytes of the record at `offset` in a compressed segment, possibly
-    /// followed by further bytes.
-    pub(super) fn decompress_at(
+    /// Returns a decompressed block, from the cache if it was also the last one read.
+    pub(super) fn piece(
         &self,
-        header: &SegmentHeader,
+        head: &SegmentHeader,
         file: &dyn DiskFile,
-        offset: u64,
+        number: usize,
     ) -> io::Result<Bytes> {
-        let at = offset.saturating_sub(header.body_offset) as usize;
-        let mut number = at / PIECE_BYTES;
-        let piece = self.piece(header, file, number)?;
-        let bytes = piece.slice((at % PIECE_BYTES).min(piece.len())..);
-        if bytes.len() >= record_length(&bytes) {
-            return Ok(bytes);
-        }
-        let mut bytes = bytes.to_vec();
-        while bytes.len() < record_length(&bytes) && number + 1 < header.pieces.len() {
-            number += 1;
-            bytes.extend_from_slice(&self.piece(header, file, number)?);
-        }
-        Ok(bytes.into())
-    }
-
-    fn piece(&self, head: &SegmentHeader, file: &dyn DiskFile, number: usize) -> io::Result<Bytes> {
         let last = self.last_piece().clone();
         if let Some((segment, at, piece)) = last
             && (segment, at) == (head.from, number)
         {
             return Ok(piece);
         }
-        let Some(length) = head.pieces.get(number) else { return Ok(Bytes::new()) };
-        let before: u64 = head.pieces[..number].iter().copied().map(u64::from).sum();
-        let mut packed = vec![0; *length as usize];
-        let read = file.read_at(head.body_offset + before, &mut packed)?;
-        packed.truncate(read);
-        let piece = Bytes::from(decompress(&packed, head.piece_length(number)));
+        let piece = head.read_piece(file, number)?;
         *self.last_piece() = Some((head.from, number, piece.clone()));
         Ok(piece)
     }
