@@ -20,7 +20,7 @@ use tonic::Status;
 use super::WorkspaceService;
 use crate::api::common::catch_up::ensure_erasures_applied;
 use crate::api::reads::service::pagination::{PageRequest, read_page};
-use crate::api::reads::service::{Viewer, malformed};
+use crate::api::reads::service::{ScanPool, Viewer, malformed};
 use crate::errors;
 use crate::island::HostResources;
 use crate::replica::ReplicaState;
@@ -46,7 +46,8 @@ impl<RT: AsyncRuntime> WorkspaceService<RT> {
                 let forgotten = ErasedCustomers::by(state.view().centre());
                 (records, state, forgotten)
             });
-        let scan = self.reads.scan(
+        let scan = self.reads.scan_in(
+            ScanPool::ScreenPops,
             Viewer::Unscoped,
             false,
             |centre, _| {

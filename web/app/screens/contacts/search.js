@@ -19,7 +19,7 @@ const API_FILTERS = [
   'call_back',
   'limit',
 ]
-/** A node examines a limited number of records per page, so a search continues until it has this many results. */
+/** A node scans for about a second per page, so a search continues until it has this many results. */
 const RESULTS_MIN = 20
 /** How long a search continues with fewer results, and without any. */
 const FEW_RESULTS_TIMEOUT_MS = 3000

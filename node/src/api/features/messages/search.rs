@@ -1,40 +1,35 @@
 //! Searches messages by text, newest first.
 //!
-//! There is no full-text index, which would be a second copy of the texts to expire and erase. Each
-//! request scans a bounded part of the period and returns a cursor.
+//! Each request scans the records' column files for about a second at most, and returns a cursor.
 
 use std::collections::BTreeMap;
+use std::ops::ControlFlow;
 
 use acd::channel::Channel;
 use acd::features::conversations::{MessageAuthor, PostedMessage};
 use acd::ids::{AgentId, ContactId, QueueId};
-use acd::record::{MessageRecord, Outcome};
+use acd::record::{Outcome, Record};
 use acd::time::LogTime;
 use i18n::error_text;
 use i18n::{SearchTerm, fold};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::search_messages_request::Only;
-use storage::records::{SearchKey, cursor_of};
-use storage::{StorageError, yield_cpu};
+use storage::StorageError;
+use storage::records::{ColumnFilter, SearchRange, SearchTarget, Tag};
 use tonic::Status;
 
 use super::records::{MessageReader, message_to_wire};
 use super::{MessagesService, page_size};
 use crate::api::auth::visibility::VisibleScope;
 use crate::api::reads::records::access::audit_message_search;
-use crate::api::reads::service::pagination::{PageRequest, read_page};
 use crate::api::reads::service::{Viewer, parse_optional_id, parse_search_text};
 use crate::errors;
 use crate::rpc::Caller;
 
 const DEFAULT_MATCHES: u32 = 50;
-/// Number of messages that are read at a time.
-const BATCH_MESSAGES: usize = 500;
-/// Maximum number of batches per request.
-const BATCHES_MAX: usize = 40;
-/// Bytes of text after which a request reads no further batch.
-const SCANNED_BYTES_MAX: usize = 16 << 20;
+/// Maximum number of contacts whose visibility one request looks up.
+const CONTACTS_MAX: usize = 2_000;
 
 impl<RT: AsyncRuntime> MessagesService<RT> {
     pub(super) async fn find_messages(
@@ -108,6 +103,22 @@ impl MessageQuery {
             && has_terms()
     }
 
+    /// Returns the conditions of [`matches`](Self::matches) that the columns can check.
+    fn column_filter(&self) -> ColumnFilter {
+        let mut filter = ColumnFilter::new(SearchTarget::Messages, &self.terms);
+        filter.require_any(self.queue.as_ref().map(Tag::Queue));
+        filter.require_any(self.agent.as_ref().map(Tag::Agent));
+        match self.only {
+            Only::Unspecified => {}
+            Only::SetAside => filter.require_any([Tag::SetAside]),
+            Only::Missed => {
+                filter.require_any([Tag::Channel(Channel::Chat)]);
+                filter.require_any(self.terms.is_empty().then_some(Tag::FirstMessage));
+            }
+        }
+        filter
+    }
+
     /// Returns a page of matches and the cursor from which the search continues.
     fn scan(
         &self,
@@ -115,45 +126,34 @@ impl MessageQuery {
         scope: &VisibleScope,
     ) -> Result<(Vec<api::RecordedMessage>, Option<String>), StorageError> {
         let recent = reader.state.recent_records();
-        let (mut matches, mut after, mut bytes) = (Vec::new(), self.after.clone(), 0);
-        let mut visibility = BTreeMap::new();
-        for _ in 0..BATCHES_MAX {
-            let by = SearchKey::Feature(MessageRecord::timeline_key());
-            let (from, to, limit) = (self.from, self.to, BATCH_MESSAGES);
-            let page = PageRequest { by, from, to, limit, after, newest_first: true };
-            let (batch, next) = read_page(&reader.store, &recent, page, |logged| {
-                let message = reader.message(logged)?;
-                let posted = message.posted()?;
-                bytes += posted.content.text.len();
-                Some(self.matches(message.seq, posted).then(|| {
-                    (message.contact.clone(), posted.content.set_aside != 0, logged.clone())
-                }))
-            })?;
-            for (contact, is_set_aside, logged) in batch.into_iter().flatten() {
-                let is_visible = match visibility.get(&contact) {
-                    Some(is_visible) => *is_visible,
-                    None if self.only == Only::Missed => {
-                        is_missed_in_scope(reader, scope, &contact)?
-                    }
-                    None => is_in_scope(reader, scope, &contact)?,
-                };
-                let released = is_visible && is_set_aside && is_released(reader, &contact)?;
-                visibility.insert(contact, is_visible);
-                if is_visible && !(released && self.only == Only::SetAside) {
-                    let found = message_to_wire(&logged);
-                    matches.extend(found.map(|it| api::RecordedMessage { released, ..it }));
-                }
-                if matches.len() == self.limit {
-                    return Ok((matches, Some(cursor_of(&logged))));
-                }
+        let (time, after) = (self.from..self.to, self.after.clone());
+        let range = SearchRange { time, after, newest_first: true };
+        let (mut matches, mut visibility) = (Vec::new(), BTreeMap::new());
+        let next = reader.store.view(&recent).search(&self.column_filter(), &range, |logged| {
+            let Record::Message(message) = &logged.record else {
+                return Ok(ControlFlow::Continue(()));
+            };
+            let posted = message.posted().filter(|posted| self.matches(message.seq, posted));
+            let Some(posted) = posted.filter(|_| reader.message(logged).is_some()) else {
+                return Ok(ControlFlow::Continue(()));
+            };
+            let contact = &message.contact;
+            let is_visible = match visibility.get(contact) {
+                Some(is_visible) => *is_visible,
+                None if self.only == Only::Missed => is_missed_in_scope(reader, scope, contact)?,
+                None => is_in_scope(reader, scope, contact)?,
+            };
+            visibility.insert(contact.clone(), is_visible);
+            let is_set_aside = posted.content.set_aside != 0;
+            let released = is_visible && is_set_aside && is_released(reader, contact)?;
+            if is_visible && !(released && self.only == Only::SetAside) {
+                let found = message_to_wire(logged);
+                matches.extend(found.map(|it| api::RecordedMessage { released, ..it }));
             }
-            after = next;
-            if after.is_none() || bytes >= SCANNED_BYTES_MAX {
-                break;
-            }
-            yield_cpu();
-        }
-        Ok((matches, after))
+            let is_full = matches.len() == self.limit || visibility.len() == CONTACTS_MAX;
+            Ok(if is_full { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
+        })?;
+        Ok((matches, next))
     }
 }
 

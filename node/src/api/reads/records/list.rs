@@ -6,21 +6,25 @@ use std::sync::Arc;
 use acd::codec::{amendment_to_stored, contact_record_to_stored};
 use acd::config::Retention;
 use acd::contact::Contact;
-use acd::ids::{ContactId, PrincipalId};
+use acd::ids::PrincipalId;
 use acd::record::{Amended, ContactRecord, Record};
 use acd::time::{LogTime, Millis};
 use acd::{Centre, level};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use storage::StorageError;
-use storage::records::{ErasedCustomers, Expiry, LoggedRecord, RecordStore, SearchKey, cursor_of};
+use storage::records::{
+    ColumnFilter, ErasedCustomers, Expiry, LoggedRecord, SearchKey, SearchRange, SearchTarget,
+    cursor_of,
+};
 use tonic::Status;
 
+use super::column_page::column_page;
 use super::customers::CustomerLookup;
 use super::list_position::ListPositions;
 use super::repeats::RepeatFilter;
 use super::search::{SearchPlan, has_any};
-use super::text_search::{TextMatcher, TextQuery};
+use super::text_search::TextQuery;
 use super::unreached::UnreachedFilter;
 use crate::api::auth::visibility::VisibleScope;
 use crate::api::common::catch_up::ensure_erasures_applied;
@@ -30,7 +34,7 @@ use crate::api::common::contact_history::{
 use crate::api::reads::live::contacts::matching_live_contacts;
 use crate::api::reads::report::targets;
 use crate::api::reads::service::pagination::{self, PageRequest};
-use crate::api::reads::service::{ReadsService, Viewer, page_rows};
+use crate::api::reads::service::{ReadsService, ScanPool, Viewer, page_rows};
 
 /// Returns the retention cutoff if contacts since `from` have been deleted. Returns `None` if all
 /// are retained or the query has no start time.
@@ -60,7 +64,18 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
     ) -> Result<api::ListRecordsResponse, Status> {
         let SearchPlan { mut filter, by, time, is_drill_down, repeats } =
             SearchPlan::parse(&request)?;
-        let remembered = TextQuery::parse(&request)?;
+        let text = TextQuery::parse(&request)?;
+        // The index is faster for a customer, and for a filter without text, which it answers
+        // exactly. Drill-downs also need its history chunks.
+        let reads_columns = !is_drill_down
+            && match &text {
+                Some(_) => request.customer.is_none(),
+                None => by == SearchKey::Time && repeats.is_none() && !request.unreached,
+            };
+        let pool = match reads_columns && text.is_some() {
+            true => ScanPool::Searches,
+            false => ScanPool::General,
+        };
         ensure_erasures_applied(&self.node).await?;
         let wanted = PageRequest {
             by,
@@ -76,7 +91,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             // A customer's records include the live contacts, so none of those can be missed.
             || request.customer.is_none() && self.awaits_hang_ups_before(time.end);
         let (records, state) = (self.records.clone(), self.node.state().clone());
-        let scan = self.scan(
+        let scan = self.scan_in(
+            pool,
             Viewer::Caller(caller),
             request.linearizable,
             |centre, _| {
@@ -100,6 +116,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                     number.targets = targets;
                 }
                 let recent = state.recent_records();
+                let view = records.view(&recent);
                 let histories = HistoryReader::new(&records, recent.iter().map(Arc::as_ref));
                 let mut places = ListPositions::new(
                     &records,
@@ -132,7 +149,6 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                     now,
                 });
                 let unreached = request.unreached.then(|| UnreachedFilter::new(customers(), board));
-                let memory = remembered.map(|it| TextMatcher::new(it, &records, &recent));
                 let is_shown = |record: &ContactRecord| {
                     (request.consultations || record.consult_of.is_none())
                         && visible_scope.is_record_visible(record)
@@ -141,6 +157,11 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                     let Some(own) = places.contact_at(logged)? else { return Ok(None) };
                     let Record::Contact(record) = &own.record else { return Ok(None) };
                     if !is_shown(record) || forgotten.must_erase(own.index, record) {
+                        return Ok(None);
+                    }
+                    if let Some(text) = &text
+                        && !text.matches_closed(&view, &own, record)?
+                    {
                         return Ok(None);
                     }
                     if let Some(repeats) = &repeats
@@ -156,44 +177,45 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                     {
                         return Ok(None);
                     }
-                    if let Some(memory) = &memory
-                        && !memory.matches(record)?
-                    {
-                        return Ok(None);
-                    }
-                    Ok(Some((cursor_of(logged), visible_scope.redact(record))))
+                    let amendments = view.amendments(&own)?;
+                    Ok(Some((cursor_of(logged), visible_scope.redact(record), amendments)))
                 };
-                let mut failure = None;
-                let pick = |logged: &LoggedRecord| {
-                    contact_at(logged).unwrap_or_else(|error| {
-                        failure = Some(error);
-                        None
-                    })
+                let (found, mut next) = if reads_columns {
+                    let mut columns = match &text {
+                        Some(text) => text.column_filter(SearchTarget::Contacts),
+                        None => ColumnFilter::new(SearchTarget::Contacts, &[]),
+                    };
+                    filter.narrow(&mut columns);
+                    let PageRequest { from, to, limit, after, newest_first, .. } = wanted;
+                    let range = SearchRange { time: from..to, after, newest_first };
+                    column_page(&view, &columns, &range, limit, contact_at)?
+                } else {
+                    let mut failure = None;
+                    let pick = |logged: &LoggedRecord| {
+                        contact_at(logged).unwrap_or_else(|error| {
+                            failure = Some(error);
+                            None
+                        })
+                    };
+                    let page = match is_drill_down {
+                        true => pagination::drill_down_page(&records, &recent, wanted, pick),
+                        false => pagination::read_page(&records, &recent, wanted, pick),
+                    };
+                    failure.map_or(page, Err)?
                 };
-                let page = match is_drill_down {
-                    true => pagination::drill_down_page(&records, &recent, wanted, pick),
-                    false => pagination::read_page(&records, &recent, wanted, pick),
-                };
-                if let Some(error) = failure {
-                    return Err(error);
-                }
-                let (found, mut next) = page?;
-                let later = group_recent_records(found.iter().map(|(_, record)| record), &recent);
                 let (mut contacts, mut last, mut room) = (Vec::new(), None, CHUNK_EVENTS_MAX);
-                for (at, record) in found {
+                for (at, record, amendments) in found {
                     let passed = record.passages.as_ref().map_or(0, |passed| passed.moments);
                     // The history does not fit, so start the next page with this contact.
                     if passed as usize > room && last.is_some() {
                         next = last;
                         break;
                     }
-                    contacts.push(full_record_to_wire(
-                        &records, &later, &histories, record, &mut room,
-                    )?);
+                    contacts.push(full_record_to_wire(&histories, record, &amendments, &mut room)?);
                     last = Some(at);
                 }
                 let is_limited = filter.customer.is_some()
-                    || memory.is_some()
+                    || text.is_some()
                     || request.arrived_before_ms.is_some();
                 let is_wanted = |contact: &Contact| {
                     contact.arrived < filter.arrived_before
@@ -201,7 +223,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                             .customer
                             .as_ref()
                             .is_none_or(|names| has_any(&contact.customers(), names))
-                        && memory.as_ref().is_none_or(|memory| memory.matches_live(contact))
+                        && text.as_ref().is_none_or(|text| text.matches_live(contact))
                 };
                 let live = (request.live && is_limited).then(|| {
                     matching_live_contacts(
@@ -229,63 +251,27 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
     }
 }
 
-/// Groups the recent records of the given contacts by contact id.
-fn group_recent_records<'a, 'b>(
-    contacts: impl Iterator<Item = &'b ContactRecord>,
-    recent: &'a [Arc<LoggedRecord>],
-) -> BTreeMap<ContactId, Vec<&'a LoggedRecord>> {
-    let mut found: BTreeMap<ContactId, Vec<&LoggedRecord>> =
-        contacts.map(|record| (record.contact.clone(), Vec::new())).collect();
-    for logged in recent {
-        if let Some(found) = logged.record.contact().and_then(|id| found.get_mut(id)) {
-            found.push(logged);
-        }
-    }
-    found
-}
-
 /// Encodes a record with its full history and its amendments.
 fn full_record_to_wire(
-    records: &RecordStore,
-    recent: &BTreeMap<ContactId, Vec<&LoggedRecord>>,
     histories: &HistoryReader<'_>,
     mut record: ContactRecord,
+    amendments: &[LoggedRecord],
     budget: &mut usize,
 ) -> Result<api::RecordedContact, StorageError> {
     histories.complete_history(&mut record, budget)?;
-    let on_disk = records.contact(&record.contact)?;
-    let last = on_disk.last().map(|last| (last.index, last.ordinal));
-    let is_later =
-        |logged: &&LoggedRecord| last.is_none_or(|last| (logged.index, logged.ordinal) > last);
-    let recent = recent.get(&record.contact).into_iter().flatten().copied().filter(is_later);
-    let (mut amendments, mut is_after) = (Vec::new(), false);
-    for logged in on_disk.iter().chain(recent) {
-        match &logged.record {
-            // The id was reused; amendments since the next arrival belong to the newer contact.
-            Record::Contact(next) if is_after => {
-                amendments.retain(|(at, _)| *at < next.arrived);
-                break;
-            }
-            Record::Contact(other) => is_after = other.seq == record.seq,
-            Record::Amendment(amendment) if record.arrived <= logged.timestamp => {
-                match &amendment.what {
-                    // History chunks are returned as part of the history.
-                    Amended::Passage(_) => {}
-                    Amended::WrappedUp(agent) if is_after => {
-                        append_late_wrap_up(&mut record, agent, logged.timestamp);
-                    }
-                    Amended::ServedOnIsland if is_after => {
-                        append_island_service(&mut record, logged.timestamp);
-                    }
-                    Amended::WrappedUp(_) | Amended::ServedOnIsland => {}
-                    _ => amendments.push((logged.timestamp, amendment_to_stored(amendment))),
-                }
-            }
-            _ => {}
+    let mut encoded = Vec::new();
+    for logged in amendments {
+        let Record::Amendment(amendment) = &logged.record else { continue };
+        match &amendment.what {
+            Amended::WrappedUp(agent) => append_late_wrap_up(&mut record, agent, logged.timestamp),
+            Amended::ServedOnIsland => append_island_service(&mut record, logged.timestamp),
+            _ => encoded.push(amendment_to_stored(amendment)),
         }
     }
-    let amendments = amendments.into_iter().map(|(_, amendment)| amendment).collect();
-    Ok(api::RecordedContact { amendments, record: Some(contact_record_to_stored(&record)) })
+    Ok(api::RecordedContact {
+        amendments: encoded,
+        record: Some(contact_record_to_stored(&record)),
+    })
 }
 
 #[cfg(test)]
@@ -308,10 +294,10 @@ mod tests {
             let what = Amended::Csat(score);
             Record::Amendment(Box::new(Amendment { contact: contact(1).contact, what }))
         };
-        // The second contact is also rated before it closes.
-        let all = [closed(1, 1_000), rated(10), rated(20), closed(2, 2_500), rated(30)];
+        // The second contact is also rated before it closes. An id can be reused after five minutes.
+        let all = [closed(1, 200_000), rated(10), rated(20), closed(2, 550_000), rated(30)];
         let logged = (1..).zip(all).map(|(index, record)| {
-            let timestamp = LogTime(1_000 * index);
+            let timestamp = LogTime(200_000 * index);
             LoggedRecord { index, ordinal: 0, timestamp, record }
         });
         let all: Vec<_> = logged.collect();
@@ -321,15 +307,9 @@ mod tests {
             let histories = HistoryReader::new(&store, recent.iter().map(Arc::as_ref));
             let ratings = |at: usize| {
                 let Record::Contact(record) = &all[at].record else { panic!("{:?}", all[at]) };
-                let later = group_recent_records([&**record].into_iter(), &recent);
-                let mut room = CHUNK_EVENTS_MAX;
-                let wire_record = full_record_to_wire(
-                    &store,
-                    &later,
-                    &histories,
-                    ContactRecord::clone(record),
-                    &mut room,
-                );
+                let amendments = store.view(&recent).amendments(&all[at]).unwrap();
+                let (record, mut room) = (ContactRecord::clone(record), CHUNK_EVENTS_MAX);
+                let wire_record = full_record_to_wire(&histories, record, &amendments, &mut room);
                 let score = |amendment: stored::Amendment| match amendment.what {
                     Some(stored::amendment::What::Csat(score)) => score,
                     other => panic!("{other:?}"),

@@ -2,6 +2,7 @@
 
 pub(crate) mod access;
 pub(crate) mod audit;
+pub(crate) mod column_page;
 pub(crate) mod customers;
 pub(crate) mod erasures;
 pub(crate) mod list;

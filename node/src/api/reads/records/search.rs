@@ -13,7 +13,7 @@ use acd::report::{Counter, ReportFigure, Sums};
 use acd::time::{LogTime, Millis};
 use i18n::error_text;
 use proto::api::v1 as api;
-use storage::records::{ContactFlag, FlagScope, SearchKey};
+use storage::records::{ColumnFilter, ContactFlag, FlagScope, SearchKey, Tag};
 use tonic::Status;
 
 use super::repeats::RepeatKind;
@@ -112,6 +112,16 @@ impl RecordFilter {
             && channel.is_none_or(|channel| record.channel == channel)
             && (site.as_ref() == Some(&record.site)
                 || figure.as_ref().is_none_or(|figure| figure.counts(record)))
+    }
+
+    /// Adds the criteria that the columns can check to `columns`. Not valid for a drill-down, in
+    /// which a contact counts under the channel that it had at the time.
+    pub fn narrow(&self, columns: &mut ColumnFilter) {
+        columns.require_any(self.queue.as_ref().map(Tag::Queue));
+        columns.require_any(self.agent.as_ref().map(Tag::Agent));
+        columns.require_any(self.site.as_ref().map(Tag::Site));
+        columns.require_any(self.channel.map(Tag::Channel));
+        columns.require_any(self.outcomes.iter().copied().map(Tag::Outcome));
     }
 
     /// Returns whether a contact passes all filters other than channel, site and report figure.

@@ -1,18 +1,15 @@
 //! Free-text search for contacts by number suffix, name, notes or disposition.
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
-
 use acd::contact::Contact;
-use acd::customer_id::without_fillers;
 use acd::ids::ContactId;
 use acd::record::{Amended, ContactRecord, Record};
 use acd::text::{Attributes, Notes};
-use i18n::error_text;
-use i18n::{SearchTerm, fold};
+use i18n::{SearchTerm, error_text};
 use proto::api::v1 as api;
 use storage::StorageError;
-use storage::records::{LoggedRecord, RecordStore};
+use storage::records::{
+    ColumnFilter, LoggedRecord, RecordView, SearchTarget, Tag, is_number, searchable_text,
+};
 use tonic::Status;
 
 use crate::errors;
@@ -40,8 +37,7 @@ impl TextQuery {
                 max = TEXT_BYTES_MAX
             )));
         }
-        let mut terms: Vec<String> =
-            text.split_whitespace().map(|word| normalise_for_search(&fold(word))).collect();
+        let mut terms: Vec<String> = text.split_whitespace().map(searchable_text).collect();
         terms.chunk_by_mut(|one, next| is_number(one) && is_number(next)).for_each(drop_prefix);
         let terms: Vec<_> = terms.iter().map(|word| SearchTerm::new(word)).collect();
         let disposition = request.disposition.clone();
@@ -49,23 +45,66 @@ impl TextQuery {
         Ok(is_asked.then_some(Self { terms, disposition }))
     }
 
+    /// Returns the conditions that the columns can check.
+    pub fn column_filter(&self, target: SearchTarget) -> ColumnFilter {
+        let mut filter = ColumnFilter::new(target, &self.terms);
+        filter.require_any(self.disposition.as_deref().map(Tag::Disposition));
+        filter
+    }
+
     /// Returns whether each term occurs in one of `texts`.
     pub fn occurs_in<'a>(&self, texts: impl Iterator<Item = &'a str>) -> bool {
-        let texts: Vec<_> = texts.map(|text| normalise_for_search(&fold(text))).collect();
+        if self.terms.is_empty() {
+            return true;
+        }
+        let texts: Vec<_> = texts.map(searchable_text).collect();
         self.terms.iter().all(|term| texts.iter().any(|text| term.occurs_in(text)))
+    }
+
+    /// Returns whether the contact `record` in `logged` matches, including the notes and
+    /// dispositions that were added after it closed.
+    pub fn matches_closed(
+        &self,
+        view: &RecordView<'_>,
+        logged: &LoggedRecord,
+        record: &ContactRecord,
+    ) -> Result<bool, StorageError> {
+        let own = || texts_of(&record.contact, &record.attributes, record.notes.as_ref());
+        let has_terms = self.occurs_in(own());
+        if has_terms && self.disposition.is_none() {
+            return Ok(true);
+        }
+        let amendments = view.amendments(logged)?;
+        let (mut notes, mut latest) = (Vec::new(), record.disposition.as_ref());
+        for later in amendments.iter().filter(|later| later.index >= logged.index) {
+            let Record::Amendment(amendment) = &later.record else { continue };
+            match &amendment.what {
+                Amended::Notes(added) => notes.push(added.as_str()),
+                Amended::Disposition { disposition, .. } => latest = Some(disposition),
+                _ => {}
+            }
+        }
+        let is_latest = |wanted: &String| latest.is_some_and(|code| code.as_str() == wanted);
+        Ok(self.disposition.as_ref().is_none_or(is_latest)
+            && (has_terms || !notes.is_empty() && self.occurs_in(own().chain(notes))))
+    }
+
+    /// Returns whether a live contact matches. Live contacts never match a disposition.
+    pub fn matches_live(&self, contact: &Contact) -> bool {
+        let notes = contact.notes();
+        self.disposition.is_none()
+            && self.occurs_in(texts_of(&contact.id, &contact.attributes, Some(&notes)))
     }
 }
 
-/// Normalises a text for comparison by removing digit grouping from phone numbers.
-fn normalise_for_search(text: &str) -> String {
-    let digits = without_fillers(text);
-    if is_number(&digits) { digits } else { text.to_owned() }
-}
-
-/// Returns whether `text` consists of digits, optionally preceded by `+`.
-fn is_number(text: &str) -> bool {
-    let digits = text.strip_prefix('+').unwrap_or(text);
-    !digits.is_empty() && digits.bytes().all(|b| b.is_ascii_digit())
+/// Returns a contact's searchable texts.
+fn texts_of<'a>(
+    id: &'a ContactId,
+    attributes: &'a Attributes,
+    notes: Option<&'a Notes>,
+) -> impl Iterator<Item = &'a str> {
+    let attributes = attributes.items(|_| true).map(|(_, value)| value);
+    attributes.chain(notes.map(Notes::as_str)).chain([id.as_str()])
 }
 
 /// Strips the dialling prefix from a number's digit groups, since `030 12345678` is usually stored
@@ -79,104 +118,17 @@ fn drop_prefix(groups: &mut [String]) {
     }
 }
 
-/// Matches contacts against search terms, including notes and dispositions added after the contact
-/// closed.
-pub(crate) struct TextMatcher<'a> {
-    query: TextQuery,
-    records: &'a RecordStore,
-    /// Records that may not be in a segment yet, by contact.
-    recent: BTreeMap<&'a ContactId, Vec<&'a LoggedRecord>>,
-}
-
-impl<'a> TextMatcher<'a> {
-    pub fn new(
-        query: TextQuery,
-        records: &'a RecordStore,
-        recent: &'a [Arc<LoggedRecord>],
-    ) -> Self {
-        let mut by_contact: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        for logged in recent {
-            if let Some(contact) = logged.record.contact() {
-                by_contact.entry(contact).or_default().push(&**logged);
-            }
-        }
-        Self { query, records, recent: by_contact }
-    }
-
-    /// Returns whether a closed contact matches.
-    pub fn matches(&self, record: &ContactRecord) -> Result<bool, StorageError> {
-        let TextQuery { terms, disposition } = &self.query;
-        let mut content = SearchableText::of(record);
-        // Fast path: most matches need no amendments.
-        if disposition.is_none() && terms.iter().all(|word| content.contains(word)) {
-            return Ok(true);
-        }
-        let on_disk = self.records.contact(&record.contact)?;
-        let recent = self.recent.get(&record.contact).into_iter().flatten().copied();
-        for logged in on_disk.iter().chain(recent) {
-            match &logged.record {
-                // The id was reused; later records belong to the newer contact.
-                Record::Contact(next) if next.seq > record.seq => break,
-                Record::Amendment(amendment) if record.arrived <= logged.timestamp => {
-                    content.add(&amendment.what);
-                }
-                _ => {}
-            }
-        }
-        let is_result = disposition.is_none() || *disposition == content.disposition;
-        Ok(is_result && terms.iter().all(|word| content.contains(word)))
-    }
-
-    /// Returns whether a live contact matches. Live contacts never match a disposition.
-    pub fn matches_live(&self, contact: &Contact) -> bool {
-        let TextQuery { terms, disposition } = &self.query;
-        let content = SearchableText::new(&contact.id, &contact.attributes, Some(&contact.notes()));
-        disposition.is_none() && terms.iter().all(|word| content.contains(word))
-    }
-}
-
-/// The searchable text and disposition of a contact.
-struct SearchableText {
-    texts: Vec<String>,
-    disposition: Option<String>,
-}
-
-impl SearchableText {
-    fn new(id: &ContactId, attributes: &Attributes, notes: Option<&Notes>) -> Self {
-        let attributes = attributes.items(|_| true).map(|(_, value)| value);
-        let texts = attributes.chain(notes.map(Notes::as_str)).chain([id.as_str()]);
-        let texts = texts.map(|text| normalise_for_search(&fold(text))).collect();
-        Self { texts, disposition: None }
-    }
-
-    fn of(record: &ContactRecord) -> Self {
-        let disposition = record.disposition.as_ref().map(ToString::to_string);
-        let content = Self::new(&record.contact, &record.attributes, record.notes.as_ref());
-        Self { disposition, ..content }
-    }
-
-    fn add(&mut self, later: &Amended) {
-        match later {
-            Amended::Notes(notes) => self.texts.push(fold(notes.as_str())),
-            Amended::Disposition { disposition, .. } => {
-                self.disposition = Some(disposition.to_string());
-            }
-            _ => {}
-        }
-    }
-
-    fn contains(&self, word: &SearchTerm) -> bool {
-        self.texts.iter().any(|text| word.occurs_in(text))
-    }
-}
-
 #[cfg(test)]
 mod tests {
+    use std::ops::ControlFlow;
+    use std::sync::Arc;
+
     use acd::record::Amendment;
     use acd::text::{Attributes, Label, Notes};
     use acd::time::LogTime;
     use prost::Message;
     use proto::stored::v1 as stored;
+    use storage::records::SearchRange;
     use storage::testing::contact;
 
     use super::*;
@@ -193,13 +145,24 @@ mod tests {
         for on_disk in 0..=all.len() {
             let (_dir, store) = store_of(&all[..on_disk]);
             let recent: Vec<_> = all[on_disk..].iter().cloned().map(Arc::new).collect();
-            let remembered = TextQuery::parse(&request).unwrap().unwrap();
-            let memory = TextMatcher::new(remembered, &store, &recent);
-            let matches = |logged: &LoggedRecord| match &logged.record {
-                Record::Contact(record) if memory.matches(record).unwrap() => Some(record.seq.0),
-                _ => None,
-            };
-            answers.push(all.iter().filter_map(matches).collect::<Vec<_>>());
+            let query = TextQuery::parse(&request).unwrap().unwrap();
+            let filter = query.column_filter(SearchTarget::Contacts);
+            let time = LogTime(0)..LogTime(u64::MAX);
+            let range = SearchRange { time, after: None, newest_first: false };
+            for has_columns in [false, true] {
+                while store.maintain_columns(has_columns).unwrap() {}
+                let (view, mut found) = (store.view(&recent), Vec::new());
+                let next = view.search(&filter, &range, |logged| {
+                    if let Record::Contact(record) = &logged.record
+                        && query.matches_closed(&view, logged, record)?
+                    {
+                        found.push(record.seq.0);
+                    }
+                    Ok(ControlFlow::Continue(()))
+                });
+                assert_eq!(next.unwrap(), None);
+                answers.push(found);
+            }
         }
         answers.dedup();
         assert_eq!(answers.len(), 1, "the result must not depend on what is on disk: {answers:?}");
@@ -235,7 +198,7 @@ mod tests {
         let logged = (1..).zip(all).map(|(index, record)| LoggedRecord {
             index,
             ordinal: 0,
-            timestamp: LogTime(1_000_000 + index),
+            timestamp: LogTime(200_000 * index),
             record,
         });
         let all: Vec<_> = logged.collect();

@@ -33,6 +33,10 @@ use crate::node::Node;
 /// Maximum number of concurrent scans of all agents or contacts. Each takes a few milliseconds of
 /// CPU time.
 const CONCURRENT_SCANS_MAX: usize = 4;
+/// Maximum number of concurrent text searches. Each occupies a core for up to several seconds.
+const CONCURRENT_SEARCHES_MAX: usize = 2;
+/// Maximum number of concurrent screen pops. Each is a few index lookups.
+const CONCURRENT_SCREEN_POPS_MAX: usize = 4;
 /// Maximum time that a read waits for a concurrency permit.
 pub(crate) const PERMIT_TIMEOUT: Duration = Duration::from_secs(10);
 /// The default number of rows on a page.
@@ -65,13 +69,23 @@ impl Viewer<'_> {
     }
 }
 
+/// A class of scans with its own concurrency limit, so that it never waits for another class.
+#[derive(Clone, Copy)]
+pub(crate) enum ScanPool {
+    /// Dashboards, lists and everything else that is short.
+    General,
+    Searches,
+    ScreenPops,
+}
+
 /// Serves reads of the contact centre and the cluster. Clones share the concurrency limits.
 pub struct ReadsService<RT: AsyncRuntime> {
     pub(super) node: Node<RT>,
     pub(super) records: Arc<RecordStore>,
     /// The islands that this node may have to merge.
     pub(super) islands: Option<Islands<RT>>,
-    scan_permits: Arc<Semaphore>,
+    /// The permits of each [`ScanPool`].
+    scan_permits: [Arc<Semaphore>; 3],
     pub(super) report_permits: Arc<Semaphore>,
     pub(super) preview_permits: Arc<Semaphore>,
 }
@@ -93,8 +107,9 @@ impl<RT: AsyncRuntime> Clone for ReadsService<RT> {
 impl<RT: AsyncRuntime> ReadsService<RT> {
     pub fn new(node: Node<RT>, records: Arc<RecordStore>) -> Self {
         let turns = |count| Arc::new(Semaphore::new(count));
-        let (scan_permits, report_permits, preview_permits) =
-            (turns(CONCURRENT_SCANS_MAX), turns(1), turns(1));
+        let scan_permits =
+            [CONCURRENT_SCANS_MAX, CONCURRENT_SEARCHES_MAX, CONCURRENT_SCREEN_POPS_MAX].map(turns);
+        let (report_permits, preview_permits) = (turns(1), turns(1));
         Self { node, records, islands: None, scan_permits, report_permits, preview_permits }
     }
 
@@ -161,10 +176,26 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         T: Send + 'static,
         A: Send + 'static,
     {
+        self.scan_in(ScanPool::General, viewer, linearizable, extract, build_response).await
+    }
+
+    /// Like [`scan`](Self::scan), with a permit of `pool`.
+    pub(crate) async fn scan_in<T, A>(
+        &self,
+        pool: ScanPool,
+        viewer: Viewer<'_>,
+        linearizable: bool,
+        extract: impl FnOnce(&Centre, &Scope) -> Result<T, Status> + Send,
+        build_response: impl FnOnce(&Board, &Scope, T) -> A + Send + 'static,
+    ) -> Result<(api::Freshness, A), Status>
+    where
+        T: Send + 'static,
+        A: Send + 'static,
+    {
         // Catch up before taking a permit, so that a read stalled without a leader does not block
         // dashboards.
         self.read_barrier(linearizable).await?;
-        let turn = Self::acquire_permit(&self.scan_permits).await?;
+        let turn = Self::acquire_permit(&self.scan_permits[pool as usize]).await?;
         let (freshness, (taken, scope, board)) = self
             .read_current_state(viewer, |centre, scope| {
                 Ok((extract(centre, scope)?, scope.clone(), centre.board()))
