@@ -276,6 +276,8 @@ pub const SELF_SERVICE_CREDENTIALS: u32 = 6;
 pub const INCREMENTAL_BACKUPS: u32 = 6;
 /// The feature level from which the settings can rename the centre.
 pub const CENTRE_NAME: u32 = 6;
+/// The feature level from which a job can keep daily Parquet partitions up to date.
+pub const DAILY_EXPORTS: u32 = 6;
 /// The feature level that introduced routing changes that expire.
 pub const TEMPORARY_ROUTING: u32 = 6;
 /// The feature level from which nodes keep column files, which earlier releases would not erase.

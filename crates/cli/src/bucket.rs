@@ -7,6 +7,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use data_encoding::BASE64;
+use futures::TryStreamExt;
 use futures::future::try_join_all;
 use i18n::tr;
 use md5::{Digest, Md5};
@@ -113,6 +114,11 @@ impl Bucket {
 
     pub fn url(&self, key: &Key) -> String {
         format!("s3://{}/{key}", self.name)
+    }
+
+    /// Lists the objects at any depth below `prefix`.
+    pub fn list_all(&self, prefix: &Key) -> Result<Vec<ObjectMeta>, Failure> {
+        self.request(prefix, async { self.store.list(Some(prefix)).try_collect::<Vec<_>>().await })
     }
 
     /// Lists the objects directly below `prefix`.

@@ -14,6 +14,7 @@ pub(crate) struct TimestampFile(&'static str);
 
 pub(crate) const LAST_BACKUP: TimestampFile = TimestampFile("last-backup");
 pub(crate) const LAST_RESTORE_CHECK: TimestampFile = TimestampFile("last-restore-check");
+pub(crate) const LAST_EXPORT: TimestampFile = TimestampFile("last-export");
 
 impl TimestampFile {
     /// Replaces the time. A failure is only logged.

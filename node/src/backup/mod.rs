@@ -29,7 +29,7 @@ mod tests;
 
 pub(crate) use chunks::{BackupChunks, BackupInputs};
 pub use error::BackupError;
-pub(crate) use last_backup::{LAST_BACKUP, LAST_RESTORE_CHECK};
+pub(crate) use last_backup::{LAST_BACKUP, LAST_EXPORT, LAST_RESTORE_CHECK};
 pub use restore::{Request, Restored, restore};
 pub use safeguards::{Reapplied, SavedList};
 pub use sealed::Passphrase;

@@ -9,7 +9,7 @@ use storage::FileLog;
 use storage::records::Period;
 
 use super::histogram::write_histogram;
-use crate::backup::{LAST_BACKUP, LAST_RESTORE_CHECK};
+use crate::backup::{LAST_BACKUP, LAST_EXPORT, LAST_RESTORE_CHECK};
 use crate::environment::{Disk as _, RealDisk};
 use crate::node::Node;
 use crate::runtime::TokioRuntime;
@@ -129,6 +129,11 @@ pub(super) fn write(
         "quorumcall_restore_check_last_timestamp_seconds",
         "Unix time of the last successful restore check that this node recorded; 0 if none.",
         Some(LAST_RESTORE_CHECK.load(&RealDisk::new(data)).unwrap_or(0) / 1_000),
+    )?;
+    page.write_gauge(
+        "quorumcall_export_last_timestamp_seconds",
+        "Unix time of the last successful `report export` that this node recorded; 0 if none.",
+        Some(LAST_EXPORT.load(&RealDisk::new(data)).unwrap_or(0) / 1_000),
     )?;
     // An inaccessible directory is reported elsewhere.
     let room = RealDisk::new(data).space().ok();

@@ -30,6 +30,7 @@ mod island;
 mod messaging;
 mod no_quorum;
 mod node_errors;
+mod partitions;
 mod probes;
 mod prompts;
 mod recovery;
@@ -45,6 +46,6 @@ mod start;
 mod terminal;
 
 use common::{
-    backups, demo_run, http, load_generator, orchestrated, pane, probing, receiver, sites,
-    web_user, world,
+    backups, demo_run, http, load_generator, orchestrated, pane, past_days, probing, receiver,
+    sites, web_user, world,
 };

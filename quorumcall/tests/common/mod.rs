@@ -8,6 +8,7 @@ pub mod http;
 pub mod load_generator;
 pub mod orchestrated;
 pub mod pane;
+pub mod past_days;
 pub mod probing;
 pub mod receiver;
 pub mod served_site;

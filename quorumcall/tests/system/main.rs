@@ -13,6 +13,6 @@ mod phones;
 mod ssh;
 
 use common::{
-    backups, demo_run, http, load_generator, orchestrated, pane, probing, receiver, sites,
-    web_user, world,
+    backups, demo_run, http, load_generator, orchestrated, pane, past_days, probing, receiver,
+    sites, web_user, world,
 };

@@ -12,6 +12,7 @@ mod contact_updates;
 mod do_not_call;
 mod drills;
 mod enrolment;
+mod exports;
 mod inboxes;
 mod incidents;
 mod ivr;

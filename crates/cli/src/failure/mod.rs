@@ -105,6 +105,9 @@ error_codes! {
     DrillLost = "E-DRILL-LOST", 1;
     DrillNoIsland = "E-DRILL-NO-ISLAND", 1;
     DrillTestCall = "E-DRILL-TEST-CALL", 1;
+    ExportIncomplete = "E-EXPORT-INCOMPLETE", 3;
+    ExportErasure = "E-EXPORT-ERASURE", 1;
+    ExportDestination = "E-EXPORT-DESTINATION", 1;
     Mail = "E-MAIL", 3;
     Webhook = "E-WEBHOOK", 1;
     System = "E-SYSTEM", 3;

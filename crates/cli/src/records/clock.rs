@@ -77,7 +77,10 @@ impl CentreClock {
 
     pub(crate) fn of(conversation: &ClusterConnection, read: ReadArgs) -> Result<Self, Failure> {
         let request = api::GetClusterRequest { linearizable: read.linearizable };
-        let answer = conversation.read(request)?;
+        Self::from_response(conversation.read(request)?)
+    }
+
+    pub(crate) fn from_response(answer: api::GetClusterResponse) -> Result<Self, Failure> {
         let zone = answer.cluster.map(|cluster| cluster.time_zone).unwrap_or_default();
         let zone = if zone.is_empty() { Ok(Zone::utc()) } else { zone.parse() };
         let zone = zone.map_err(|error: InvalidZone| {

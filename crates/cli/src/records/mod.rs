@@ -5,6 +5,7 @@ pub(crate) mod history;
 pub(crate) mod hit;
 pub(crate) mod record;
 pub(crate) mod report_args;
+pub(crate) mod report_file;
 pub(crate) mod search_results;
 
 pub use self::hit::{SearchHit, SearchHitKind};

@@ -137,6 +137,12 @@ fn retaining_contact(record: &Record) -> Option<(&ContactId, Option<LogTime>)> {
 }
 
 impl RecordStore {
+    /// Returns the time before which this node has deleted expired contacts, or 0. Unlike the
+    /// current [`Expiry`], it does not move back when the retention period is extended.
+    pub fn contacts_deleted_before(&self) -> LogTime {
+        self.segments.contacts_deleted_before()
+    }
+
     /// Returns whether a [missing](Self::missing) range precedes the retention period of every kind
     /// of record, so that nothing in it would be retained.
     pub fn has_gap_expired(&self, range: &RangeInclusive<u64>) -> bool {
@@ -193,6 +199,8 @@ impl RecordStore {
             let is_done = done == expiry;
             // A segment with spared history chunks is revisited anyway.
             if is_done || retained.len() < before {
+                // Later amendments may outlive a contact record.
+                self.erasure().restart_orphan_search();
                 self.replace_segment(segment, &retained, done)?;
             }
             if is_done {

@@ -356,6 +356,12 @@ impl Segments {
         *self.restored.lock().unwrap_or_else(PoisonError::into_inner) = Some((last, at));
     }
 
+    /// Returns the latest cutoff by which expired contacts were deleted from a segment.
+    pub fn contacts_deleted_before(&self) -> LogTime {
+        let cutoff = |segment: &Segment| Some(segment.header.as_ref()?.expiry.contacts);
+        self.read().values().filter_map(cutoff).max().unwrap_or_default()
+    }
+
     /// Returns the segments that have expired records, oldest first.
     pub fn expiring(&self, expiry: Expiry) -> Vec<u64> {
         let expires = |segment: &Segment| {

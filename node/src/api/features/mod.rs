@@ -14,6 +14,7 @@ mod campaigns;
 mod channels;
 mod contact_updates;
 mod do_not_call;
+mod exports;
 mod inboxes;
 mod incidents;
 mod ivr;
@@ -75,6 +76,7 @@ features!(
     channels,
     contact_updates,
     do_not_call,
+    exports,
     inboxes,
     incidents,
     ivr,

@@ -140,6 +140,7 @@ fn read_only_methods_belong_to_read_only_services() {
         "quorumcall.api.v1.Campaigns",
         "quorumcall.api.v1.Channels",
         "quorumcall.api.v1.DoNotCall",
+        "quorumcall.api.v1.Exports",
         "quorumcall.api.v1.History",
         "quorumcall.api.v1.Identities",
         "quorumcall.api.v1.Inboxes",

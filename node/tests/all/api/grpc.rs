@@ -16,7 +16,7 @@ use tonic::Code;
 use super::centre::*;
 use crate::common::*;
 
-const SERVICES: [&str; 39] = [
+const SERVICES: [&str; 40] = [
     "grpc.health.v1.Health",
     "grpc.reflection.v1.ServerReflection",
     "quorumcall.api.v1.Administration",
@@ -30,6 +30,7 @@ const SERVICES: [&str; 39] = [
     "quorumcall.api.v1.Contacts",
     "quorumcall.api.v1.Desktop",
     "quorumcall.api.v1.DoNotCall",
+    "quorumcall.api.v1.Exports",
     "quorumcall.api.v1.GatewayCertificates",
     "quorumcall.api.v1.History",
     "quorumcall.api.v1.Identities",

@@ -1,6 +1,7 @@
 //! Backups in S3-compatible storage.
 
 mod incremental;
+mod partitions;
 pub(super) mod storage;
 
 use std::fs;

@@ -16,6 +16,7 @@ use clap::Subcommand;
 use proto::api::v1::ReportSubject;
 
 use self::contacts::ContactsArgs;
+use self::contacts::partitions::{self, ExportArgs};
 use self::continuity::ContinuityArgs;
 use self::ivr::IvrReportArgs;
 use self::mail::MailArgs;
@@ -40,6 +41,8 @@ pub enum ReportVerb {
     Sites(StatsArgs),
     /// List the closed contacts counted in the other reports.
     Contacts(ContactsArgs),
+    /// Write daily Parquet partitions of the closed contacts, and update the days that have changed.
+    Export(ExportArgs),
     /// Report containment by IVR flow, and choices and hang-ups by step.
     Ivr(IvrReportArgs),
     /// Report mean review scores, with their margins of error.
@@ -70,7 +73,7 @@ impl Noun for ReportVerb {
             Self::Ivr(args) => &args.file,
             Self::Quality(args) => &args.file,
             Self::Surveys(args) => &args.file,
-            Self::Mail(_) => return true,
+            Self::Export(_) | Self::Mail(_) => return true,
         };
         file.is_on_disk()
     }
@@ -83,15 +86,16 @@ impl Noun for ReportVerb {
         &self,
         options: &Options,
         terminal: &mut dyn Terminal,
-        _out: &mut dyn Write,
+        out: &mut dyn Write,
     ) -> Result<CommandOutput, Failure> {
         let (subject, args, repeats) = match self {
             Self::Queues(args) => (ReportSubject::Queues, &args.numbers, args.repeats),
             Self::Agents(args) => (ReportSubject::Agents, args, None),
             Self::Sites(args) => (ReportSubject::Sites, args, None),
             Self::Contacts(args) => {
-                return contacts::run(options, args, terminal).map(CommandOutput::from);
+                return contacts::run(options, args, terminal, out).map(CommandOutput::from);
             }
+            Self::Export(args) => return partitions::run(options, args, terminal),
             Self::Continuity(args) => {
                 return continuity::run(options, args).map(CommandOutput::from);
             }

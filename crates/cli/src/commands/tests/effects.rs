@@ -165,6 +165,7 @@ const LINES: &[(&str, Effect)] = &[
     ("report agents --from 2026-12-20", Effect::Read),
     ("report sites --from 7d --to 1d", Effect::Read),
     ("report contacts --outcome abandoned", Effect::Read),
+    ("report export contacts", Effect::Read),
     ("report continuity --html", Effect::Read),
     ("report ivr --from 7d", Effect::Read),
     ("report surveys --from 7d --group agent", Effect::Read),
@@ -235,8 +236,8 @@ fn standard_output_does_not_count_as_file_access() {
 fn every_report_supports_file_output() {
     let mut seen = 0;
     visit(&Cli::command(), "", &mut |path, command| {
-        // `report mail` sends report files rather than creating them.
-        if path.starts_with("report ") && path != "report mail" {
+        // `report mail` sends report files, and `report export` writes a directory of them.
+        if path.starts_with("report ") && !matches!(path, "report mail" | "report export") {
             let mut options = command.get_arguments().filter_map(|arg| arg.get_long());
             assert!(options.any(|name| name == "file"), "{path}");
             seen += 1;

@@ -99,7 +99,12 @@ fn unreported_since(centre: &Centre) -> Option<LogTime> {
 impl<RT: AsyncRuntime> ReadsService<RT> {
     /// Returns whether a disconnected ingress may still report hang-ups from before `end`.
     pub(crate) fn awaits_hang_ups_before(&self, end: LogTime) -> bool {
-        unreported_since(self.node.state().view().centre()).is_some_and(|since| since < end)
+        self.hang_ups_awaited_since().is_some_and(|since| since < end)
+    }
+
+    /// Returns the earliest time for which a disconnected ingress may still report a hang-up.
+    pub(crate) fn hang_ups_awaited_since(&self) -> Option<LogTime> {
+        unreported_since(self.node.state().view().centre())
     }
 
     /// Returns the time from which this node may lack records because of a partition, or `None` if
