@@ -310,6 +310,18 @@ groups:
             Restore checks have stopped or are failing. Run quorumcall snapshot check.
           runbook: docs/operations.md#backup-overdue
 
+      - alert: QuorumcallExportTooOld
+        expr: >-
+          time() - (max by (job) (max_over_time(quorumcall_export_last_timestamp_seconds[26h])) > 0) > 26 * 3600
+        for: 1h
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.job }} has no successful contact export from the last 26 hours"
+          description: >-
+            The Parquet partitions are out of date, and may contain erased customers. Check
+            journalctl -u quorumcall-export, or the export CronJob.
+          runbook: docs/operations.md#export-overdue
+
       # Every node exports the same credentials; `max` ignores a node that has not applied a renewal yet.
       - alert: QuorumcallCredentialExpiresIn7Days
         expr: >-

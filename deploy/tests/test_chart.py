@@ -46,6 +46,7 @@ EVERYTHING: Json = REQUIRED | {
         **POD_OPTIONS,
     },
     "backup": {"enabled": True, "incremental": True, "url": "s3://backups/daily", "endpoint": "https://s3.example", **POD_OPTIONS},
+    "export": {"enabled": True, "url": "s3://lake/contacts", "endpoint": "https://s3.example", **POD_OPTIONS},
     "restore": {"url": "s3://backups/daily", "args": ["--new-authority"]},
 }
 
@@ -57,7 +58,7 @@ class ChartTest(unittest.TestCase):
         deploy("minimal", REQUIRED)
         deploy("longest-name".ljust(38, "x"), EVERYTHING)
         workloads = json.loads(run("kubectl get statefulsets,deployments,cronjobs,jobs -o json"))["items"]
-        self.assertEqual(len(workloads), 6)
+        self.assertEqual(len(workloads), 7)
         for workload in workloads:
             spec = workload["spec"].get("jobTemplate", workload)["spec"]["template"]["spec"]
             for claim in workload["spec"].get("volumeClaimTemplates", []):
@@ -87,6 +88,7 @@ class ChartTest(unittest.TestCase):
             ("gateway.enabled=true,gateway.tlsSecret=tls,gateway.url=https://a.example,gateway.replicas=2", "sessions"),
             ("gateway.enabled=true,gateway.tlsSecret=tls,gateway.chat.enabled=true", "gateway.chat needs"),
             ("backup.enabled=true", "set backup.url"),
+            ("export.enabled=true", "set export.url"),
         ]:
             with self.subTest(settings):
                 self.assertIn(message, helm("template kyiv", REQUIRED, f"--set {settings}").stderr)

@@ -156,6 +156,28 @@ backup:
   podLabels: {}
   scheduling: {}
 
+# Daily Parquet partitions of the whole cluster's contacts.
+export:
+  enabled: false
+  # s3://BUCKET/PREFIX
+  url: ""
+  # Secret with the keys `identity`, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Default: RELEASE-export.
+  secret: ""
+  region: us-east-1
+  # URL of S3-compatible storage. Default: Amazon S3.
+  endpoint: ""
+  # Further options of `quorumcall report export`.
+  args: []
+  schedule: 30 4 * * *
+  # The zone of the schedule. A day is exported at the first run after the centre's midnight.
+  timeZone: Etc/UTC
+  env: []
+  resources:
+    requests: {cpu: 250m, memory: 256Mi}
+  podAnnotations: {}
+  podLabels: {}
+  scheduling: {}
+
 restore:
   # Stops this site's nodes, and restores from this s3:// URL into the first node's empty volume, with the settings of `backup`.
   url: ""
