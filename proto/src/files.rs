@@ -24,6 +24,8 @@ use xxhash_rust::xxh3::xxh3_128;
 const LINKS_MAX: usize = 40;
 /// The mode of a file that only its owner can read and write.
 const PRIVATE_MODE: u32 = 0o600;
+/// The mode, before the umask, of a file that its owner and group can read and write.
+const SHARED_MODE: u32 = 0o660;
 /// Maximum length in bytes of a file name that [`hidden_sibling`] includes unchanged; longer names
 /// are hashed. File systems limit names to between 143 and 255 bytes.
 const REPEATED_NAME_BYTES_MAX: usize = 120;
@@ -140,13 +142,13 @@ pub fn temporary_copy(mut file: File) -> io::Result<File> {
 fn create_unnamed_file(directory: &Path) -> io::Result<File> {
     let random = generate::<[u8; 8]>(&SystemRandom::new()).map_err(|_| ErrorKind::Other)?;
     let path = directory.join(format!(".quorumcall-{:016x}", u64::from_be_bytes(random.expose())));
-    let file = create_new(&path)?;
+    let file = create_new(&path, PRIVATE_MODE)?;
     fs::remove_file(&path)?;
     Ok(file)
 }
 
-fn create_new(path: &Path) -> io::Result<File> {
-    OpenOptions::new().read(true).write(true).create_new(true).mode(PRIVATE_MODE).open(path)
+fn create_new(path: &Path, mode: u32) -> io::Result<File> {
+    OpenOptions::new().read(true).write(true).create_new(true).mode(mode).open(path)
 }
 
 fn parent(path: &Path) -> &Path {
@@ -202,7 +204,16 @@ impl Output {
     ///
     /// Fails if the target is not writable or another process is writing it.
     pub fn create(path: &Path) -> io::Result<Self> {
-        Self::with_mask(path, 0o777)
+        Self::with_modes(path, PRIVATE_MODE, 0o777)
+    }
+
+    /// Like [`create`](Self::create), but the umask decides the group's access to a new file.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the target is not writable or another process is writing it.
+    pub fn create_shared(path: &Path) -> io::Result<Self> {
+        Self::with_modes(path, SHARED_MODE, 0o777)
     }
 
     /// Opens `path` for writing a private key. Unlike [`create`](Self::create), removes the group
@@ -212,10 +223,11 @@ impl Output {
     ///
     /// Fails if the target is not writable or another process is writing it.
     pub fn create_secret(path: &Path) -> io::Result<Self> {
-        Self::with_mask(path, 0o700)
+        Self::with_modes(path, PRIVATE_MODE, 0o700)
     }
 
-    fn with_mask(path: &Path, mask: u32) -> io::Result<Self> {
+    /// A new file gets `new_mode`, and an existing file keeps the permissions in `mask`.
+    fn with_modes(path: &Path, new_mode: u32, mask: u32) -> io::Result<Self> {
         let direct = |file| Ok(Self { file, commit: CommitMode::Direct });
         if is_stdout(path) {
             return direct(io::stdout().as_fd().try_clone_to_owned()?.into());
@@ -229,12 +241,12 @@ impl Output {
             // A block device. Opening a directory fails with the right error.
             Ok(_) => return direct(OpenOptions::new().write(true).open(&target)?),
             Err(error) if error.kind() == ErrorKind::NotFound => {
-                return Self::create_part_file(&target);
+                return Self::create_part_file(&target, new_mode);
             }
             Err(error) => return Err(error),
         };
         let mode = Permissions::from_mode(existing.mode() & mask);
-        let replacement = match Self::create_part_file(&target) {
+        let replacement = match Self::create_part_file(&target, PRIVATE_MODE) {
             Err(error) if error.kind() == ErrorKind::ResourceBusy => return Err(error),
             replacement => replacement,
         };
@@ -262,7 +274,7 @@ impl Output {
 
     /// Creates the temporary file `.TARGET.quorumcall-part`, replacing any left by an interrupted
     /// run. The file is locked, so that a concurrent writer does not treat it as stale.
-    fn create_part_file(target: &Path) -> io::Result<Self> {
+    fn create_part_file(target: &Path, mode: u32) -> io::Result<Self> {
         // `Path::file_name` ignores a trailing slash.
         if target.as_os_str().as_encoded_bytes().ends_with(b"/") {
             return Err(ErrorKind::IsADirectory.into());
@@ -275,7 +287,7 @@ impl Output {
             }
             fs::remove_file(&temporary)?;
         }
-        let file = create_new(&temporary)?;
+        let file = create_new(&temporary, mode)?;
         // A file system without locks only loses the protection against concurrent writers.
         let _ = file.try_lock();
         Ok(Self { file, commit: CommitMode::Rename { temporary, target: target.to_owned() } })

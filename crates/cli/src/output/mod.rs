@@ -13,6 +13,7 @@ mod human;
 mod parquet;
 mod sheet;
 mod table;
+mod xlsx;
 mod zone;
 
 use std::io::{self, Write};
@@ -31,10 +32,14 @@ pub(crate) use self::human::{clock, decimal_mark, format_future, format_past, pl
 pub use self::human::{
     decimal, duration, estimate, mean_duration, percent, round_for_display, time,
 };
+pub(crate) use self::parquet::ParquetWriter;
 pub use self::sheet::Separator;
-pub(crate) use self::sheet::{Cell, ColumnType, CsvStyle, Heading, Sheet, SheetFormat};
+pub(crate) use self::sheet::{
+    Cell, ColumnType, CsvStyle, CsvWriter, Heading, RowWriter, Sheet, SheetFormat,
+};
 pub(crate) use self::table::{Column, Table, is_machine_readable, left, right, whole};
 pub use self::table::{PropertyList, set_machine_readable};
+pub(crate) use self::xlsx::{XLSX_ROWS_MAX, XlsxWriter};
 pub use self::zone::set_centre_zone as note_zone;
 pub(crate) use self::zone::{
     centre_zone, input_zone as zone_of_people, set_user_zone as choose_zone,

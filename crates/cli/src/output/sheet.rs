@@ -1,5 +1,6 @@
 //! Spreadsheet export.
 
+use std::io::{self, Write};
 use std::path::Path;
 
 use clap::ValueEnum;
@@ -7,12 +8,9 @@ use csv::{QuoteStyle, Terminator, WriterBuilder};
 use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
-use rust_xlsxwriter::{DocProperties, ExcelDateTime, Format, Workbook, XlsxError};
 use spreadsheet::escape::escape_formulas;
 
 const TIME_FORMAT: &str = "%Y-%m-%d %H:%M:%S";
-/// Document comment for a workbook with incomplete data.
-const INCOMPLETE: &str = "Incomplete: the responding node is missing some records.";
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Cell {
@@ -36,6 +34,16 @@ impl Cell {
     /// Creates a text cell, or an empty cell for `None`.
     pub(crate) fn text(text: Option<impl Into<String>>) -> Self {
         text.map_or(Self::Empty, |text| Self::Text(text.into()))
+    }
+
+    /// Creates a count, or an empty cell for `None`.
+    pub(crate) fn count(count: Option<u32>) -> Self {
+        count.map_or(Self::Empty, |count| Self::Count(count.into()))
+    }
+
+    /// Creates the text `yes` or `no`, or an empty cell for `None`.
+    pub(crate) fn yes_or_no(flag: Option<bool>) -> Self {
+        Self::text(flag.map(|flag| if flag { "yes" } else { "no" }))
     }
 }
 
@@ -117,111 +125,91 @@ impl SheetFormat {
     }
 }
 
-impl Sheet {
-    /// Encodes the sheet as CSV with minimal quoting and CRLF line endings.
-    ///
-    /// Text that a spreadsheet would parse as a formula, such as `+380441234567`, is prefixed with
-    /// an apostrophe.
-    pub(crate) fn to_csv(&self, style: CsvStyle) -> Result<Vec<u8>, csv::Error> {
+/// Encodes a sheet row by row.
+pub(crate) trait RowWriter {
+    /// Appends a row that has one cell per column.
+    fn write_row(&mut self, row: &[Cell]) -> io::Result<()>;
+
+    /// Writes all buffered data and the format's trailer.
+    fn finish(self: Box<Self>) -> io::Result<()>;
+}
+
+/// Writes CSV with minimal quoting and CRLF line endings.
+///
+/// Text that a spreadsheet would parse as a formula, such as `+380441234567`, is prefixed with an
+/// apostrophe.
+pub(crate) struct CsvWriter<'a> {
+    csv: csv::Writer<&'a mut dyn Write>,
+    style: CsvStyle,
+    zone: TimeZone,
+}
+
+impl<'a> CsvWriter<'a> {
+    /// Writes the header row of `sheet`.
+    pub(crate) fn new(out: &'a mut dyn Write, sheet: &Sheet, style: CsvStyle) -> io::Result<Self> {
         let delimiter = match style.separator {
             Separator::Comma => b',',
             Separator::Semicolon => b';',
             Separator::Tab => b'\t',
         };
-        let mut bytes = Vec::new();
         if style.byte_order_mark {
-            bytes.extend_from_slice("\u{feff}".as_bytes());
+            out.write_all("\u{feff}".as_bytes())?;
         }
-        let mut writer = WriterBuilder::new()
+        let mut csv = WriterBuilder::new()
             .delimiter(delimiter)
             .quote_style(QuoteStyle::Necessary)
             .terminator(Terminator::CRLF)
-            .from_writer(&mut bytes);
-        writer.write_record(self.columns.iter().map(|column| escape_formulas(&column.name)))?;
-        for row in &self.rows {
-            writer.write_record(row.iter().map(|cell| self.field(cell, style)))?;
-        }
-        writer.flush()?;
-        drop(writer);
-        Ok(bytes)
+            .from_writer(out);
+        let names = sheet.columns.iter().map(|column| escape_formulas(&column.name));
+        csv.write_record(names).map_err(to_io_error)?;
+        Ok(Self { csv, style, zone: sheet.zone.clone() })
+    }
+}
+
+impl RowWriter for CsvWriter<'_> {
+    fn write_row(&mut self, row: &[Cell]) -> io::Result<()> {
+        let fields = row.iter().map(|cell| csv_field(cell, self.style, &self.zone));
+        self.csv.write_record(fields).map_err(to_io_error)
     }
 
-    fn field(&self, cell: &Cell, style: CsvStyle) -> String {
-        let decimal = |number: String| match style.decimal_comma {
-            true => number.replace('.', ","),
-            false => number,
-        };
-        match cell {
-            Cell::Empty => String::new(),
-            Cell::Id(id) if resembles_value(id) && !id.starts_with(['+', '-']) => {
-                format!("'{}", escape_formulas(id))
-            }
-            Cell::Text(text) | Cell::Id(text) => escape_formulas(text),
-            Cell::Count(count) => count.to_string(),
-            Cell::Duration(ms) => decimal(seconds(*ms).to_string()),
-            Cell::Ratio(number) | Cell::Decimal(number) => decimal(number.to_string()),
-            Cell::Time(ms) => {
-                let time = self.civil(*ms);
-                time.map_or_else(String::new, |time| time.strftime(TIME_FORMAT).to_string())
-            }
-        }
+    fn finish(mut self: Box<Self>) -> io::Result<()> {
+        self.csv.flush()
     }
+}
 
-    /// Encodes the sheet as an XLSX workbook with a frozen header row and autofilter. The output is
-    /// deterministic.
-    pub(crate) fn to_xlsx(&self) -> Result<Vec<u8>, XlsxError> {
-        let mut book = Workbook::new();
-        // For reproducibility, use the date that the archive's entries have instead of the current
-        // time.
-        let created = ExcelDateTime::from_ymd(1980, 1, 1)?;
-        let properties = DocProperties::new().set_creation_datetime(&created);
-        book.set_properties(&match self.incomplete {
-            true => properties.set_comment(INCOMPLETE),
-            false => properties,
-        });
-        let sheet = book.add_worksheet();
-        let bold = Format::new().set_bold();
-        let time = Format::new().set_num_format("yyyy-mm-dd hh:mm:ss");
-        // Shows all four decimals of a ratio, because fewer would round it a second time.
-        let share = Format::new().set_num_format("0.00%");
-        for (column, heading) in (0..).zip(&self.columns) {
-            sheet.write_string_with_format(0, column, &heading.name, &bold)?;
-        }
-        for (row, cells) in (1..).zip(&self.rows) {
-            for (column, cell) in (0..).zip(cells) {
-                match cell {
-                    Cell::Empty => continue,
-                    Cell::Text(text) | Cell::Id(text) => sheet.write_string(row, column, text)?,
-                    Cell::Count(count) => sheet.write_number(row, column, *count as f64)?,
-                    Cell::Duration(ms) => sheet.write_number(row, column, seconds(*ms))?,
-                    Cell::Decimal(number) => sheet.write_number(row, column, *number)?,
-                    Cell::Ratio(part) => {
-                        sheet.write_number_with_format(row, column, *part, &share)?
-                    }
-                    Cell::Time(ms) => match self.civil(*ms) {
-                        Some(at) => sheet.write_datetime_with_format(
-                            row,
-                            column,
-                            &excel_date_time(at)?,
-                            &time,
-                        )?,
-                        None => continue,
-                    },
-                };
-            }
-        }
-        sheet.set_freeze_panes(1, 0)?;
-        let last = self.columns.len().saturating_sub(1) as u16;
-        sheet.autofilter(0, 0, self.rows.len() as u32, last)?;
-        sheet.autofit();
-        book.save_to_buffer()
+/// Converts a CSV error. Unlike the library's conversion, keeps the kind of an I/O error.
+fn to_io_error(error: csv::Error) -> io::Error {
+    match error.kind() {
+        csv::ErrorKind::Io(cause) => io::Error::new(cause.kind(), error),
+        _ => io::Error::other(error),
     }
+}
 
-    /// Converts to civil time in the sheet's zone, or `None` if out of range.
-    fn civil(&self, ms: u64) -> Option<DateTime> {
-        let at = Timestamp::from_millisecond(i64::try_from(ms).ok()?).ok()?;
-        Some(self.zone.to_datetime(at))
+fn csv_field(cell: &Cell, style: CsvStyle, zone: &TimeZone) -> String {
+    let decimal = |number: String| match style.decimal_comma {
+        true => number.replace('.', ","),
+        false => number,
+    };
+    match cell {
+        Cell::Empty => String::new(),
+        Cell::Id(id) if resembles_value(id) && !id.starts_with(['+', '-']) => {
+            format!("'{}", escape_formulas(id))
+        }
+        Cell::Text(text) | Cell::Id(text) => escape_formulas(text),
+        Cell::Count(count) => count.to_string(),
+        Cell::Duration(ms) => decimal(seconds(*ms).to_string()),
+        Cell::Ratio(number) | Cell::Decimal(number) => decimal(number.to_string()),
+        Cell::Time(ms) => {
+            let time = civil_time(*ms, zone);
+            time.map_or_else(String::new, |time| time.strftime(TIME_FORMAT).to_string())
+        }
     }
+}
+
+/// Converts to civil time in `zone`, or `None` if out of range.
+pub(super) fn civil_time(ms: u64, zone: &TimeZone) -> Option<DateTime> {
+    let at = Timestamp::from_millisecond(i64::try_from(ms).ok()?).ok()?;
+    Some(zone.to_datetime(at))
 }
 
 /// Returns whether a spreadsheet might convert `text` to a number, date, time or boolean.
@@ -254,13 +242,6 @@ fn resembles_value(text: &str) -> bool {
             && words.all(is_part_of_value)
 }
 
-fn excel_date_time(at: DateTime) -> Result<ExcelDateTime, XlsxError> {
-    // These are never negative.
-    let [month, day, minute] = [at.month(), at.day(), at.minute()].map(|part| part as u8);
-    let day = ExcelDateTime::from_ymd(at.year() as u16, month, day)?;
-    day.and_hms(at.hour() as u16, minute, at.second())
-}
-
 pub(super) fn seconds(ms: u64) -> f64 {
     ms as f64 / 1_000.0
 }
@@ -273,7 +254,32 @@ mod tests {
     use test_support::arbitrary_text;
     use zip::ZipArchive;
 
+    use super::super::xlsx::{IN_MEMORY_ROWS_MAX, INCOMPLETE, XlsxWriter};
     use super::*;
+
+    fn write_all(mut writer: Box<dyn RowWriter + '_>, sheet: &Sheet) -> io::Result<()> {
+        sheet.rows.iter().try_for_each(|row| writer.write_row(row))?;
+        writer.finish()
+    }
+
+    impl Sheet {
+        fn to_csv(&self, style: CsvStyle) -> io::Result<Vec<u8>> {
+            let mut bytes = Vec::new();
+            write_all(Box::new(CsvWriter::new(&mut bytes, self, style)?), self)?;
+            Ok(bytes)
+        }
+
+        fn to_xlsx(&self) -> io::Result<Vec<u8>> {
+            self.to_xlsx_sized_for(self.rows.len() as u64)
+        }
+
+        fn to_xlsx_sized_for(&self, rows: u64) -> io::Result<Vec<u8>> {
+            let mut bytes = Vec::new();
+            let writer = XlsxWriter::new(&mut bytes, self, rows, &std::env::temp_dir())?;
+            write_all(Box::new(writer), self)?;
+            Ok(bytes)
+        }
+    }
 
     fn sheet(cells: Vec<Cell>) -> Sheet {
         let kinds = [
@@ -412,6 +418,16 @@ mod tests {
         }
         let texts = extract_xml_part(&book, "xl/sharedStrings.xml");
         assert!(texts.contains("<si><t>Рахунки; \"нові\"</t></si>"), "{texts}");
+    }
+
+    #[test]
+    fn large_workbook_keeps_no_string_table() {
+        let book = sheet(cells()).to_xlsx_sized_for(IN_MEMORY_ROWS_MAX + 1).expect("a workbook");
+        let rows = extract_xml_part(&book, "xl/worksheets/sheet1.xml");
+        for part in ["<is><t>Рахунки; \"нові\"</t></is>", "<v>1234567</v>", r#"ref="A1:E2""#]
+        {
+            assert!(rows.contains(part), "{rows}");
+        }
     }
 
     #[test]

@@ -1,8 +1,5 @@
 //! Arguments shared by the commands that produce reports.
 
-use std::fs::OpenOptions;
-use std::io::Write;
-use std::os::unix::fs::OpenOptionsExt;
 use std::path::PathBuf;
 
 use acd::time::Millis;
@@ -10,7 +7,8 @@ use clap::Args;
 use i18n::tr;
 
 use super::clock::WEEK;
-use crate::failure::{ErrorCode, Failure};
+use super::report_file::ReportFile;
+use crate::failure::Failure;
 use crate::options::Options;
 use crate::options::values::parse_duration;
 use crate::output::{CsvStyle, Printable, Separator, Sheet, SheetFormat, print};
@@ -71,64 +69,26 @@ impl FileArgs {
         warning: Option<&str>,
         terminal: &mut dyn Terminal,
     ) -> Result<String, Failure> {
-        match self.write(sheet, warning, terminal)? {
-            Some(written) => Ok(written),
-            None => print(report, options.output),
+        let Some(file) = self.create()? else { return print(report, options.output) };
+        let (sheet, mut stdout) = (sheet(), Vec::new());
+        let summary =
+            file.write(&sheet, sheet.rows.len() as u64, &mut stdout, &mut |write_row| {
+                sheet.rows.iter().try_for_each(|row| write_row(row))
+            })?;
+        if let Some(warning) = warning {
+            terminal.say(warning);
         }
+        Ok(String::from_utf8_lossy(&stdout).into_owned() + &summary)
     }
 
-    /// Writes the sheet. Returns `None` if no file was requested.
-    fn write(
-        &self,
-        sheet: impl FnOnce() -> Sheet,
-        warning: Option<&str>,
-        terminal: &mut dyn Terminal,
-    ) -> Result<Option<String>, Failure> {
-        let Some(file) = &self.file else { return Ok(None) };
-        let failed = |why: String| {
-            Failure::new(
-                ErrorCode::Output,
-                tr!("report-write-failed", file = file.display()),
-                why,
-                tr!("report-write-failed-remedy"),
-            )
-        };
-        let sheet = sheet();
+    /// Opens the requested file, if any.
+    pub(crate) fn create(&self) -> Result<Option<ReportFile<'_>>, Failure> {
         let style = CsvStyle {
             separator: self.separator,
             decimal_comma: self.decimal_comma,
             byte_order_mark: self.byte_order_mark,
         };
-        let bytes = match SheetFormat::of(file) {
-            Some(SheetFormat::Xlsx) => {
-                sheet.to_xlsx().map_err(|error| failed(error.to_string()))?
-            }
-            Some(SheetFormat::Parquet) => {
-                sheet.to_parquet().map_err(|error| failed(error.to_string()))?
-            }
-            _ => sheet.to_csv(style).map_err(|error| failed(error.to_string()))?,
-        };
-        if let Some(warning) = warning {
-            terminal.say(warning);
-        }
-        let is_binary =
-            matches!(SheetFormat::of(file), Some(SheetFormat::Xlsx | SheetFormat::Parquet));
-        let is_stdout = proto::files::is_stdout(file);
-        if is_stdout && !is_binary {
-            return String::from_utf8(bytes).map(Some).map_err(|error| failed(error.to_string()));
-        }
-        let mut new = OpenOptions::new();
-        // The file contains customer numbers, so deny access to others. Group access is left to the
-        // umask, such as that of the reporting service.
-        let is_stream = proto::files::is_stream(file);
-        let new = new.write(true).create(true).append(is_stream).truncate(!is_stream).mode(0o660);
-        let written = new.open(file).and_then(|mut file| file.write_all(&bytes));
-        written.map_err(|error| failed(error.to_string()))?;
-        if is_stdout {
-            return Ok(Some(String::new()));
-        }
-        let rows = sheet.rows.len();
-        Ok(Some(tr!("report-rows-written", rows, file = file.display()) + "\n"))
+        self.file.as_deref().map(|path| ReportFile::create(path, style)).transpose()
     }
 }
 

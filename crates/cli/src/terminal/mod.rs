@@ -1,6 +1,7 @@
 //! Interactive prompts and messages.
 
 mod hidden;
+mod progress_bar;
 
 use std::io::{self, BufRead, IsTerminal, Read, Write};
 
@@ -8,6 +9,8 @@ use acd::text::Label;
 use i18n::tr;
 
 use self::hidden::{EchoGuard, read_hidden};
+
+pub(crate) use self::progress_bar::ProgressBar;
 
 /// The maximum length in bytes of the user's answer to a prompt, ample for a reason.
 const ANSWER_BYTES_MAX: u64 = 1_024;
@@ -87,6 +90,9 @@ pub trait Terminal {
     fn say(&mut self, line: &str);
 
     fn progress(&mut self, done: usize, all: usize);
+
+    /// Replaces the transient status line, if this terminal has one. An empty `line` removes it.
+    fn show_status(&mut self, _line: &str) {}
 }
 
 /// A terminal on standard input and standard error.
@@ -138,6 +144,15 @@ impl Terminal for StandardTerminal {
             // Fails only if stderr is closed.
             let _ = write!(err, "\r{}{end}", tr!("console-audit-done-of-all", done, all))
                 .and_then(|()| err.flush());
+        }
+    }
+
+    fn show_status(&mut self, line: &str) {
+        let mut err = io::stderr().lock();
+        if err.is_terminal() && !is_dumb() {
+            // Clears the line, and suspends wrapping so that a narrow terminal does not scroll.
+            // Fails only if stderr is closed.
+            let _ = write!(err, "\r\x1b[K\x1b[?7l{line}\x1b[?7h").and_then(|()| err.flush());
         }
     }
 }

@@ -1,8 +1,13 @@
 //! `quorumcall report contacts`.
 
+mod file;
 mod number_suffix;
+mod pages;
+pub(super) mod partitions;
 mod script_columns;
+mod spool;
 
+use std::io::Write;
 use std::mem;
 use std::ops::Range;
 
@@ -20,10 +25,10 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use super::coverage::{period_footer, with_period};
+use super::coverage::period_footer;
 use crate::commands::contact::LiveDetails;
 use crate::connection::ClusterConnection;
-use crate::failure::Failure;
+use crate::failure::{ErrorCode, Failure};
 use crate::options::values::{
     parse_agent, parse_campaign, parse_channel, parse_counted_as, parse_customer, parse_outcome,
     parse_queue, parse_site,
@@ -31,12 +36,12 @@ use crate::options::values::{
 use crate::options::{Options, ReadArgs};
 use crate::output::format::Output;
 use crate::output::{
-    Cell, ColumnType, Freshness, Heading, Printable, Sheet, Table, duration, incomplete_warning,
-    left, missing_field_failure, right, whole,
+    Freshness, Printable, Table, duration, incomplete_warning, left, missing_field_failure, print,
+    right, whole,
 };
 use crate::records::clock::{CentreClock, TimeArgs};
 use crate::records::hit::SearchHit;
-use crate::records::record::{Attribute, Record};
+use crate::records::record::{Attribute, Record, attributes};
 use crate::records::report_args::{FileArgs, parse_interval};
 use crate::records::search_results::FindOutput;
 use crate::terminal::Terminal;
@@ -46,6 +51,9 @@ use crate::terminal::Terminal;
 const PAGE_SIZES: (u32, u32) = (100, 1_000);
 /// The default repeat-contact window in days, as in `report queues --repeats`.
 const REPEAT_DAYS: u32 = 7;
+/// Maximum number of contacts in a table or JSON output, which are built in memory.
+const PRINTED_CONTACTS_MAX: u32 = 1_000_000;
+
 /// Arguments of `quorumcall report contacts`.
 #[derive(Debug, Args)]
 pub struct ContactsArgs {
@@ -89,7 +97,7 @@ pub struct ContactsArgs {
     #[arg(long, value_name = "CHANNEL", value_parser = parse_channel)]
     pub channel: Option<stored::Channel>,
     /// Maximum number of contacts to show, keeping the most recent.
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000_000), default_value = "1000")]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..), default_value = "1000")]
     pub last: u32,
     /// File output options.
     #[command(flatten)]
@@ -103,12 +111,20 @@ pub(super) fn run(
     options: &Options,
     args: &ContactsArgs,
     terminal: &mut dyn Terminal,
+    out: &mut dyn Write,
 ) -> Result<String, Failure> {
-    let conversation = ClusterConnection::open(options)?;
-    let is_for_people = options.output == Output::Table && args.file.file.is_none();
-    let records = read(&conversation, args, is_for_people)?;
-    let warning = records.warning();
-    args.file.emit(options, &records, || records.sheet(), warning.as_deref(), terminal)
+    let connection = ClusterConnection::open(options)?;
+    let Some(file) = args.file.create()? else {
+        let records = read(&connection, args, options.output == Output::Table)?;
+        return print(&records, options.output);
+    };
+    if options.watch.is_none() {
+        return file::export(&connection, args, file, terminal, out);
+    }
+    // `--watch` shows only the returned text.
+    let mut stdout = Vec::new();
+    let summary = file::export(&connection, args, file, terminal, &mut stdout)?;
+    Ok(String::from_utf8_lossy(&stdout).into_owned() + &summary)
 }
 
 /// Reads the contacts that match `args`. If `is_human_readable`, a customer also matches by the
@@ -118,39 +134,20 @@ pub(crate) fn read(
     args: &ContactsArgs,
     is_human_readable: bool,
 ) -> Result<ContactRecords, Failure> {
-    let clock = CentreClock::of(connection, args.read)?;
-    let (from_ms, to_ms) = clock.range(&args.time);
-    let mut outcomes: Vec<i32> = args.outcomes.iter().map(|outcome| (*outcome).into()).collect();
-    if args.call_back && outcomes.is_empty() {
-        outcomes.extend(client::labels::CALL_BACK_OUTCOMES.map(i32::from));
+    if args.last > PRINTED_CONTACTS_MAX {
+        return Err(Failure::new(
+            ErrorCode::InvalidArgument,
+            tr!("error-nothing-done"),
+            tr!("export-too-many-to-print", max = PRINTED_CONTACTS_MAX),
+            tr!("export-too-many-to-print-remedy"),
+        ));
     }
-    let has_days = args.counted_as.is_some_and(client::labels::depends_on_days);
-    let request = api::ListRecordsRequest {
-        linearizable: args.read.linearizable,
-        from_ms,
-        to_ms,
-        queue: args.queue.as_ref().map(QueueId::to_string),
-        agent: args.agent.as_ref().map(AgentId::to_string),
-        site: args.site.as_ref().map(SiteId::to_string),
-        customer: args.customer.clone(),
-        text: args.campaign.as_ref().map(CampaignId::to_string),
-        outcomes,
-        channel: args.channel.map(Into::into),
-        unreached: args.call_back,
-        counted_as: args.counted_as.map(Into::into),
-        repeat_days: args.repeat_days.or(has_days.then_some(REPEAT_DAYS)),
-        ..api::ListRecordsRequest::default()
-    };
-    let last = args.last as usize;
+    let clock = CentreClock::of(connection, args.read)?;
+    let (request, last) = (args.request(&clock), args.last as usize);
+    let range = (request.from_ms, request.to_ms);
     let fetch = |page: api::ListRecordsRequest| {
-        let mut page = match args.file.file {
-            Some(_) => connection.read(client::Export(page))?,
-            None => connection.read(page)?,
-        };
-        if let Some(campaign) = &args.campaign {
-            // The node matches the id as a substring of any attribute.
-            page.contacts.retain(|contact| is_attempt_of(campaign, contact));
-        }
+        let mut page = connection.read(page)?;
+        page.contacts.retain(|contact| args.matches_campaign(contact));
         Ok(page)
     };
     let mut records = match is_human_readable && args.campaign.is_none() {
@@ -158,18 +155,76 @@ pub(crate) fn read(
         false => ContactRecords::collect(fetch, request, last, clock)?,
     };
     records.to_call_back = args.call_back;
-    let period = ReportPeriod::elapsed(from_ms, to_ms, records.freshness.now_ms);
-    records.period =
-        Some(if args.counted_as.is_some() { period.in_whole_intervals() } else { period });
+    records.period = Some(args.period(range, records.freshness.now_ms));
     if let Some(length) = args.by {
         records.assign_intervals(length)?;
     }
     Ok(records)
 }
 
-fn is_attempt_of(campaign: &CampaignId, contact: &api::RecordedContact) -> bool {
-    let mut attributes = contact.record.iter().flat_map(|record| Record::of(record).attributes);
-    attributes.any(|it| it.name == CAMPAIGN_ATTRIBUTE && it.value == campaign.as_str())
+impl ContactsArgs {
+    /// Builds the query, without its paging.
+    fn request(&self, clock: &CentreClock) -> api::ListRecordsRequest {
+        let (from_ms, to_ms) = clock.range(&self.time);
+        let mut outcomes: Vec<i32> = self.outcomes.iter().map(|it| (*it).into()).collect();
+        if self.call_back && outcomes.is_empty() {
+            outcomes.extend(client::labels::CALL_BACK_OUTCOMES.map(i32::from));
+        }
+        let has_days = self.counted_as.is_some_and(client::labels::depends_on_days);
+        api::ListRecordsRequest {
+            linearizable: self.read.linearizable,
+            from_ms,
+            to_ms,
+            queue: self.queue.as_ref().map(QueueId::to_string),
+            agent: self.agent.as_ref().map(AgentId::to_string),
+            site: self.site.as_ref().map(SiteId::to_string),
+            customer: self.customer.clone(),
+            text: self.campaign.as_ref().map(CampaignId::to_string),
+            outcomes,
+            channel: self.channel.map(Into::into),
+            unreached: self.call_back,
+            counted_as: self.counted_as.map(Into::into),
+            repeat_days: self.repeat_days.or(has_days.then_some(REPEAT_DAYS)),
+            ..api::ListRecordsRequest::default()
+        }
+    }
+
+    /// Returns whether `contact` passes `--campaign`. The node matches the id only as a substring
+    /// of any attribute.
+    fn matches_campaign(&self, contact: &api::RecordedContact) -> bool {
+        self.campaign.as_ref().is_none_or(|campaign| {
+            let mut all = contact.record.iter().flat_map(|record| attributes(&record.attributes));
+            all.any(|it| it.name == CAMPAIGN_ATTRIBUTE && it.value == campaign.as_str())
+        })
+    }
+
+    /// Returns the period that a query from `from_ms` to `to_ms` covers at `now_ms`.
+    fn period(&self, (from_ms, to_ms): (u64, Option<u64>), now_ms: u64) -> ReportPeriod {
+        let period = ReportPeriod::elapsed(from_ms, to_ms, now_ms);
+        if self.counted_as.is_some() { period.in_whole_intervals() } else { period }
+    }
+}
+
+/// Returns the page size for reading up to `limit` contacts.
+fn page_size(limit: u64) -> u32 {
+    let (least, most) = PAGE_SIZES;
+    u32::try_from(limit).map_or(most, |limit| limit.clamp(least, most))
+}
+
+/// Returns the warnings about what a list of contacts may be missing.
+fn omissions(
+    clock: &CentreClock,
+    incomplete: bool,
+    deleted_before_ms: Option<u64>,
+    more: bool,
+) -> impl Iterator<Item = String> + use<> {
+    let deleted = |before| tr!("report-contacts-deleted", time = clock.text(before));
+    let lines = [
+        incomplete_warning(incomplete).map(str::to_owned),
+        deleted_before_ms.map(deleted),
+        more.then(|| tr!("report-contacts-truncated").to_owned()),
+    ];
+    lines.into_iter().flatten()
 }
 
 /// Closed contacts, oldest first.
@@ -285,6 +340,14 @@ impl RecordRow {
         merged.map(|notes| notes.as_str().to_owned())
     }
 
+    /// Returns the caller's path through IVR flows, such as `hours: open > menu: 2`.
+    fn ivr_choices(&self) -> Option<String> {
+        let paths = self.record.attributes.iter().filter(|it| it.name == PATH_ATTRIBUTE);
+        let choices = paths.flat_map(|path| parse_path(&path.value));
+        let choices: Vec<_> = choices.map(|(step, choice)| format!("{step}: {choice}")).collect();
+        (!choices.is_empty()).then(|| choices.join(" > "))
+    }
+
     /// Returns the customer satisfaction score.
     fn csat(&self) -> Option<u32> {
         self.amendments.iter().rev().find_map(|amendment| amendment.csat)
@@ -322,8 +385,7 @@ impl ContactRecords {
         last: usize,
         clock: CentreClock,
     ) -> Result<Self, Failure> {
-        let (least, most) = PAGE_SIZES;
-        request.page_size = u32::try_from(last).map_or(most, |last| last.clamp(least, most));
+        request.page_size = page_size(last as u64);
         request.newest_first = true;
         let (mut contacts, mut live, mut incomplete) = (Vec::new(), Vec::new(), false);
         loop {
@@ -379,107 +441,12 @@ impl ContactRecords {
 
     /// Returns warnings about what the list may be missing, one per line.
     pub(crate) fn warning(&self) -> Option<String> {
-        let deleted = |before| tr!("report-contacts-deleted", time = self.clock.text(before));
-        let more = || tr!("report-contacts-truncated").to_owned();
-        let ending = |name| tr!("report-contacts-suffix-match", name);
-        let lines = [
-            self.ending.as_ref().map(ending),
-            incomplete_warning(self.incomplete).map(str::to_owned),
-            self.deleted_before_ms.map(deleted),
-            self.more.then(more),
-        ];
-        let lines: Vec<_> = lines.into_iter().flatten().collect();
+        let ending = self.ending.as_ref().map(|name| tr!("report-contacts-suffix-match", name));
+        let missing = omissions(&self.clock, self.incomplete, self.deleted_before_ms, self.more);
+        let lines: Vec<_> = ending.into_iter().chain(missing).collect();
         (!lines.is_empty()).then(|| lines.join("\n"))
     }
 
-    fn sheet(&self) -> Sheet {
-        let columns = [
-            ("arrived", ColumnType::Time),
-            ("closed", ColumnType::Time),
-            ("contact", ColumnType::Text),
-            ("channel", ColumnType::Text),
-            ("queue", ColumnType::Text),
-            ("site", ColumnType::Text),
-            ("agent", ColumnType::Text),
-            ("customer", ColumnType::Text),
-            ("outcome", ColumnType::Text),
-            ("waited_s", ColumnType::Duration),
-            ("talk_s", ColumnType::Duration),
-            ("hold_s", ColumnType::Duration),
-            ("wrap_up_s", ColumnType::Duration),
-            ("transfers", ColumnType::Count),
-            ("disposition", ColumnType::Text),
-            ("resolved", ColumnType::Text),
-            ("opinion", ColumnType::Count),
-            ("recording", ColumnType::Text),
-            ("attributes", ColumnType::Text),
-            ("number", ColumnType::Text),
-        ];
-        let interval = self.has_intervals.then_some(("from", ColumnType::Time));
-        let cells = |recorded: &RecordRow| {
-            let Record { contact: record, attributes, .. } = &recorded.record;
-            let ClosedContact { channel, queue, site, agent, outcome, .. } = record;
-            let paths = attributes.iter().filter(|it| it.name == PATH_ATTRIBUTE);
-            let choices = paths.flat_map(|path| parse_path(&path.value));
-            let choices: Vec<_> =
-                choices.map(|(step, choice)| format!("{step}: {choice}")).collect();
-            let attributes =
-                attributes.iter().filter(|it| it.name != PATH_ATTRIBUTE || choices.is_empty());
-            let attributes: Vec<_> =
-                attributes.map(|Attribute { name, value }| format!("{name}={value}")).collect();
-            let mut cells = vec![
-                Cell::Time(record.arrived_ms),
-                Cell::Time(record.closed_ms),
-                Cell::Id(recorded.contact.clone()),
-                Cell::Text(channel.0.clone()),
-                Cell::Text(queue.clone()),
-                Cell::Text(site.clone()),
-                Cell::text(agent.as_deref()),
-                Cell::text(recorded.customer.as_deref()),
-                Cell::Text(outcome.0.clone()),
-                Cell::Duration(recorded.waited_ms()),
-                Cell::Duration(record.talk_ms),
-                Cell::Duration(record.hold_ms),
-                Cell::Duration(record.wrap_up_ms),
-                Cell::Count(record.transfers.into()),
-                Cell::text(record.disposition.as_deref()),
-                Cell::text(record.resolved.map(|resolved| if resolved { "yes" } else { "no" })),
-                recorded.csat().map_or(Cell::Empty, |score| Cell::Count(score.into())),
-                Cell::text(record.recording.as_deref()),
-                Cell::text(Some(attributes.join("; ")).filter(|text| !text.is_empty())),
-                Cell::text(recorded.number.as_deref()),
-            ];
-            cells.extend(recorded.from_ms.map(Cell::Time));
-            cells.push(Cell::text(Some(choices.join(" > ")).filter(|text| !text.is_empty())));
-            cells.push(Cell::text(recorded.notes()));
-            cells.push(recorded.nps().map_or(Cell::Empty, |score| Cell::Count(score.into())));
-            cells
-        };
-        // New columns go last, because scripts may select the others by position.
-        let added = [
-            ("ivr_choices", ColumnType::Text),
-            ("notes", ColumnType::Text),
-            ("nps", ColumnType::Count),
-        ];
-        let columns = columns.into_iter().chain(interval).chain(added);
-        let columns = columns.map(|(name, kind)| Heading::new(name, kind)).collect();
-        let rows = self.contacts.iter().map(cells).collect();
-        let mut sheet = Sheet {
-            columns,
-            rows,
-            zone: self.clock.zone.time_zone().clone(),
-            incomplete: self.incomplete,
-        };
-        let scripts = self.contacts.iter().map(|row| row.record.contact.script.as_ref());
-        script_columns::append(&mut sheet, &scripts.collect::<Vec<_>>());
-        match self.period {
-            Some(period) => with_period(sheet, period, &self.clock),
-            None => sheet,
-        }
-    }
-}
-
-impl ContactRecords {
     /// Formats the start of a contact's interval. Empty if intervals are not shown.
     fn format_interval(&self, recorded: &RecordRow) -> String {
         recorded.from_ms.map_or_else(String::new, |from| self.clock.text(from))

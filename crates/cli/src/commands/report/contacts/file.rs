@@ -1,0 +1,167 @@
+//! `quorumcall report contacts --file`.
+//!
+//! `--last` selects the newest contacts, but a file starts with the oldest, and its columns depend
+//! on the scripts of all contacts. The contacts therefore pass through a [`Spool`].
+
+use std::io::{self, Write};
+
+use acd::features::ivr::PATH_ATTRIBUTE;
+use client::record::{ClosedContact, ScriptResult};
+use i18n::tr;
+use proto::api::v1 as api;
+
+use super::pages::read_pages;
+use super::script_columns::ScriptColumns;
+use super::spool::Spool;
+use super::{ContactsArgs, RecordRow, omissions};
+use crate::commands::report::coverage::with_period;
+use crate::connection::ClusterConnection;
+use crate::failure::Failure;
+use crate::output::{Cell, ColumnType, Heading, Sheet};
+use crate::records::clock::CentreClock;
+use crate::records::record::{Attribute, Record};
+use crate::records::report_file::ReportFile;
+use crate::terminal::{ProgressBar, Terminal};
+
+/// The columns before the optional interval.
+const FIRST_COLUMNS: [(&str, ColumnType); 20] = [
+    ("arrived", ColumnType::Time),
+    ("closed", ColumnType::Time),
+    ("contact", ColumnType::Text),
+    ("channel", ColumnType::Text),
+    ("queue", ColumnType::Text),
+    ("site", ColumnType::Text),
+    ("agent", ColumnType::Text),
+    ("customer", ColumnType::Text),
+    ("outcome", ColumnType::Text),
+    ("waited_s", ColumnType::Duration),
+    ("talk_s", ColumnType::Duration),
+    ("hold_s", ColumnType::Duration),
+    ("wrap_up_s", ColumnType::Duration),
+    ("transfers", ColumnType::Count),
+    ("disposition", ColumnType::Text),
+    ("resolved", ColumnType::Text),
+    ("opinion", ColumnType::Count),
+    ("recording", ColumnType::Text),
+    ("attributes", ColumnType::Text),
+    ("number", ColumnType::Text),
+];
+/// New columns go last, because scripts may select the others by position.
+const ADDED_COLUMNS: [(&str, ColumnType); 3] =
+    [("ivr_choices", ColumnType::Text), ("notes", ColumnType::Text), ("nps", ColumnType::Count)];
+
+/// Writes the contacts that match `args` to `file`, and returns the summary to print.
+pub(super) fn export(
+    connection: &ClusterConnection,
+    args: &ContactsArgs,
+    file: ReportFile<'_>,
+    terminal: &mut dyn Terminal,
+    stdout: &mut dyn Write,
+) -> Result<String, Failure> {
+    let clock = CentreClock::of(connection, args.read)?;
+    let request = api::ListRecordsRequest { newest_first: true, ..args.request(&clock) };
+    let (range, limit) = ((request.from_ms, request.to_ms), u64::from(args.last));
+    let temporary_dir = file.temporary_dir();
+    let spool_failed = |error: io::Error| Failure::write_failed(&temporary_dir, &error);
+    let (mut spool, mut scripts) = (Spool::new(&temporary_dir), ScriptColumns::default());
+    let mut bar = ProgressBar::new(terminal);
+
+    let searched = args.period(range, clock.now_ms);
+    let (mut spooled, mut oldest_ms) = (0_u64, searched.to_ms);
+    let read =
+        read_pages(connection, request, limit, &|it| args.matches_campaign(it), &mut |page| {
+            spooled += page.len() as u64;
+            file.check_capacity(spooled)?;
+            for record in page.iter().filter_map(|contact| contact.record.as_ref()) {
+                oldest_ms = record.closed_ms;
+                if let Some(result) = ScriptResult::of(record) {
+                    scripts.add(result);
+                }
+            }
+            // The number of matches is unknown: reading ends at the limit or at the period's start.
+            let length_ms = searched.to_ms.saturating_sub(searched.from_ms);
+            let elapsed_ms = searched.to_ms.saturating_sub(oldest_ms);
+            let by_time = elapsed_ms.saturating_mul(100) / length_ms.max(1);
+            let label = tr!("export-progress-reading", contacts = spooled);
+            bar.update(by_time.max(spooled * 100 / limit), 100, &label);
+            spool.push(page).map_err(spool_failed)
+        })?;
+
+    let interval = args.by.map(|_| ("from", ColumnType::Time));
+    let columns = FIRST_COLUMNS.into_iter().chain(interval).chain(ADDED_COLUMNS);
+    let columns = columns.map(|(name, kind)| Heading::new(name, kind));
+    let sheet = Sheet {
+        columns: columns.chain(scripts.headings()).collect(),
+        // This row receives the cells that are the same for all contacts.
+        rows: vec![Vec::new()],
+        zone: clock.zone.time_zone().clone(),
+        incomplete: read.incomplete,
+    };
+    let sheet = with_period(sheet, args.period(range, read.now_ms), &clock);
+    // The rows may go to the same terminal as the bar.
+    let mut bar = Some(bar).filter(|_| !file.is_stdout());
+    let mut written = 0_u64;
+    let summary = file.write(&sheet, read.contacts, stdout, &mut |write_row| {
+        while let Some(page) = spool.pop().map_err(spool_failed)? {
+            written += page.len() as u64;
+            for contact in page.into_iter().rev() {
+                let mut row = RecordRow::of(contact)?;
+                if let Some(length) = args.by {
+                    row.from_ms = Some(clock.interval_start(row.record.contact.closed_ms, length)?);
+                }
+                let mut cells = cells(&row);
+                cells.extend(scripts.cells(row.record.contact.script.as_ref()));
+                cells.extend(sheet.rows.iter().flatten().cloned());
+                write_row(&cells)?;
+            }
+            if let Some(bar) = &mut bar {
+                bar.update(
+                    written,
+                    read.contacts,
+                    &tr!("export-progress-writing", contacts = written),
+                );
+            }
+        }
+        Ok(())
+    })?;
+    drop(bar);
+    for line in omissions(&clock, read.incomplete, read.deleted_before_ms, read.more) {
+        terminal.say(&line);
+    }
+    Ok(summary)
+}
+
+/// Returns the cells of [`FIRST_COLUMNS`], the interval if any, and [`ADDED_COLUMNS`].
+fn cells(row: &RecordRow) -> Vec<Cell> {
+    let Record { contact: record, attributes, .. } = &row.record;
+    let ClosedContact { channel, queue, site, agent, outcome, .. } = record;
+    let choices = row.ivr_choices();
+    let attributes = attributes.iter().filter(|it| it.name != PATH_ATTRIBUTE || choices.is_none());
+    let attributes: Vec<_> =
+        attributes.map(|Attribute { name, value }| [name.as_str(), value].join("=")).collect();
+    let mut cells = vec![
+        Cell::Time(record.arrived_ms),
+        Cell::Time(record.closed_ms),
+        Cell::Id(row.contact.clone()),
+        Cell::Text(channel.0.clone()),
+        Cell::Text(queue.clone()),
+        Cell::Text(site.clone()),
+        Cell::text(agent.as_deref()),
+        Cell::text(row.customer.as_deref()),
+        Cell::Text(outcome.0.clone()),
+        Cell::Duration(row.waited_ms()),
+        Cell::Duration(record.talk_ms),
+        Cell::Duration(record.hold_ms),
+        Cell::Duration(record.wrap_up_ms),
+        Cell::Count(record.transfers.into()),
+        Cell::text(record.disposition.as_deref()),
+        Cell::yes_or_no(record.resolved),
+        Cell::count(row.csat()),
+        Cell::text(record.recording.as_deref()),
+        Cell::text(Some(attributes.join("; ")).filter(|text| !text.is_empty())),
+        Cell::text(row.number.as_deref()),
+    ];
+    cells.extend(row.from_ms.map(Cell::Time));
+    cells.extend([Cell::text(choices), Cell::text(row.notes()), Cell::count(row.nps())]);
+    cells
+}

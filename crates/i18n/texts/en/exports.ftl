@@ -1,0 +1,29 @@
+### Exports of contacts to files, and daily Parquet partitions.
+
+export-day-lost = warning: the cluster has lost contacts of { $day }, so that day's file is archived. To export the day as the cluster has it, delete the file
+export-destination-in-use = another export is writing to it
+export-destination-remedy = give each cluster a destination of its own, and run one export at a time
+export-destination-unusable = cannot export to { $destination }
+export-digests-timeout-cause = after an hour, the node is still reading its records or erasing a customer
+export-digests-timeout-remedy = run the command again; the node continues where it stopped
+export-incomplete = the export is not up to date
+export-incomplete-cause = records are missing, a partitioned site has not merged its contacts, or a day changed while it was read
+export-incomplete-remedy = run the command again later; if the records are lost for good, add --allow-incomplete
+export-manifest-invalid = its _manifest.json is invalid: { $error }
+export-manifest-newer = a later release wrote its _manifest.json
+export-other-cluster = it holds the contacts of another cluster
+export-progress-digests = looking for changed days
+export-progress-erasure = waiting for an erasure to finish
+export-progress-reading = contacts read: { $contacts }
+export-progress-writing = contacts written: { $contacts }
+export-summary = days written: { $written } (contacts: { $contacts }); unchanged: { $unchanged }; archived: { $archived }; postponed: { $postponed }
+export-too-many-to-print = --last is limited to { $max } without --file
+export-too-many-to-print-remedy = add --file, or reduce --last
+export-unerased = archived days may still contain erased customers
+export-unerased-cause = the cluster no longer has the contacts of these days, so they cannot be rewritten: { $days }, from { $first } to { $last }
+export-unerased-remedy = remove the erased customers from those files, or delete the files; then run the command once with --confirm-erasures { $index }
+export-xlsx-full = the report has more rows than an XLSX sheet
+help-report-export = Write daily Parquet partitions of the closed contacts, and update the days that have changed
+help-report-export-allow-incomplete = Also write days whose records are incomplete
+help-report-export-confirm-erasures = Confirm that the erasures up to this log index have been applied to the archived days
+help-report-export-destination = Directory or s3://BUCKET/PREFIX that holds the partitions

@@ -1,0 +1,29 @@
+### Exports of contacts to files, and daily Parquet partitions.
+
+export-day-lost = предупреждение: кластер потерял обращения за { $day }, поэтому файл этого дня становится архивным. Чтобы экспортировать день таким, какой он в кластере, удалите файл
+export-destination-in-use = туда уже пишет другой экспорт
+export-destination-remedy = выделите каждому кластеру отдельное место назначения и запускайте только один экспорт одновременно
+export-destination-unusable = не удалось экспортировать в { $destination }
+export-digests-timeout-cause = прошёл час, а узел всё ещё читает свои записи или стирает данные клиента
+export-digests-timeout-remedy = запустите команду ещё раз; узел продолжит с того же места
+export-incomplete = экспорт неактуален
+export-incomplete-cause = не хватает записей, изолированная площадка ещё не слила свои обращения, или день изменился во время чтения
+export-incomplete-remedy = запустите команду позже; если записи потеряны навсегда, добавьте --allow-incomplete
+export-manifest-invalid = файл _manifest.json некорректен: { $error }
+export-manifest-newer = файл _manifest.json записан более новой версией
+export-other-cluster = там хранятся обращения другого кластера
+export-progress-digests = поиск изменившихся дней
+export-progress-erasure = ожидание завершения стирания
+export-progress-reading = прочитано обращений: { $contacts }
+export-progress-writing = записано обращений: { $contacts }
+export-summary = записано дней: { $written } (обращений: { $contacts }); без изменений: { $unchanged }; архивных: { $archived }; отложено: { $postponed }
+export-too-many-to-print = без --file значение --last не может превышать { $max }
+export-too-many-to-print-remedy = добавьте --file или уменьшите --last
+export-unerased = архивные дни могут по-прежнему содержать данные стёртых клиентов
+export-unerased-cause = в кластере уже нет обращений за эти дни, поэтому их нельзя перезаписать: { $days }, с { $first } по { $last }
+export-unerased-remedy = уберите стёртых клиентов из этих файлов или удалите файлы; затем один раз запустите команду с --confirm-erasures { $index }
+export-xlsx-full = в отчёте больше строк, чем вмещает лист XLSX
+help-report-export = Записывает закрытые обращения в суточные партиции Parquet и обновляет изменившиеся дни
+help-report-export-allow-incomplete = Записывать и дни с неполными записями
+help-report-export-confirm-erasures = Подтвердить, что стирания до этого индекса журнала применены к архивным дням
+help-report-export-destination = Каталог или s3://BUCKET/PREFIX с партициями

@@ -1,0 +1,29 @@
+### Exports of contacts to files, and daily Parquet partitions.
+
+export-day-lost = попередження: кластер втратив звернення за { $day }, тому файл цього дня стає архівним. Щоб експортувати день таким, яким він є в кластері, видаліть файл
+export-destination-in-use = туди вже пише інший експорт
+export-destination-remedy = виділіть кожному кластеру окреме місце призначення й запускайте лише один експорт одночасно
+export-destination-unusable = не вдалося експортувати в { $destination }
+export-digests-timeout-cause = минула година, а вузол досі читає свої записи або стирає дані клієнта
+export-digests-timeout-remedy = запустіть команду ще раз; вузол продовжить із того самого місця
+export-incomplete = експорт неактуальний
+export-incomplete-cause = бракує записів, ізольований майданчик ще не злив свої звернення, або день змінився під час читання
+export-incomplete-remedy = запустіть команду пізніше; якщо записи втрачено назавжди, додайте --allow-incomplete
+export-manifest-invalid = файл _manifest.json некоректний: { $error }
+export-manifest-newer = файл _manifest.json записано новішою версією
+export-other-cluster = там зберігаються звернення іншого кластера
+export-progress-digests = пошук змінених днів
+export-progress-erasure = очікування завершення стирання
+export-progress-reading = прочитано звернень: { $contacts }
+export-progress-writing = записано звернень: { $contacts }
+export-summary = записано днів: { $written } (звернень: { $contacts }); без змін: { $unchanged }; архівних: { $archived }; відкладено: { $postponed }
+export-too-many-to-print = без --file значення --last не може перевищувати { $max }
+export-too-many-to-print-remedy = додайте --file або зменште --last
+export-unerased = архівні дні можуть досі містити дані стертих клієнтів
+export-unerased-cause = кластер уже не має звернень за ці дні, тому їх не можна перезаписати: { $days }, з { $first } по { $last }
+export-unerased-remedy = вилучіть стертих клієнтів із цих файлів або видаліть файли; потім один раз запустіть команду з --confirm-erasures { $index }
+export-xlsx-full = у звіті більше рядків, ніж уміщує аркуш XLSX
+help-report-export = Записує закриті звернення в добові партиції Parquet і оновлює дні, що змінилися
+help-report-export-allow-incomplete = Записувати й дні з неповними записами
+help-report-export-confirm-erasures = Підтвердити, що стирання до цього індексу журналу застосовано до архівних днів
+help-report-export-destination = Каталог або s3://BUCKET/PREFIX із партиціями
