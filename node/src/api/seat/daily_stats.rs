@@ -1,7 +1,7 @@
 //! Today's statistics for an agent and for the colleagues who serve the same queues.
 //!
-//! Break times and CSAT scores come from the records. They are aggregated for all agents at once
-//! and cached briefly. The agent's own handling counters are always current.
+//! Break times and CSAT scores come from the records. They are aggregated incrementally for all
+//! agents at once, and cached briefly. The agent's own handling counters are always current.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -21,12 +21,12 @@ use tonic::Status;
 use super::WorkspaceService;
 use super::csat_scores::CsatScores;
 use crate::api::common::missing_records::unreadable_error;
-use crate::api::reads::report::AgentsToday;
+use crate::api::reads::report::{AgentsToday, StateFork};
 use crate::api::reads::service::not_found_status;
 use crate::errors;
 
-/// How long today's aggregated agent statistics are cached. Computing them takes about 0.3 s of CPU
-/// time with 2,500 agents.
+/// How long today's aggregated agent statistics are cached. A refresh reads only the new records,
+/// but visits every agent.
 const CACHE_TTL: Duration = Duration::from_secs(30);
 /// Not-ready reasons that the agent did not choose and that do not count as breaks.
 const NON_BREAK_REASONS: [&str; 4] = ["logged-in", "rona", "phone-off", "other-call"];
@@ -41,12 +41,13 @@ pub(super) struct DailyStatsCache<I> {
 struct CachedDay<I> {
     /// The expiry time and the cached aggregates.
     aggregates: Mutex<Option<(I, Arc<DailyStats>)>>,
-    csat: Mutex<CsatScores>,
+    /// The figures from the records that have been read so far.
+    recorded: Mutex<(AgentsToday, CsatScores)>,
 }
 
 impl<I> Default for DailyStatsCache<I> {
     fn default() -> Self {
-        let cached = CachedDay { aggregates: Mutex::default(), csat: Mutex::default() };
+        let cached = CachedDay { aggregates: Mutex::default(), recorded: Mutex::default() };
         Self { refresh_permit: Arc::new(Semaphore::new(1)), cached: Arc::new(cached) }
     }
 }
@@ -205,14 +206,13 @@ impl<RT: AsyncRuntime> WorkspaceService<RT> {
             return Ok(day);
         }
         let is_partial = self.reads.incomplete_since().is_some();
-        let (board, inputs, is_work, start) = {
+        let (fork, is_work) = {
             let view = self.reads.node().state().view();
             let centre = view.centre();
             let choices = centre.codes().map(|choice| &choice.config);
             let is_work = choices.filter(|choice| choice.is_work);
             let is_work: BTreeSet<_> = is_work.map(|choice| choice.id.to_string()).collect();
-            let start = centre.settings().day_start(centre.now());
-            (centre.board(), AgentsToday::of(centre), is_work, start)
+            (StateFork::of(centre), is_work)
         };
         let (records, state) = (self.records.clone(), self.reads.node().state().clone());
         let cached = self.stats_cache.cached.clone();
@@ -220,10 +220,12 @@ impl<RT: AsyncRuntime> WorkspaceService<RT> {
         // result cached.
         let added = RT::spawn_blocking(move || {
             let recent = state.recent_records();
-            let (rows, incomplete) = inputs.aggregate(&records, &recent)?;
-            let mut opinions = cached.csat.lock().unwrap_or_else(PoisonError::into_inner);
-            opinions.refresh(start, &records, &recent).map_err(|error| unreadable_error(&error))?;
-            let day = DailyStats::aggregate(&board, rows, &is_work, &opinions);
+            let mut recorded = cached.recorded.lock().unwrap_or_else(PoisonError::into_inner);
+            let (agents, scores) = &mut *recorded;
+            let (rows, incomplete) = agents.refresh(&fork, &records, &recent)?;
+            let start = fork.settings.day_start(fork.now);
+            scores.refresh(start, &records, &recent).map_err(|error| unreadable_error(&error))?;
+            let day = DailyStats::aggregate(&fork.board, rows, &is_work, scores);
             let day = Arc::new(DailyStats { incomplete: incomplete || is_partial, ..day });
             let mut sums = cached.aggregates.lock().unwrap_or_else(PoisonError::into_inner);
             *sums = Some((now + CACHE_TTL, day.clone()));

@@ -65,6 +65,16 @@ async fn reports_match_statistics_computed_from_events() {
     );
     assert!(called.calls > called.reached && called.talk_ms > 0, "{called:?}");
 
+    let records = cluster.node(1).records().clone();
+    wait_until("the daily totals are computed", || records.totals().pending() == Some(0)).await;
+    assert!(data.join(storage::totals::TOTALS_DIR).is_dir());
+    for request in requests(played.from) {
+        let answer = reads.clone().get_report(request).await.unwrap().into_inner();
+        if let Err(difference) = played.rows.compare(&request, &answer) {
+            panic!("with daily totals, {request:?}: {difference}");
+        }
+    }
+
     let from_ms = played.from.0;
     for subject in [api::ReportSubject::Queues, api::ReportSubject::Sites] {
         let request =

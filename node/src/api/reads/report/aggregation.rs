@@ -7,21 +7,20 @@
 //! Waits and conversations are recorded when their contact closes, so the records of the day after
 //! the report period also count, as do any later records that are [late](LATE_AFTER).
 
-use std::collections::BTreeMap;
 use std::ops::{ControlFlow, Range};
 use std::sync::Arc;
 
 use acd::ids::AgentId;
 use acd::record::Record;
-use acd::report::{
-    AgentTime, IntervalStats, LATE_AFTER, QueueVisit, Repeats, Report, ReportSpec, Subject,
-};
+use acd::report::{AgentTime, IntervalStats, LATE_AFTER, Report, ReportSpec, Subject};
 use acd::time::{LogTime, Millis};
 use hours::Zone;
 use storage::StorageError;
-use storage::records::{ErasedCustomers, LoggedRecord, RecordQuery, RecordStore, SearchKey};
+use storage::records::{LoggedRecord, RecordQuery, RecordStore, SearchKey};
 
-use super::DAY;
+use super::repeats::{RepeatsQuery, count_repeats};
+use super::totals::{RowSums, TotalPart};
+use super::{AggregationError, DAY, Sources};
 
 /// Number of records read into memory at once. With 2,500 agents, one interval statistics record
 /// takes about 0.5 MB.
@@ -41,117 +40,174 @@ pub(super) struct ReportInputs {
     pub pending_stats: Arc<IntervalStats>,
 }
 
-/// The input for finding repeat contacts.
-pub(super) struct RepeatsQuery {
-    pub window: Millis,
-    pub now: LogTime,
-    pub forgotten: ErasedCustomers,
-}
-
-/// An error that prevents a report from being computed.
-#[derive(Debug, thiserror::Error)]
-pub(super) enum AggregationError {
-    #[error(transparent)]
-    Unreadable(#[from] StorageError),
-    #[error("too many customers")]
-    TooManyCustomers,
-    #[error("too many contacts")]
-    TooManyContacts,
+impl ReportInputs {
+    /// Returns a report with the figures that are not in the records yet.
+    pub fn unrecorded(&self) -> Report {
+        let mut report = Report::new(self.subject, self.time.clone(), self.scale.clone());
+        self.states.iter().for_each(|state| report.add(state));
+        self.times.iter().for_each(|(agent, time)| report.add_time(agent, self.now, *time));
+        report.add_tally(&self.pending_stats);
+        report
+    }
 }
 
 /// The earlier period that a report is compared with.
 pub(super) struct ComparisonPeriod {
-    pub asked: ReportInputs,
+    pub time: Range<LogTime>,
+    pub spec: ReportSpec,
+    /// The report's whole period.
+    pub compared_with: Range<LogTime>,
     pub days: i32,
     pub zone: Option<Zone>,
+}
+
+impl ComparisonPeriod {
+    /// Returns the time in the report with which the interval that starts at `at` is compared.
+    fn map_time(&self, at: LogTime) -> LogTime {
+        let Range { start, end } = self.compared_with;
+        days_later(self.zone.as_ref(), at, self.days)
+            .min(LogTime(end.0.saturating_sub(1)))
+            .max(start)
+    }
+
+    /// Returns the shortest period that has all intervals to be compared with those of `page`.
+    pub fn counterpart_of(&self, page: &Range<LogTime>) -> Range<LogTime> {
+        if *page == self.compared_with {
+            return self.time.clone();
+        }
+        let before = |at| days_later(self.zone.as_ref(), at, -self.days);
+        // Around a clock change, the order of the intervals differs between the periods.
+        let mut at = LogTime(before(page.start).0.saturating_sub(DAY.0)).max(self.time.start);
+        let mut found: Option<Range<LogTime>> = None;
+        while at < self.time.end.min(before(page.end).plus(DAY)) {
+            let interval = self.spec.interval(at);
+            let start = interval.start.max(self.time.start);
+            at = interval.end.min(self.time.end);
+            if page.contains(&self.map_time(start)) {
+                found = Some(found.map_or(start, |found| found.start)..at);
+            }
+        }
+        found.unwrap_or(at..at)
+    }
 }
 
 /// A report, and whether records may be missing.
 pub(super) type AggregatedReport = (Report, bool);
 
-/// Aggregates a report and, if given, the earlier period that it is compared with.
+/// Aggregates a report and, if given, the part of an earlier period that it is compared with.
 pub(super) fn aggregate_with_comparison(
-    records: &RecordStore,
-    recent: &[Arc<LoggedRecord>],
-    query: ReportInputs,
-    earlier: Option<ComparisonPeriod>,
-    repeats: Option<RepeatsQuery>,
-    is_wanted: impl Fn() -> bool,
+    sources: &Sources<'_>,
+    query: &ReportInputs,
+    earlier: Option<(&ComparisonPeriod, ReportInputs)>,
+    repeats: Option<&RepeatsQuery>,
 ) -> Result<AggregatedReport, AggregationError> {
-    let add_up = |query: ReportInputs| {
-        let time = query.time.clone();
-        let (mut report, mut incomplete) = aggregate(records, recent, query, &is_wanted)?;
-        if let Some(repeats) = &repeats {
-            incomplete |= count_repeats(records, recent, &mut report, time, repeats, &is_wanted)?;
+    let add_up = |query: &ReportInputs| {
+        let (mut report, mut incomplete) = aggregate(sources, query)?;
+        if let Some(repeats) = repeats {
+            incomplete |= count_repeats(sources, &mut report, &query.time, &query.scale, repeats)?;
         }
         Ok::<_, AggregationError>((report, incomplete))
     };
     let (mut report, mut incomplete) = add_up(query)?;
-    if let Some(ComparisonPeriod { asked: query, days, zone }) = earlier {
-        let (before, lacks_some) = add_up(query)?;
-        report.compare(before, |at| days_later(zone.as_ref(), at, days));
+    if let Some((period, inputs)) = earlier {
+        let (mut before, lacks_some) = add_up(&inputs)?;
+        if !before.has_too_many_rows() {
+            let rows = before.into_rows();
+            before = Report::new(inputs.subject, inputs.time, inputs.scale);
+            for ((at, id), row) in rows {
+                // Other intervals belong to another page.
+                if query.time.contains(&period.map_time(at)) {
+                    before.add_row(at, &id, row);
+                }
+            }
+        }
+        report.compare(before, |at| period.map_time(at));
         incomplete |= lacks_some;
     }
     Ok((report, incomplete))
 }
 
 fn aggregate(
-    records: &RecordStore,
-    recent: &[Arc<LoggedRecord>],
-    query: ReportInputs,
-    is_wanted: impl Fn() -> bool,
-) -> Result<AggregatedReport, StorageError> {
-    let ReportInputs { subject, time, scale, states, times, now, pending_stats } = query;
+    sources: &Sources<'_>,
+    query: &ReportInputs,
+) -> Result<AggregatedReport, AggregationError> {
+    let mut report = query.unrecorded();
+    let lacks_some = add_recorded(sources, query, &mut report)?;
+    Ok((report, lacks_some))
+}
+
+/// Adds the figures that are in the records to `report`. Returns whether records may be missing.
+pub(super) fn add_recorded(
+    sources: &Sources<'_>,
+    query: &ReportInputs,
+    report: &mut Report,
+) -> Result<bool, AggregationError> {
+    let Sources { records, recent, .. } = *sources;
+    let ReportInputs { subject, time, pending_stats, .. } = query;
     let recorded = time.start..time.end.plus(LATE_AFTER);
     // Late records can be written at any later time. Check for gaps first, since records fetched
     // from a peer during the scan may be missed.
     let since = time.start..LogTime(u64::MAX);
     let mut lacks_some = records.may_be_incomplete(&since);
-    let mut report = Report::new(subject, time, scale);
-    states.iter().for_each(|state| report.add(state));
-    times.iter().for_each(|(agent, time)| report.add_time(agent, now, *time));
-    report.add_tally(&pending_stats);
 
     // Skip statistics written since the state was read; they are already in `pending_stats`.
     let earlier = |logged: &LoggedRecord| match &logged.record {
         Record::Tally(written) if written.since < pending_stats.since => Some(written.since),
         _ => None,
     };
-    let go_on = |report: &Report| match report.has_too_many_rows() || !is_wanted() {
+    let go_on = |report: &Report| match report.has_too_many_rows() || !(sources.is_wanted)() {
         true => ControlFlow::Break(()),
         false => ControlFlow::Continue(()),
     };
-    let agents = subject == Subject::Agent;
+    let agents = *subject == Subject::Agent;
     // Contacts that predate the first interval statistics are aggregated individually.
     let mut first_stats = LogTime(u64::MAX);
     if pending_stats.since > LogTime(0) {
-        let late = recorded.end..LogTime(u64::MAX);
+        let late = sources.totals.round_up(recorded.end);
         let kinds = [
-            (SearchKey::Stats { agents }, recorded.clone()),
-            (SearchKey::LateStats { agents }, late),
+            (TotalPart::Stats(*subject), SearchKey::Stats { agents }, time.start..late),
+            (
+                TotalPart::LateStats(*subject),
+                SearchKey::LateStats { agents },
+                late..LogTime(u64::MAX),
+            ),
         ];
-        for (by, written) in kinds {
-            let is_whole = visit_matching(records, recent, by, written, |logged| {
-                if earlier(logged).is_some() {
-                    report.add(&logged.record);
-                }
-                go_on(&report)
+        for (part, by, written) in kinds {
+            let mut sums = RowSums::new(report, time, &query.scale);
+            let uncovered = sources.totals.read(part, written, |day, total| {
+                Ok(day.end <= pending_stats.since && sums.add(total)?)
             })?;
-            lacks_some |= !is_whole;
+            sums.finish();
+            for written in uncovered {
+                lacks_some |= !visit_matching(records, recent, by.clone(), written, |logged| {
+                    if earlier(logged).is_some() {
+                        report.add(&logged.record);
+                    }
+                    go_on(report)
+                })?;
+            }
         }
         let (by, from, to) = (SearchKey::Stats { agents }, LogTime(0), LogTime(u64::MAX));
-        let (first, _) =
-            records.find_skipping_corrupt(&RecordQuery { by, from, to, limit: 1, after: None })?;
+        let query = RecordQuery { by, from, to, limit: 1, after: None };
+        let first = match records.find_skipping_corrupt(&query) {
+            Ok((first, _)) => first,
+            // While older periods are being indexed, any statistics before the report will do.
+            Err(error @ StorageError::Unindexed { .. }) => {
+                let before = records.find_newest_first(&RecordQuery { to: time.start, ..query })?;
+                Some(before).filter(|page| !page.records.is_empty()).ok_or(error)?
+            }
+            Err(error) => return Err(error.into()),
+        };
         let first = first.records.iter().chain(recent.iter().map(Arc::as_ref)).find_map(earlier);
         first_stats = first.unwrap_or(pending_stats.since);
     }
     let before = recorded.start..recorded.end.min(first_stats);
     if before.is_empty() {
-        return Ok((report, lacks_some || records.may_be_incomplete(&since)));
+        return Ok(lacks_some || records.may_be_incomplete(&since));
     }
     lacks_some |= !visit_all(records, recent, before, |logged| {
         report.add(&logged.record);
-        go_on(&report)
+        go_on(report)
     })?;
     let late = recorded.end..first_stats;
     if !late.is_empty() {
@@ -160,7 +216,7 @@ fn aggregate(
             if let Record::Contact(_) | Record::Amendment(_) = &logged.record {
                 report.add(&logged.record);
             }
-            go_on(&report)
+            go_on(report)
         });
         lacks_some |= match found {
             // After an upgrade, mark the report incomplete rather than wait for the index.
@@ -168,13 +224,13 @@ fn aggregate(
             found => !found?,
         };
     }
-    Ok((report, lacks_some || records.may_be_incomplete(&since)))
+    Ok(lacks_some || records.may_be_incomplete(&since))
 }
 
 /// Calls `visitor` on the records written in a period, in log order, until it breaks: first on-disk
 /// records matching `by`, then in-memory records of any kind. Returns whether the records are
 /// complete.
-fn visit_matching(
+pub(super) fn visit_matching(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
     by: SearchKey,
@@ -223,60 +279,6 @@ pub(super) fn visit_all(
         }
     }
     Ok(visited.is_complete)
-}
-
-/// Counts repeat contacts for the queues of a report. Returns whether records may be missing.
-fn count_repeats(
-    records: &RecordStore,
-    recent: &[Arc<LoggedRecord>],
-    report: &mut Report,
-    time: Range<LogTime>,
-    query: &RepeatsQuery,
-    is_wanted: impl Fn() -> bool,
-) -> Result<bool, AggregationError> {
-    let RepeatsQuery { window, now, forgotten } = query;
-    // Exclude contacts after `now`, as the rest of the report does.
-    let end = time.end.plus(*window).min(now.plus(Millis(1)));
-    let around = LogTime(time.start.0.saturating_sub(window.0))..end;
-    let lacks_some = records.may_be_incomplete(&around);
-    // The recent contacts of each queue.
-    let mut queues: BTreeMap<_, Vec<_>> =
-        records.visited_queues()?.into_iter().map(|queue| (queue, Vec::new())).collect();
-    for logged in recent.iter().filter(|logged| around.contains(&logged.timestamp)) {
-        if let Record::Contact(contact) = &logged.record {
-            for queue in contact.queues() {
-                queues.entry(queue.clone()).or_default().push((logged, contact));
-            }
-        }
-    }
-    for (queue, recent) in queues {
-        if !is_wanted() {
-            break;
-        }
-        let mut repeats = Repeats::new(report, *window, *now);
-        let on_disk = records.for_each_visit(&queue, around.clone(), |occurrence| {
-            repeats.add(occurrence);
-            match repeats.has_too_many_customers() {
-                true => ControlFlow::Break(()),
-                false => ControlFlow::Continue(()),
-            }
-        })?;
-        for (logged, contact) in recent {
-            if on_disk.end_before(logged)
-                && !forgotten.must_erase(logged.index, contact)
-                && let Some(occurrence) = QueueVisit::of(contact)
-            {
-                repeats.add(occurrence);
-            }
-        }
-        if repeats.has_too_many_customers() {
-            return Err(AggregationError::TooManyCustomers);
-        }
-        repeats.finish(&queue, report);
-    }
-    // The visit index holds no customer names, so erased customers count until their records are
-    // deleted.
-    Ok(lacks_some || records.may_be_incomplete(&around) || !records.is_erasure_complete(forgotten))
 }
 
 /// Returns the same local time `days` later, or earlier if negative. Without a time zone, days have

@@ -1,108 +1,106 @@
 //! Counts handled contacts by disposition.
 //!
 //! Agents can set a disposition after a contact has closed, so interval statistics cannot hold
-//! these counts. They come from the contact records and their amendments.
+//! these counts. They come from the contacts' [outcomes](super::outcomes).
 
 use std::collections::BTreeMap;
-use std::ops::{ControlFlow, Range};
-use std::sync::Arc;
+use std::ops::Range;
 
-use acd::ids::ContactId;
-use acd::record::{Amended, ContactRecord, Outcome, Record};
-use acd::report::{LATE_AFTER, Subject};
+use acd::report::{ReportSpec, Subject};
 use acd::text::Label;
 use acd::time::LogTime;
 use proto::api::v1 as api;
-use storage::records::{LoggedRecord, RecordStore};
 
-use super::aggregation::{AggregationError, visit_all};
+use super::outcomes::{HandledContact, scan_outcomes, written_for};
+use super::totals::{Counts, TotalPart, decode_labels, select_sections};
+use super::{AggregationError, COUNTS_MAX, Sources};
 
-/// The most contacts that one report counts, which take about 60 MB of memory.
-pub(super) const CONTACTS_MAX: usize = 500_000;
+/// Numbers of contacts and of resolved contacts, by id and by the [number](LabelNumbers) of the
+/// disposition.
+pub(super) type DispositionCounts = Counts<2>;
 
-/// A handled contact's row, and what its agents last recorded.
-struct Conclusion {
-    row: String,
-    disposition: Option<Label>,
-    resolved: Option<bool>,
-}
+/// Assigns numbers from 1 to dispositions. 0 stands for contacts without one.
+#[derive(Default)]
+pub(super) struct LabelNumbers(BTreeMap<Label, u32>);
 
-/// Returns the id of the contact's last queue, last agent, or that agent's site.
-pub(super) fn row_of(record: &ContactRecord, subject: Subject) -> Option<String> {
-    match subject {
-        Subject::Queue => Some(record.queue.to_string()),
-        Subject::Agent => record.agent.as_ref().map(ToString::to_string),
-        Subject::Site => record.agent_site.as_ref().map(ToString::to_string),
+impl LabelNumbers {
+    pub fn number(&mut self, label: Option<&Label>) -> u32 {
+        let next = self.0.len() as u32 + 1;
+        label.map_or(0, |label| *self.0.entry(label.clone()).or_insert(next))
+    }
+
+    /// Returns the dispositions in the order of their numbers.
+    pub fn into_labels(self) -> Vec<Label> {
+        let by_number: BTreeMap<_, _> = self.0.into_iter().map(|(label, n)| (n, label)).collect();
+        by_number.into_values().collect()
     }
 }
 
-/// Counts the handled contacts that closed in `time`, with the amendments of the following day.
-/// Also returns whether records may be missing.
+/// Returns a contact's contribution to [`DispositionCounts`].
+pub(super) fn disposition_counters(contact: &HandledContact, sign: i64) -> [i64; 2] {
+    [sign, sign * i64::from(contact.is_resolved)]
+}
+
+/// Counts the handled contacts that closed in `time`. Also returns whether the records that were
+/// read are complete.
 pub(super) fn count_dispositions(
-    records: &RecordStore,
-    recent: &[Arc<LoggedRecord>],
-    (subject, time): (Subject, Range<LogTime>),
-    is_wanted: impl Fn() -> bool,
+    sources: &Sources<'_>,
+    subject: Subject,
+    time: &Range<LogTime>,
 ) -> Result<(Vec<api::DispositionCount>, bool), AggregationError> {
-    let mut contacts: BTreeMap<ContactId, Conclusion> = BTreeMap::new();
-    // Contacts whose id has been reused, so that later amendments are not theirs.
-    let mut replaced = Vec::new();
-    let written = time.start..time.end.plus(LATE_AFTER);
-    let is_complete = visit_all(records, recent, written, |logged| {
-        match &logged.record {
-            Record::Contact(record) => {
-                replaced.extend(contacts.remove(&record.contact));
-                let is_counted = record.outcome == Outcome::Handled
-                    && record.consult_of.is_none()
-                    && time.contains(&record.closed);
-                if let Some(row) = row_of(record, subject).filter(|_| is_counted) {
-                    let (disposition, resolved) = (record.disposition.clone(), record.resolved);
-                    let conclusion = Conclusion { row, disposition, resolved };
-                    contacts.insert(record.contact.clone(), conclusion);
-                }
+    let (mut counts, mut labels) = (DispositionCounts::default(), LabelNumbers::default());
+    let (written, spec) = (written_for(sources, time), ReportSpec::default());
+    let uncovered =
+        sources.totals.read(TotalPart::Dispositions(subject), written, |_, mut total| {
+            if total.is_empty() {
+                return Ok(true);
             }
-            Record::Amendment(amendment) => {
-                match (contacts.get_mut(&amendment.contact), &amendment.what) {
-                    (Some(contact), Amended::Disposition { disposition, resolved }) => {
-                        contact.disposition = Some(disposition.clone());
-                        contact.resolved = resolved.or(contact.resolved);
-                    }
-                    (Some(contact), Amended::Resolved(resolved)) => {
-                        contact.resolved = Some(*resolved);
-                    }
-                    _ => {}
-                }
+            let table = total.block()?;
+            let Some(sections) = select_sections(total, time, &spec)? else { return Ok(false) };
+            if sections.is_empty() {
+                return Ok(true);
             }
-            _ => {}
-        }
-        match contacts.len() + replaced.len() <= CONTACTS_MAX && is_wanted() {
-            true => ControlFlow::Continue(()),
-            false => ControlFlow::Break(()),
+            let Some(stored) = decode_labels(table, sources.records)? else { return Ok(false) };
+            let mut numbers = vec![0];
+            numbers.extend(stored.iter().map(|label| labels.number(Some(label))));
+            for (_, section) in sections {
+                counts.add_encoded(section, |stored| numbers.get(stored as usize).copied())?;
+            }
+            match counts.row_count() > COUNTS_MAX {
+                true => Err(AggregationError::TooManyDispositions),
+                false => Ok(true),
+            }
+        })?;
+    let is_complete = scan_outcomes(sources, uncovered, time, |contact, sign| {
+        if let Some(id) = contact.row(subject).filter(|_| counts.row_count() <= COUNTS_MAX) {
+            let number = labels.number(contact.disposition.as_ref().map(|it| &it.label));
+            counts.add(id, number, disposition_counters(contact, sign));
         }
     })?;
-    if contacts.len() + replaced.len() > CONTACTS_MAX {
-        return Err(AggregationError::TooManyContacts);
+    if counts.row_count() > COUNTS_MAX {
+        return Err(AggregationError::TooManyDispositions);
     }
-    let mut counts: BTreeMap<_, (u32, u32)> = BTreeMap::new();
-    for Conclusion { row, disposition, resolved } in contacts.into_values().chain(replaced) {
-        let count = counts.entry((row, disposition.map(|code| code.to_string()))).or_default();
-        count.0 += 1;
-        count.1 += u32::from(resolved == Some(true));
-    }
-    let count = |((id, disposition), (contacts, resolved))| api::DispositionCount {
-        id,
-        disposition,
-        contacts,
-        resolved,
+    let labels = labels.into_labels();
+    let count = |(id, number, [contacts, resolved]): (&str, u32, [u64; 2])| api::DispositionCount {
+        id: id.to_owned(),
+        disposition: number.checked_sub(1).map(|at| labels[at as usize].to_string()),
+        contacts: contacts as u32,
+        resolved: resolved as u32,
     };
-    Ok((counts.into_iter().map(count).collect(), !is_complete))
+    let mut counts: Vec<_> = counts.rows().map(count).collect();
+    counts.sort_by(|a, b| (&a.id, &a.disposition).cmp(&(&b.id, &b.disposition)));
+    Ok((counts, is_complete))
 }
 
 #[cfg(test)]
 mod tests {
-    use acd::record::Amendment;
+    use std::sync::Arc;
+
+    use acd::record::{Amended, Amendment, ContactRecord, Outcome, Record};
+    use storage::records::LoggedRecord;
     use storage::testing::contact;
 
+    use super::super::testing::sources;
     use super::*;
     use crate::api::reads::service::testing::store_of;
 
@@ -131,8 +129,8 @@ mod tests {
         for on_disk in 0..=all.len() {
             let (_dir, store) = store_of(&all[..on_disk]);
             let recent: Vec<_> = all[on_disk..].iter().cloned().map(Arc::new).collect();
-            let query = (Subject::Queue, LogTime(10)..LogTime(20));
-            let (counts, _) = count_dispositions(&store, &recent, query, || true).unwrap();
+            let (sources, time) = (sources(&store, &recent), LogTime(10)..LogTime(20));
+            let (counts, _) = count_dispositions(&sources, Subject::Queue, &time).unwrap();
             let counts: Vec<_> = counts
                 .iter()
                 .map(|it| (it.disposition.as_deref(), it.contacts, it.resolved))

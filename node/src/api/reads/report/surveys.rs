@@ -1,141 +1,109 @@
-//! Sums the survey answers of handled contacts.
-//!
-//! An answer is an amendment, which precedes the contact's record if the agent was still in
-//! wrap-up, and otherwise follows it.
+//! Sums the survey answers of handled contacts, from their [outcomes](super::outcomes).
 
 use std::collections::BTreeMap;
-use std::ops::{ControlFlow, Range};
-use std::sync::Arc;
+use std::ops::Range;
 
-use acd::ids::ContactId;
-use acd::record::{Amended, ContactRecord, Outcome, Record};
-use acd::report::{LATE_AFTER, ReportSpec, Subject};
-use acd::time::{LogTime, Millis};
+use acd::report::{ReportSpec, Subject};
+use acd::time::LogTime;
 use proto::api::v1 as api;
-use storage::records::{LoggedRecord, RecordStore};
 
-use super::aggregation::{AggregationError, visit_all};
-use super::dispositions::{CONTACTS_MAX, row_of};
+use super::outcomes::{HandledContact, scan_outcomes, written_for};
+use super::totals::{Counts, TotalPart, select_sections};
+use super::{AggregationError, COUNTS_MAX, Sources};
 
-/// How long after a contact closes its answers still count.
-const ANSWER_WINDOW: Millis = Millis::days(7);
+/// The counters of [`api::SurveyRow`] in their order, by id and by channel.
+pub(super) type SurveyCounts = Counts<7>;
 
-/// The parameters of a survey report.
-pub(super) struct SurveyQuery {
-    pub subject: Subject,
-    /// The period in which the contacts closed.
-    pub time: Range<LogTime>,
-    pub spec: ReportSpec,
+/// Returns a contact's contribution to [`SurveyCounts`].
+pub(super) fn survey_counters(contact: &HandledContact, sign: i64) -> [i64; 7] {
+    let score = contact.csat.map_or(0, i64::from);
+    let has_nps = |scores: Range<u8>| i64::from(contact.nps.is_some_and(|it| scores.contains(&it)));
+    let [promoters, passives, detractors] = [9..u8::MAX, 7..9, 0..7].map(has_nps);
+    let responses = i64::from(contact.csat.is_some());
+    [1, responses, score, score * score, promoters, passives, detractors].map(|count| sign * count)
 }
 
-/// A contact that the report counts.
-struct HandledContact {
-    /// The row's interval and id.
-    row: (LogTime, String),
-    /// When answers under the contact's id belong to this contact, since ids can be reused.
-    window: Range<LogTime>,
-}
-
-/// One question's answers by contact id, with their times, in log order.
+/// The rows of a survey report, by the start of their interval.
 #[derive(Default)]
-struct Answers(BTreeMap<ContactId, Vec<(LogTime, u8)>>);
+struct SurveyRows {
+    intervals: BTreeMap<LogTime, SurveyCounts>,
+    len: usize,
+}
 
-impl Answers {
-    fn last(&self, id: &ContactId, window: &Range<LogTime>) -> Option<u8> {
-        self.0.get(id)?.iter().rfind(|(at, _)| window.contains(at)).map(|(_, score)| *score)
+impl SurveyRows {
+    fn update<T>(&mut self, interval: LogTime, change: impl FnOnce(&mut SurveyCounts) -> T) -> T {
+        let counts = self.intervals.entry(interval).or_default();
+        let before = counts.row_count();
+        let changed = change(counts);
+        self.len += counts.row_count() - before;
+        changed
+    }
+
+    fn check_limit(&self) -> Result<(), AggregationError> {
+        if self.len > COUNTS_MAX { Err(AggregationError::TooManyRows(COUNTS_MAX)) } else { Ok(()) }
     }
 }
 
-impl SurveyQuery {
-    /// Returns the report's rows, and whether records may be missing.
-    pub fn run(
-        &self,
-        records: &RecordStore,
-        recent: &[Arc<LoggedRecord>],
-        is_wanted: impl Fn() -> bool,
-    ) -> Result<(Vec<api::SurveyRow>, bool), AggregationError> {
-        let mut contacts: BTreeMap<ContactId, HandledContact> = BTreeMap::new();
-        let mut replaced = Vec::new();
-        let (mut csat, mut nps) = (Answers::default(), Answers::default());
-        let mut is_too_large = false;
-        let start = LogTime(self.time.start.0.saturating_sub(LATE_AFTER.0));
-        let written = start..self.time.end.plus(ANSWER_WINDOW);
-        let is_complete = visit_all(records, recent, written, |logged| {
-            match &logged.record {
-                Record::Contact(record) => {
-                    if let Some((id, mut earlier)) = contacts.remove_entry(&record.contact) {
-                        earlier.window.end = earlier.window.end.min(record.arrived);
-                        replaced.push((id, earlier));
-                    }
-                    contacts.extend(self.select(record).map(|it| (record.contact.clone(), it)));
-                }
-                Record::Amendment(amendment) => {
-                    let (answers, score) = match amendment.what {
-                        Amended::Csat(score) => (&mut csat.0, score),
-                        Amended::Nps(score) => (&mut nps.0, score),
-                        _ => return ControlFlow::Continue(()),
-                    };
-                    let answers = answers.entry(amendment.contact.clone()).or_default();
-                    answers.push((logged.timestamp, score));
-                }
-                _ => {}
-            }
-            let sizes = [contacts.len() + replaced.len(), csat.0.len(), nps.0.len()];
-            is_too_large = sizes.iter().any(|size| *size > CONTACTS_MAX);
-            match !is_too_large && is_wanted() {
-                true => ControlFlow::Continue(()),
-                false => ControlFlow::Break(()),
-            }
-        })?;
-        if is_too_large {
-            return Err(AggregationError::TooManyContacts);
+/// Sums the answers of the handled contacts that closed in `time`. Also returns whether the records
+/// that were read are complete.
+pub(super) fn count_surveys(
+    sources: &Sources<'_>,
+    subject: Subject,
+    time: &Range<LogTime>,
+    spec: &ReportSpec,
+) -> Result<(Vec<api::SurveyRow>, bool), AggregationError> {
+    let mut rows = SurveyRows::default();
+    // The selected channels share one row.
+    let select = |channel: u32| spec.channel.is_none_or(|only| only as u32 == channel).then_some(0);
+    let written = written_for(sources, time);
+    let uncovered = sources.totals.read(TotalPart::Surveys(subject), written, |_, total| {
+        let Some(sections) = select_sections(total, time, spec)? else { return Ok(false) };
+        for (interval, section) in sections {
+            rows.update(interval, |counts| counts.add_encoded(section, select))?;
         }
-        let mut rows = BTreeMap::new();
-        for (id, HandledContact { row, window }) in contacts.into_iter().chain(replaced) {
-            add_contact(
-                rows.entry(row).or_default(),
-                csat.last(&id, &window),
-                nps.last(&id, &window),
-            );
+        rows.check_limit().map(|()| true)
+    })?;
+    let is_complete = scan_outcomes(sources, uncovered, time, |contact, sign| {
+        if let Some((id, tag)) = contact.row(subject).zip(select(contact.channel as u32))
+            && rows.check_limit().is_ok()
+        {
+            let interval = spec.interval(contact.closed).start.max(time.start);
+            rows.update(interval, |counts| counts.add(id, tag, survey_counters(contact, sign)));
         }
-        let rows =
-            rows.into_iter().map(|((from, id), row)| api::SurveyRow { from_ms: from.0, id, ..row });
-        Ok((rows.collect(), !is_complete))
-    }
-
-    /// Returns the contact's place in the report, or `None` if the report does not count it.
-    fn select(&self, record: &ContactRecord) -> Option<HandledContact> {
-        let is_counted = record.outcome == Outcome::Handled
-            && record.consult_of.is_none()
-            && self.time.contains(&record.closed)
-            && self.spec.channel.is_none_or(|channel| channel == record.channel);
-        let id = row_of(record, self.subject).filter(|_| is_counted)?;
-        let interval = self.spec.interval(record.closed).start.max(self.time.start);
-        let window = record.arrived..record.closed.plus(ANSWER_WINDOW);
-        Some(HandledContact { row: (interval, id), window })
-    }
+    })?;
+    rows.check_limit()?;
+    let rows = rows.intervals.iter().flat_map(|(from, counts)| {
+        counts.rows().map(|(id, _, counters)| to_wire(*from, id, counters))
+    });
+    Ok((rows.collect(), is_complete))
 }
 
-fn add_contact(row: &mut api::SurveyRow, csat: Option<u8>, nps: Option<u8>) {
-    row.handled += 1;
-    if let Some(score) = csat.map(u64::from) {
-        row.csat_responses += 1;
-        row.csat_sum += score;
-        row.csat_sum_of_squares += score * score;
-    }
-    match nps {
-        Some(0..=6) => row.detractors += 1,
-        Some(7..=8) => row.passives += 1,
-        Some(9..) => row.promoters += 1,
-        None => {}
+fn to_wire(from: LogTime, id: &str, counters: [u64; 7]) -> api::SurveyRow {
+    let [handled, responses, csat_sum, csat_sum_of_squares, promoters, passives, detractors] =
+        counters;
+    api::SurveyRow {
+        from_ms: from.0,
+        id: id.to_owned(),
+        handled: handled as u32,
+        csat_responses: responses as u32,
+        csat_sum,
+        csat_sum_of_squares,
+        promoters: promoters as u32,
+        passives: passives as u32,
+        detractors: detractors as u32,
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use acd::record::Amendment;
+    use std::sync::Arc;
+
+    use acd::record::{Amended, Amendment, ContactRecord, Outcome, Record};
+    use storage::records::LoggedRecord;
     use storage::testing::contact;
 
+    use super::super::outcomes::AMENDMENT_WINDOW;
+    use super::super::testing::sources;
     use super::*;
     use crate::api::reads::service::testing::store_of;
 
@@ -165,13 +133,12 @@ mod tests {
             // Another contact reuses the first id.
             answer(1, 29, Amended::Nps(0)),
             closed(1, 30, Outcome::Handled),
-            answer(3, 12 + ANSWER_WINDOW.0, Amended::Csat(100)),
+            answer(3, 12 + AMENDMENT_WINDOW.0, Amended::Csat(100)),
         ];
         let logged =
             |(index, record)| LoggedRecord { index, ordinal: 0, timestamp: LogTime(index), record };
         let all = all.map(logged);
         let (time, spec) = (LogTime(10)..LogTime(20), ReportSpec::default());
-        let query = SurveyQuery { subject: Subject::Queue, time, spec };
         let expected = [api::SurveyRow {
             from_ms: 10,
             id: contact(1).queue.to_string(),
@@ -186,7 +153,8 @@ mod tests {
         for on_disk in [0, 1, 7] {
             let (_dir, store) = store_of(&all[..on_disk]);
             let recent: Vec<_> = all[on_disk..].iter().cloned().map(Arc::new).collect();
-            assert_eq!(query.run(&store, &recent, || true).unwrap().0, expected);
+            let counted = count_surveys(&sources(&store, &recent), Subject::Queue, &time, &spec);
+            assert_eq!(counted.unwrap().0, expected);
         }
     }
 }

@@ -5,9 +5,10 @@ use acd::limits::INTERVAL;
 use acd::record::{AgentRecord, AgentState, ContactRecord};
 use acd::report::{RepeatCounters, Row};
 use acd::text::Attributes;
-use storage::records::{MemoryIndex, segment_file};
+use storage::records::{ErasedCustomers, MemoryIndex, segment_file};
 use storage::testing::{contact, declined_history, history_chunk};
 
+use super::super::testing::sources;
 use super::*;
 use crate::api::reads::service::testing::store_of;
 use crate::environment::RealDisk;
@@ -71,7 +72,7 @@ fn records_count_once_on_disk_or_in_memory() {
             now,
             pending_stats,
         };
-        let (report, incomplete) = aggregate(&store, &recent, query, || true).unwrap();
+        let (report, incomplete) = aggregate(&sources(&store, &recent), &query).unwrap();
         assert!(!incomplete);
         let rows = report.into_rows();
         let ready: Vec<_> =
@@ -133,7 +134,7 @@ fn email_closed_days_later_counts_on_its_own_day() {
                     now: closed,
                     pending_stats: stats.clone(),
                 };
-                let (report, incomplete) = aggregate(&store, &recent, query, || true).unwrap();
+                let (report, incomplete) = aggregate(&sources(&store, &recent), &query).unwrap();
                 assert!(!incomplete);
                 let first_day = report.rows().get(&(arrived, "billing".to_owned()));
                 let first_day = first_day.map(|row| row.contacts).unwrap_or_default();
@@ -170,7 +171,7 @@ fn late_history_chunk_counts_after_interval_statistics_expire() {
                 now,
                 pending_stats: Arc::new(IntervalStats::since(now)),
             };
-            let (report, _) = aggregate(&store, &recent, query, || true).unwrap();
+            let (report, _) = aggregate(&sources(&store, &recent), &query).unwrap();
             let first_day = report.rows().get(&(arrived, "billing".to_owned()));
             let found = first_day.map(|row| row.contacts.declined);
             assert_eq!(found, Some(1), "{days} days, on disk: {is_on_disk}");
@@ -201,7 +202,7 @@ fn damaged_records_are_skipped_and_reported_missing() {
         now: LogTime(2_400_000),
         pending_stats: Arc::new(stats),
     };
-    let (report, incomplete) = aggregate(&store, &[], query, || true).unwrap();
+    let (report, incomplete) = aggregate(&sources(&store, &[]), &query).unwrap();
     assert!(incomplete);
     let ready: Vec<_> = report.into_rows().into_values().map(|row| row.ready.0).collect();
     assert_eq!(ready, [14 * 60_000, 60_000, 600_000]);
@@ -219,7 +220,7 @@ fn is_incomplete(store: &RecordStore, stats: IntervalStats) -> bool {
         now: LogTime(2_400_000),
         pending_stats: Arc::new(stats),
     };
-    aggregate(store, &[], query, || true).unwrap().1
+    aggregate(&sources(store, &[]), &query).unwrap().1
 }
 
 #[test]
@@ -295,8 +296,8 @@ fn repeats_are_counted_on_disk_and_in_memory() {
         let mut report = Report::new(Subject::Queue, time.clone(), ReportSpec::default());
         let (window, now) = (Millis::days(7), LogTime(35 * DAY.0));
         let query = RepeatsQuery { window, now, forgotten: ErasedCustomers::default() };
-        let lacks_some =
-            count_repeats(&store, &recent, &mut report, time, &query, || true).unwrap();
+        let (sources, spec) = (sources(&store, &recent), ReportSpec::default());
+        let lacks_some = count_repeats(&sources, &mut report, &time, &spec, &query).unwrap();
         assert!(!lacks_some);
         let rows: Vec<_> = report.into_rows().into_values().map(|row| row.repeats).collect();
         let counted =
@@ -320,10 +321,10 @@ fn report_compares_with_previous_day() {
         now: LogTime(2 * DAY.0),
         pending_stats: stats.clone(),
     };
-    let earlier = ComparisonPeriod { asked: of_day(0), days: 1, zone: None };
-    let (report, _) =
-        aggregate_with_comparison(&store, &recent, of_day(1), Some(earlier), None, || true)
-            .unwrap();
+    let (time, spec, compared_with) = (of_day(0).time, of_day(0).scale, of_day(1).time);
+    let period = ComparisonPeriod { time, spec, compared_with, days: 1, zone: None };
+    let (sources, earlier) = (sources(&store, &recent), Some((&period, of_day(0))));
+    let (report, _) = aggregate_with_comparison(&sources, &of_day(1), earlier, None).unwrap();
     let rows = report.into_rows().into_iter();
     let ready = |row: Row| (row.ready.0, row.earlier.map(|earlier| earlier.ready.0));
     let rows: Vec<_> = rows.map(|((from, _), row)| (from.0 - DAY.0, ready(row))).collect();
