@@ -36,6 +36,10 @@ export const visibleSubjects = () =>
 export const STATE_FIGURES = ['at-work', 'breaks', 'not-ready', 'unreachable']
 /** Short enough for most first contacts of the last week to have a result. */
 const REPEAT_DAYS = 3
+/** The number of rows per request, for reports with intervals. */
+const PAGE_ROWS = 20_000
+/** The most rows that the page keeps: enough for 2,500 agents by day for 92 days, or by week for 400. */
+const ROWS_MAX = 250_000
 
 /** @param {string | null} text @param {number} maximum */
 const parseDays = (text, maximum) => (/^\d+$/.test(text ?? '') && Number(text) <= maximum ? Number(text) : undefined)
@@ -94,9 +98,18 @@ export class Report {
   /** @param {string} path @param {Record<string, string | number | undefined>} parameters @returns {Promise<any[]>} */
   async #read(path, parameters) {
     const {from, to} = this.period
-    const {rows, incomplete} = await get(path, {from, to, ...parameters}, {slow: true})
-    this.isIncomplete ||= incomplete
-    return rows.filter((/** @type {{id: string}} */ {id}) => this.includes(id))
+    const limit = parameters.by ? PAGE_ROWS : undefined
+    const rows = []
+    /** @type {string | undefined} */
+    let cursor
+    do {
+      const page = await get(path, {from, to, ...parameters, limit, cursor}, {slow: true})
+      this.isIncomplete ||= page.incomplete
+      for (const row of page.rows) if (this.includes(row.id)) rows.push(row)
+      if (rows.length > ROWS_MAX) throw new Error(t('reports-too-many-rows'))
+      cursor = page.next_cursor ?? undefined
+    } while (cursor)
+    return rows
   }
 
   /** @param {Record<string, string | number | undefined>} parameters */

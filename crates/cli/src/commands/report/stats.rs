@@ -11,6 +11,7 @@ use proto::stored::v1 as stored;
 use serde::Serialize;
 
 use super::coverage::{omissions, period_footer, with_period};
+use super::pages::read_pages;
 use super::row::{self, Row};
 use crate::connection::ClusterConnection;
 use crate::failure::Failure;
@@ -18,12 +19,15 @@ use crate::options::values::parse_channel;
 use crate::options::{Options, ReadArgs};
 use crate::output::{
     Cell, Column, ColumnType, Freshness, Heading, OutgoingCounters, Printable, Sheet, Table,
-    duration, left, mean_duration, percent, right,
+    duration, left, mean_duration, percent, print, right,
 };
 use crate::records::clock::{CentreClock, TimeArgs};
 use crate::records::report_args::{FileArgs, parse_interval};
 use crate::terminal::Terminal;
 use crate::text::labels;
+
+/// The number of rows that are converted to a file's cells at once, which take about 100 MB.
+const ROWS_PER_BATCH: usize = 50_000;
 
 /// Arguments of `quorumcall report queues`.
 #[derive(Debug, Args)]
@@ -108,17 +112,18 @@ pub(super) fn run(
         channel: args.channel.map(Into::into),
         earlier_days: args.compare,
         repeat_days,
-        dispositions: false,
-        surveys: false,
+        ..Default::default()
     };
-    let answer = conversation.read(request)?;
+    let (rows, answer) = read_pages(&conversation, request, |page| {
+        Ok(page.rows.drain(..).map(|row| (row.from_ms, Row::of(row, true))).collect())
+    })?;
     let period = ReportPeriod::of_statistics(from_ms, to_ms, answer.freshness.as_ref());
     let report = StatsReport {
         period,
         scoped: answer.scoped,
         freshness: Freshness::of(answer.freshness)?,
         incomplete: answer.incomplete,
-        rows: answer.rows.into_iter().map(|row| Row::of(row, true)).collect(),
+        rows,
         of_agents: subject == api::ReportSubject::Agents,
         has_intervals: args.by.is_some(),
         compared_with: args.compare,
@@ -127,8 +132,18 @@ pub(super) fn run(
         behind: drill_down_command(subject, args, repeat_days),
         clock,
     };
-    let sheet = || with_period(report.sheet(from_ms), period, &report.clock);
-    args.file.emit(options, &report, sheet, report.warning().as_deref(), terminal)
+    let Some(file) = args.file.create()? else { return print(&report, options.output) };
+    let sheet = |rows: &[Row]| with_period(report.sheet(from_ms, rows), period, &report.clock);
+    let mut stdout = Vec::new();
+    let summary =
+        file.write(&sheet(&[]), report.rows.len() as u64, &mut stdout, &mut |write_row| {
+            let mut batches = report.rows.chunks(ROWS_PER_BATCH);
+            batches.try_for_each(|rows| sheet(rows).rows.iter().try_for_each(|row| write_row(row)))
+        })?;
+    if let Some(warning) = report.warning() {
+        terminal.say(&warning);
+    }
+    Ok(String::from_utf8_lossy(&stdout).into_owned() + &summary)
 }
 
 /// Returns the command line that lists the contacts behind a figure in the report.
@@ -363,8 +378,8 @@ impl StatsReport {
         }
     }
 
-    /// Builds the spreadsheet, with all counters.
-    fn sheet(&self, from_ms: u64) -> Sheet {
+    /// Builds the spreadsheet for some of the report's `rows`, with all counters.
+    fn sheet(&self, from_ms: u64, rows: &[Row]) -> Sheet {
         let mut numbers = row::contact_columns();
         if self.of_agents {
             numbers.extend(row::agent_columns(&self.rows));
@@ -403,7 +418,7 @@ impl StatsReport {
             cells.extend(self.repeat_days.map(|days| Cell::Count(days.into())));
             cells
         };
-        let rows = self.rows.iter().map(cells).collect();
+        let rows = rows.iter().map(cells).collect();
         Sheet {
             columns,
             rows,

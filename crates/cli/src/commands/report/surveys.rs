@@ -10,6 +10,7 @@ use proto::stored::v1 as stored;
 use serde::Serialize;
 
 use super::coverage::{omissions, period_footer, with_period};
+use super::pages::read_pages;
 use crate::connection::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::values::parse_channel;
@@ -85,18 +86,18 @@ pub(super) fn run(
         surveys: true,
         ..Default::default()
     };
-    let api::GetReportResponse { freshness, incomplete, surveys, scoped, .. } =
-        connection.read(request)?;
-    let Some(surveys) = surveys else {
-        return Err(Failure::new(
+    let (rows, last_page) = read_pages(&connection, request, |page| match page.surveys.take() {
+        Some(surveys) => Ok(surveys.rows.into_iter().map(|row| (row.from_ms, row)).collect()),
+        None => Err(Failure::new(
             ErrorCode::NodeFailed,
             tr!("survey-report-failed"),
             tr!("survey-report-old-node"),
             tr!("survey-report-old-node-remedy"),
-        ));
-    };
-    let table_rows = surveys.rows.iter().map(|row| SurveyRow::rounded(row.clone(), 0)).collect();
-    let rows = surveys.rows.into_iter().map(Into::into).collect();
+        )),
+    })?;
+    let api::GetReportResponse { freshness, incomplete, scoped, .. } = last_page;
+    let table_rows = rows.iter().map(|row| SurveyRow::rounded(row.clone(), 0)).collect();
+    let rows = rows.into_iter().map(Into::into).collect();
     let period = ReportPeriod::of_statistics(from_ms, to_ms, freshness.as_ref());
     let freshness = Freshness::of(freshness)?;
     let report = SurveyReport { freshness, incomplete, scoped, period, rows, table_rows, clock };

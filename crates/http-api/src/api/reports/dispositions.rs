@@ -70,6 +70,8 @@ pub(super) async fn report_dispositions(
         from_ms,
         to_ms,
         dispositions: true,
+        // A page omits the contact statistics, and without intervals the first page is the only one.
+        page_size: 1,
         ..api::GetReportRequest::default()
     };
     let client = context.client.clone().with_deadline(REPORT_TIMEOUT);

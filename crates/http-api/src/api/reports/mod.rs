@@ -5,6 +5,7 @@ mod body;
 mod customers;
 mod dispositions;
 mod ivr;
+mod pages;
 mod parameters;
 mod states;
 mod surveys;
@@ -33,6 +34,7 @@ use tonic::Code;
 use self::body::ReportBody;
 use self::dispositions::{Dispositions, GROUP, report_dispositions};
 use self::ivr::{IvrReport, report_ivr};
+use self::pages::{ROW_LIMIT, RowPage};
 pub(super) use self::parameters::Period;
 use self::parameters::{
     COMPARE_DAYS_MAX, REPEAT_DAYS, REPEAT_DAYS_MAX, records_request, report_request,
@@ -54,7 +56,8 @@ use crate::views::{self, AsOf, Page, Record, Time, channel, never_null, outcome,
 const REPORT_TIMEOUT: Duration = Duration::from_secs(60);
 
 const REPORT_DESCRIPTION: &str = "Requires one of these roles: viewer, supervisor, operator, \
-     admin, gateway. Limited to 400 days and 100,000 rows, in whole 15-minute intervals.";
+     admin, gateway. Limited to 400 days, in whole 15-minute intervals. A report of more than \
+     100,000 rows must be read in pages.";
 const REPORT_STATUSES: Statuses = &[(200, "Statistics up to the time in `as_of`.")];
 pub(super) const FROM: Parameter = Parameter::text(
     "from",
@@ -147,6 +150,8 @@ struct Report {
     /// Whether the responding node may lack records for the period, so that counts may be too low.
     incomplete: bool,
     as_of: Option<Time>,
+    /// The `cursor` of the next page; null on the last page. A short or empty page may have one.
+    next_cursor: Option<String>,
 }
 
 /// A page of closed contacts.
@@ -214,14 +219,23 @@ pub(super) fn routes() -> Vec<Route> {
     vec![
         report_route("/v1/reports/queues", ReportSubject::Queues)
             .with_docs("reportQueues", "Report contact statistics by queue", REPORT_DESCRIPTION)
-            .with_parameters(&[FROM, TO, BY, CHANNEL, COMPARE_DAYS, COUNT_REPEATS]),
+            .with_parameters(&[
+                FROM,
+                TO,
+                BY,
+                CHANNEL,
+                COMPARE_DAYS,
+                COUNT_REPEATS,
+                ROW_LIMIT,
+                CURSOR,
+            ]),
         report_route("/v1/reports/agents", ReportSubject::Agents)
             .with_docs(
                 "reportAgents",
                 "Report activity and state times by agent",
                 REPORT_DESCRIPTION,
             )
-            .with_parameters(&[FROM, TO, BY, CHANNEL, COMPARE_DAYS, AGENTS]),
+            .with_parameters(&[FROM, TO, BY, CHANNEL, COMPARE_DAYS, AGENTS, ROW_LIMIT, CURSOR]),
         report_route("/v1/reports/sites", ReportSubject::Sites).with_docs(
             "reportSites",
             "Report statistics by site",
@@ -234,16 +248,16 @@ pub(super) fn routes() -> Vec<Route> {
             .with_parameters(&[FROM, TO, GROUP])
             .with_response::<AsOf<Dispositions>>(&[(
                 200,
-                "The contacts that closed in the period, of which there may be up to 500,000.",
+                "The handled contacts that closed in the period, in up to 500,000 rows.",
             )]),
         Route::get("/v1/reports/surveys", Access::KeyOrSession, report_surveys)
             .calls("Reads/GetReport")
             .historical()
             .with_docs("reportSurveys", "Report CSAT and NPS", READER_ROLES)
-            .with_parameters(&[FROM, TO, GROUP, BY, CHANNEL])
-            .with_response::<AsOf<Surveys>>(&[(
+            .with_parameters(&[FROM, TO, GROUP, BY, CHANNEL, ROW_LIMIT, CURSOR])
+            .with_response::<Page<Surveys>>(&[(
                 200,
-                "The results of the up to 500,000 handled contacts that closed in the period.",
+                "The results of the handled contacts that closed in the period.",
             )]),
         Route::get("/v1/reports/ivr", Access::KeyOrSession, report_ivr)
             .calls("Ivr/GetIvrReport")
@@ -314,7 +328,7 @@ fn report_route(path: &'static str, subject: ReportSubject) -> Route {
         .calls("Reads/GetReport")
         .historical()
         .with_own_limit()
-        .with_parameters(&[FROM, TO, BY, CHANNEL, COMPARE_DAYS])
+        .with_parameters(&[FROM, TO, BY, CHANNEL, COMPARE_DAYS, ROW_LIMIT, CURSOR])
         .with_response::<Report>(REPORT_STATUSES)
 }
 
@@ -328,22 +342,29 @@ async fn get_report(
 ) -> Result<Response<Body>, Problem> {
     let why = "this gateway is busy generating other reports: retry shortly";
     let permit = acquire_permit(&state.reports, limits::REPORT_PERMIT_TIMEOUT, why).await?;
-    let base_request = report_request(subject, &query)?;
+    let (base_request, page) = (report_request(subject, &query)?, RowPage::parse(&query)?);
     let (from_ms, to_ms) = context.resolve_period(Period::parse(&query)?).await?;
-    let request = api::GetReportRequest { from_ms, to_ms, ..base_request };
+    let mut request = api::GetReportRequest { from_ms, to_ms, ..base_request };
+    if let Some(page) = &page {
+        page.restrict(&mut request);
+    }
     let client = context.client.clone().with_deadline(REPORT_TIMEOUT);
-    let answer = client.ask_for(&context.key, request).await?;
+    let mut answer = client.ask_for(&context.key, request).await?;
     let row = |row| ReportRow::of(row, request.repeat_days.is_some());
     let agents: Option<HashSet<_>> = query.text("agents").map(|ids| ids.split(',').collect());
-    let is_wanted = |row: &api::ReportRow| agents.as_ref().is_none_or(|ids| ids.contains(&*row.id));
+    answer.rows.retain(|row| agents.as_ref().is_none_or(|ids| ids.contains(&*row.id)));
+    let next_cursor = page.and_then(|page| {
+        page.cut(&mut answer.rows, answer.next_from_ms, |row| (row.from_ms, row.id.as_str()))
+    });
     let period = ReportPeriod::of_statistics(from_ms, to_ms, answer.freshness.as_ref());
     let report = json_text(&Report {
         period,
         repeat_days: request.repeat_days,
         scoped: answer.scoped,
-        rows: answer.rows.into_iter().filter(is_wanted).map(row).collect(),
+        rows: answer.rows.into_iter().map(row).collect(),
         incomplete: answer.incomplete,
         as_of: answer.freshness.and_then(|freshness| views::format_time(freshness.now_ms)),
+        next_cursor,
     });
     Ok(build_response(
         StatusCode::OK,
