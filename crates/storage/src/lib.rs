@@ -11,6 +11,8 @@
 //! │                       (can be rebuilt)
 //! ├ columns/….parquet     searchable columns of each record segment         records
 //! │                       (can be rebuilt)
+//! ├ totals/               daily totals for reports, in `sled`               totals
+//! │                       (can be rebuilt)
 //! ├ assets/…              audio of prompts, by SHA-256                      assets
 //! ├ reads/…               uncommitted audit entries for customer reads      read_audit
 //! ├ observations          uncommitted periods without a quorum              observations
@@ -62,6 +64,7 @@ pub mod snapshots;
 pub mod testing;
 #[cfg(test)]
 mod tests;
+pub mod totals;
 mod yielding;
 
 pub use disk_identity::DiskIdentity;

@@ -78,6 +78,7 @@ pub use discovery::descriptor::{ApiDescriptor, api_descriptor};
 pub use events::dashboard_history::store_dashboard_snapshots;
 pub(crate) use features::{SinglePoints, session_sections};
 pub use features::{StateGauge, state_gauges};
+pub(crate) use reads::report::maintain_totals;
 pub use reads::service::{ReadsService, Viewer};
 pub use reads::{objects_to_wire, preview_to_wire, rules_to_wire, submit_read_audits};
 

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use openraft_rt::AsyncRuntime;
 
 use super::Assembly;
+use crate::api::maintain_totals;
 use crate::identity::CaKeyPresence;
 use crate::joining::{CaKeyReplicator, Renewal};
 use crate::peer_api::PeerService;
@@ -42,13 +43,17 @@ impl<RT: AsyncRuntime> Assembly<RT> {
         self.spawn_until_shutdown("certificate renewal", renewal.run());
     }
 
-    /// Starts the tasks that fetch missing records, delete expired ones and maintain the index.
+    /// Starts the tasks that fetch missing records, delete expired ones and maintain derived data.
     pub(super) fn start_record_upkeep(&self, service: Arc<PeerService<RT>>) {
         let fill = async move { service.backfill_records().await };
         drop(RT::spawn(self.shutdown.cancel_on_shutdown::<RT>(fill)));
         let records = &self.storage.records;
         let expire = expire_records::<RT>(self.state.clone(), records.clone());
         drop(RT::spawn(self.shutdown.cancel_on_shutdown::<RT>(expire)));
+        if records.totals().is_enabled() {
+            let totals = maintain_totals::<RT>(self.state.clone(), records.clone());
+            drop(RT::spawn(self.shutdown.cancel_on_shutdown::<RT>(totals)));
+        }
         if records.needs_maintenance() {
             let columns = maintain_columns::<RT>(self.state.clone(), records.clone());
             drop(RT::spawn(self.shutdown.cancel_on_shutdown::<RT>(columns)));

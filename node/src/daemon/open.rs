@@ -9,6 +9,7 @@ use acd::time::LogTime;
 use openraft::storage::{RaftLogReader, RaftLogStorage};
 use storage::disk_identity::MARKER;
 use storage::log::LOG_DIR;
+use storage::totals::TotalsStore;
 use storage::{
     DiskIdentity, FileLog, LogSettings, RecordStore, SnapshotStore, SortedIndex, StorageError,
 };
@@ -50,7 +51,8 @@ pub(super) async fn open(setup: &NodeSetup) -> Result<OpenedDataDir, DaemonError
         let disk = disk.clone();
         blocking(move || {
             let index = SortedIndex::open(disk.clone())?;
-            RecordStore::open(Arc::new(disk), Box::new(index))
+            let totals = TotalsStore::new(&disk);
+            Ok(RecordStore::open(Arc::new(disk), Box::new(index))?.with_totals(totals))
         })
         .await?
     };

@@ -81,6 +81,12 @@ pub(super) fn write(
         Some(time.map_or(0, |Period { to, .. }| seconds(to))),
     )?;
     page.write_gauge(
+        "quorumcall_daily_totals_pending",
+        "Number of daily totals that this node has yet to compute; reports read those days' records. \
+         Absent until the node has checked them, and before feature level 6.",
+        node.records().totals().pending().map(|count| count as u64),
+    )?;
+    page.write_gauge(
         "quorumcall_records_bytes",
         "Size of the records in segments, in bytes.",
         Some(bytes),

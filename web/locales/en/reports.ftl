@@ -9,6 +9,7 @@ reports-scoped = Your scope only
 reports-empty = No activity in this period
 reports-empty-detail = Choose another period, or remove a filter.
 reports-show-today = Show today
+reports-too-many-rows = This report has too many rows for a browser. Choose a longer interval, a shorter period or a filter.
 reports-incomplete = Some records are missing
 reports-incomplete-detail = The responding site does not have all records of this period, so results may be too low.
 

@@ -24,11 +24,13 @@ mod columns;
 mod compression;
 mod customer_erasure;
 mod expiry;
+mod fingerprints;
 mod gaps;
 mod index;
 mod keys;
 mod marks;
 mod orphans;
+mod positions;
 mod search;
 mod segments;
 mod sorted;
@@ -53,6 +55,7 @@ pub use self::columns::{
 pub use self::customer_erasure::ErasedCustomers;
 use self::customer_erasure::RecordErasure;
 pub use self::expiry::Expiry;
+pub use self::fingerprints::Fingerprints;
 pub use self::index::{
     IndexPair, MemoryIndex, RecordIndex, RecordPosition, SearchKey, is_continuity_evidence,
 };
@@ -69,6 +72,7 @@ pub use self::sorted::{SORTED_INDEX_DIR, SortedIndex};
 pub use self::visits::QueueVisits;
 use crate::disk::Disk;
 use crate::error::StorageError;
+use crate::totals::TotalsStore;
 use crate::yielding::{without_yielding, yield_cpu};
 
 /// The subdirectory that held the record index in releases that support at most feature level 2.
@@ -104,6 +108,7 @@ pub struct RecordStore {
     segments: Segments,
     index: Box<dyn RecordIndex>,
     columns: Columns,
+    totals: TotalsStore,
     /// Notified when the index needs maintenance.
     maintenance_due: Notify,
     /// Notified when records may have gone missing and need to be backfilled from a peer.
@@ -142,6 +147,7 @@ impl RecordStore {
         let unread = damaged.map(|segment| segment.from).collect();
         let store = Self {
             columns: Columns::open(disk.clone(), &segments.identities())?,
+            totals: TotalsStore::default(),
             segments,
             erasure: Mutex::new(RecordErasure::open(&*disk, RECORD_DIR)),
             disk,
@@ -165,6 +171,16 @@ impl RecordStore {
             caught_up => caught_up?,
         }
         Ok(store)
+    }
+
+    /// Sets the store of daily totals, which is disabled by default. It is notified of each changed
+    /// segment.
+    pub fn with_totals(self, totals: TotalsStore) -> Self {
+        Self { totals, ..self }
+    }
+
+    pub fn totals(&self) -> &TotalsStore {
+        &self.totals
     }
 
     /// Verifies all records of a data directory without modifying anything.
@@ -283,6 +299,7 @@ impl RecordStore {
         let (segment, keys) = self.segments.append(range, records)?;
         self.add_to_index(&segment, keys);
         self.columns.on_segment_written(segment.from, records);
+        self.totals.request_refresh();
         self.maintenance_due.notify_one();
         Ok(())
     }
@@ -450,6 +467,7 @@ impl RecordStore {
         without_yielding(|| {
             let identity = self.segments.publish(written)?;
             self.columns.on_segment_written(segment, &retained);
+            self.totals.request_refresh();
             // The segment's index file must be merged or rebuilt.
             self.maintenance_due.notify_one();
             // Reindex even if the rename is not durable: the old offsets are wrong for the new

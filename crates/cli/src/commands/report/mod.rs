@@ -5,6 +5,7 @@ mod continuity;
 pub(crate) mod coverage;
 mod ivr;
 mod mail;
+mod pages;
 mod quality;
 mod row;
 mod stats;
