@@ -374,7 +374,7 @@ impl PartialSnapshot {
                 let erasure = Erasure::from_stored(stored, "Erasure")?;
                 let customer = erasure.customer;
                 Arc::make_mut(&mut centre.erasures).insert(erasure);
-                limit("customers who were erased", centre.erasures.len(), limits::ERASURES_MAX)?;
+                limit("customers who were erased", centre.erasures.len(), centre.erasures_max())?;
                 ItemSortKey::Optional(field::ERASURE, OptionalKey::Erasure(customer))
             }
             Item::GivenBack(stored) => {

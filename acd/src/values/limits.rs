@@ -204,9 +204,11 @@ pub const CUSTOMER_ATTRIBUTES_MAX: usize = 8;
 /// Maximum number of past reductions of the audit log's retention period that the state remembers.
 #[doc(alias = "AUDIT_RETENTION_CUTS_MAX")]
 pub const SHORTENED_TRAILS_MAX: usize = 32;
-/// The maximum number of erased customers that the state remembers. Sized for 1 % of a base of ten
-/// million customers, which takes 5 MB at 50 B per customer.
+/// The maximum number of erased customer ids below feature level 6.
 pub const ERASURES_MAX: usize = 100_000;
+/// The maximum number of erased customer ids from feature level 6: over 1,000 a day for ten years.
+/// They take 280 MB in a snapshot, and 460 MB in the list that a restore reads.
+pub const LARGE_ERASURES_MAX: usize = 5_000_000;
 /// The maximum number of customers erased by one command. Erasures are batched because restoring a
 /// backup may require many to be repeated.
 #[doc(alias = "ERASURE_BATCH_MAX")]

@@ -295,6 +295,7 @@ impl Reads for TestService {
             freshness: Some(inside.freshness.clone()),
             key: erasures.key().map(|key| key.to_be_bytes().to_vec().into()),
             customers: erasures.iter().map(acd::codec::erasure_to_stored).collect(),
+            total: Some(erasures.len() as u64),
             next: None,
             epoch: inside.centre.epoch(),
         }))

@@ -54,6 +54,11 @@ pub(super) fn write(
         "Number of record segments that have no column file yet, and are slow to search.",
         Some(node.records().segments_without_columns() as u64),
     )?;
+    page.write_gauge(
+        "quorumcall_records_unindexed_segments",
+        "Number of record segments that this node has yet to index or reindex, newest first.",
+        Some(node.records().unindexed_count() as u64),
+    )?;
     let missing = node.records().missing();
     let entries = missing.iter().map(|range| range.end() - range.start() + 1);
     page.write_gauge(

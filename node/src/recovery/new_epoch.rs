@@ -150,7 +150,8 @@ impl NewEpoch<'_> {
         if let Some(key) = self.erased.key.filter(|_| self.centre.version() >= level::ERASURE) {
             let ErasedList { customers, recordings, .. } = &self.erased;
             let customers: Vec<u128> = customers.keys().copied().collect();
-            let erased = self.centre.erasures().iter().flat_map(|erasure| &erasure.recordings);
+            let erased =
+                self.centre.erasures().with_lists().flat_map(|erasure| &erasure.recordings);
             let erased: BTreeSet<_> = erased.map(Label::as_str).collect();
             let new = recordings.iter().filter(|reference| !erased.contains(reference.as_str()));
             let recordings = new.map(|reference| Label::new(reference));

@@ -13,7 +13,7 @@
 //! removed from their segment, but the segment itself remains to show that nothing is missing.
 //!
 //! A segment is indexed as soon as it is written. Many segments may be unindexed at startup, for
-//! example after an upgrade, and are then indexed in the background
+//! example after a restore, and are then indexed in the background, newest first
 //! ([`RecordStore::maintain_index`]). Until then, searches that need them are
 //! [rejected](StorageError::Unindexed), so that a partial result never looks complete. If only new
 //! kinds of keys are missing, contact lists fall back to [older keys](RecordStore::usable_key).
@@ -162,6 +162,7 @@ impl RecordStore {
             expiry: Mutex::default(),
         };
         store.index.set_segments(&store.segments.identities())?;
+        store.restart_erasure_for_unknown_segments()?;
         match store.catch_up() {
             // An unreadable segment must not prevent startup.
             Err(error) if store.needs_maintenance() => {

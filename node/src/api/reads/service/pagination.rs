@@ -224,9 +224,9 @@ mod tests {
     }
 
     #[test]
-    fn clients_wait_for_index_but_not_for_damaged_file() {
+    fn clients_do_not_wait_for_index_or_damaged_file() {
         let is_too_early = |error| refused(error).metadata().contains_key(proto::RETRY_AFTER);
-        assert!(!is_too_early(StorageError::Unindexed { segments: 7 }));
+        assert!(is_too_early(StorageError::Unindexed { segments: 7 }));
         let (file, what) = ("records/1".to_owned(), "it is cut short".to_owned());
         assert!(is_too_early(StorageError::SegmentDamaged { file, what }));
     }
