@@ -18,6 +18,11 @@ pub trait Disk: Send + Sync + 'static {
     /// Creates an empty file for writing, along with its directory if necessary.
     fn create(&self, path: &str) -> io::Result<Box<dyn DiskFile>>;
     fn open(&self, path: &str) -> io::Result<Box<dyn DiskFile>>;
+    /// Opens an existing file for reading and for overwriting parts of it. Only the on-disk record
+    /// index needs this.
+    fn open_for_update(&self, _path: &str) -> io::Result<Box<dyn DiskFile>> {
+        Err(io::ErrorKind::Unsupported.into())
+    }
     /// Renames a file within its directory, replacing any existing file of that name.
     fn rename(&self, from: &str, to: &str) -> io::Result<()>;
     fn remove(&self, path: &str) -> io::Result<()>;
@@ -107,6 +112,11 @@ impl Disk for RealDisk {
 
     fn open(&self, path: &str) -> io::Result<Box<dyn DiskFile>> {
         Ok(Box::new(RealFile(File::open(self.root.join(path))?)))
+    }
+
+    fn open_for_update(&self, path: &str) -> io::Result<Box<dyn DiskFile>> {
+        let file = OpenOptions::new().read(true).write(true).open(self.root.join(path))?;
+        Ok(Box::new(RealFile(file)))
     }
 
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {

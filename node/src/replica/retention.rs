@@ -4,6 +4,7 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use acd::level;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use storage::StorageError;
 use storage::records::{ErasedCustomers, Expiry, RecordStore};
@@ -26,10 +27,11 @@ pub(crate) async fn expire_records<RT: AsyncRuntime>(
     loop {
         // A node that fell behind gets the current time and retention rules from a snapshot.
         let replaced = pin!(state.replaced());
-        let (expiry, forgotten) = {
+        let (expiry, forgotten, key) = {
             let view = state.view();
             let centre = view.centre();
-            (Expiry::at(centre.now(), centre.retention()), ErasedCustomers::by(centre))
+            let key = centre.erasures().key().filter(|_| centre.version() >= level::LARGE_CENTRES);
+            (Expiry::at(centre.now(), centre.retention()), ErasedCustomers::by(centre), key)
         };
         let started_at = RT::Instant::now();
         let still_missing = records.missing();
@@ -42,6 +44,9 @@ pub(crate) async fn expire_records<RT: AsyncRuntime>(
             || started_at.saturating_duration_since(changed) >= BACKFILL_STALL_TIMEOUT;
         let (store, task_state) = (records.clone(), state.clone());
         let step = move || {
+            if let Some(Err(error)) = key.map(|key| store.set_erasure_key(key)) {
+                tracing::warn!(%error, "failed to store the erasure key; erasure scans all records");
+            }
             run_retention_step(&store, expiry, has_settled.then_some(&forgotten), &task_state)
         };
         // The runtime is shutting down.

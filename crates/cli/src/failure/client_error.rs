@@ -62,6 +62,11 @@ impl Failure {
                 tr!("client-no-endpoint"),
                 tr!("identity-damaged-remedy"),
             ),
+            ClientError::Unavailable { last, .. } | ClientError::NotYet { last }
+                if last.contains(tr!("records-period-unindexed")) =>
+            {
+                (ErrorCode::Unavailable, tr!("period-unindexed"), tr!("period-unindexed-remedy"))
+            }
             ClientError::Unavailable { .. } => (
                 ErrorCode::Unavailable,
                 tr!("client-cluster-unreachable"),

@@ -8,7 +8,7 @@ use axum::response::IntoResponse;
 use client::ClientError;
 use hyper::header::{ALLOW, CONTENT_TYPE, HeaderValue, RETRY_AFTER, WWW_AUTHENTICATE};
 use hyper::{Response, StatusCode};
-use i18n::{Language, error_text, localise_error, localise_received, refusal};
+use i18n::{Language, error_text, localise_error, localise_received, refusal, tr};
 use proto::api::v1::answer::Refused;
 use proto::error_text::ErrorText;
 use schemars::JsonSchema;
@@ -305,6 +305,12 @@ impl From<ClientError> for Problem {
                 let detail = error_text!("http-query-timeout", why = message);
                 Self::from_text(StatusCode::SERVICE_UNAVAILABLE, "query-timeout", detail)
             }
+            ClientError::Unavailable { last, .. } | ClientError::NotYet { last }
+                if mentions_indexing(&last) =>
+            {
+                let detail = error_text!("records-period-unindexed");
+                Self::from_text(StatusCode::SERVICE_UNAVAILABLE, "unavailable", detail)
+            }
             // The nodes' messages contain their addresses, which must not leak.
             ClientError::Unavailable { .. } | ClientError::NotYet { .. } => {
                 tracing::debug!(%error, "the cluster is not responding");
@@ -322,6 +328,13 @@ impl From<ClientError> for Problem {
             }
         }
     }
+}
+
+/// Returns whether a node is still indexing the requested period. A [`ClientError`] holds only the
+/// nodes' `responses` as text, in the request's language.
+fn mentions_indexing(responses: &str) -> bool {
+    let is_mentioned = || responses.contains(tr!("records-period-unindexed"));
+    Language::ALL.into_iter().any(|language| language.scope(is_mentioned))
 }
 
 /// Maps one of the cluster's rejection codes to an HTTP status. Invalid requests and conflicts with
@@ -347,6 +360,16 @@ mod tests {
         assert_eq!(problem.status, StatusCode::SERVICE_UNAVAILABLE);
         assert!(problem.detail.contains("nothing was done. kyiv is partitioned"), "{problem:?}");
         assert_eq!(Problem::not_found("gone").with_island_hint("kyiv"), Problem::not_found("gone"));
+    }
+
+    #[test]
+    fn unindexed_period_is_explained_without_addresses() {
+        for language in Language::ALL {
+            let why = language.scope(|| tr!("records-period-unindexed"));
+            let problem =
+                Problem::from(ClientError::NotYet { last: format!("kyiv-1:7400: {why}") });
+            assert_eq!(problem.translate(language).detail, why);
+        }
     }
 
     #[test]

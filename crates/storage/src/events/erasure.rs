@@ -7,8 +7,10 @@
 //!
 //! The state lists the customer's contacts that were still open. For other contacts without a
 //! closing event here, the caller decides whether they are known.
+//!
+//! A file is skipped if its [summary](super::summary) rules out the customers and their contacts.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use acd::event::{ContactEvent, Event};
@@ -16,6 +18,7 @@ use acd::ids::ContactId;
 
 use super::block::encode_blocks;
 use super::file::{EventFile, SyncPolicy};
+use super::summary::{FileSummary, hash_contact};
 use super::unclosed::UnclosedScan;
 use super::{EntryEvents, EventStore};
 use crate::erasure_progress::ErasureProgress;
@@ -34,6 +37,10 @@ pub(super) struct EventErasureScan {
     /// during the `Find` phase, which runs backwards.
     next: u64,
     unclosed: UnclosedScan,
+    /// The lower halves of the hashes of the customers erased since the last complete scan.
+    customers: BTreeSet<u64>,
+    /// The hash of each contact that the state lists, with the log index of its erasure.
+    listed: BTreeMap<u64, u64>,
     /// The contacts of erased customers, each with the log index before which its events are
     /// deleted. Later events of a contact that was still open identify no customer and are kept.
     contacts: BTreeMap<ContactId, u64>,
@@ -47,8 +54,39 @@ enum EventErasurePhase {
 }
 
 impl EventErasureScan {
+    fn new(erased: &ErasedCustomers, done_up_to: u64) -> Self {
+        let (erasures, up_to) = (erased.erasures(), erased.latest_index());
+        let pending = erasures.iter().filter(|erasure| erasure.index > done_up_to);
+        // Oldest first, so a contact's latest erasure wins.
+        let listed = erasures.with_lists().flat_map(|erasure| {
+            erasure.contacts.iter().map(move |contact| (hash_contact(contact), erasure.index))
+        });
+        Self {
+            erased: erased.clone(),
+            up_to,
+            phase: EventErasurePhase::Find,
+            next: up_to,
+            unclosed: UnclosedScan::default(),
+            customers: pending.map(|erasure| erasure.customer as u64).collect(),
+            listed: listed.collect(),
+            contacts: BTreeMap::new(),
+        }
+    }
+
+    /// Returns whether the `Find` phase may find contacts in a file.
+    fn may_find_contacts(&self, file: &EventFile, summary: &FileSummary) -> bool {
+        summary.key != self.erased.erasures().key()
+            || summary.has_any_customer(&self.customers)
+            || summary.has_any_contact(|contact| self.listed.get(contact) > Some(&file.from))
+    }
+
+    /// Returns whether a file may have events of the contacts that were found.
+    fn may_delete_from(&self, file: &EventFile) -> bool {
+        let summary = file.summary.get();
+        summary.is_none_or(|summary| self.contacts.keys().any(|it| summary.has_contact(it)))
+    }
+
     fn find_contacts(&mut self, entries: &[Arc<EntryEvents>]) {
-        self.unclosed.scan(entries);
         for entry in entries {
             for event in &entry.events {
                 let Event::Contact { contact, .. } = event else { continue };
@@ -123,21 +161,22 @@ impl EventStore {
         if forgetting.scan.is_none() {
             // This entry is already applied, so all events up to it can be flushed to files first.
             self.write_locked(newest)?;
-            forgetting.scan = Some(EventErasureScan {
-                erased: erased.clone(),
-                up_to: newest,
-                phase: EventErasurePhase::Find,
-                next: newest,
-                unclosed: UnclosedScan::default(),
-                contacts: BTreeMap::new(),
-            });
+            forgetting.scan = Some(EventErasureScan::new(erased, forgetting.done_up_to));
         }
         let Some(walk) = &mut forgetting.scan else { return Ok(false) };
         let up_to = walk.up_to;
         if walk.phase == EventErasurePhase::Find {
             let file = self.files().range(..walk.next).next_back().map(|(_, file)| file.clone());
             if let Some(file) = file {
-                walk.find_contacts(&self.read_file(&file)?);
+                if file.summary.get().is_none_or(|summary| walk.may_find_contacts(&file, summary)) {
+                    let entries = self.read_file(&file)?;
+                    walk.find_contacts(&entries);
+                    let key = walk.erased.erasures().key();
+                    file.summary.get_or_init(|| FileSummary::new(&entries, key));
+                }
+                if let Some(summary) = file.summary.get() {
+                    walk.unclosed.extend(summary);
+                }
                 walk.next = file.from;
                 return Ok(true);
             }
@@ -154,7 +193,9 @@ impl EventStore {
         }
         let file = self.files().range(walk.next..up_to).next().map(|(_, file)| file.clone());
         if let Some(file) = file {
-            self.rewrite_without_erased(&file, walk)?;
+            if walk.may_delete_from(&file) {
+                self.rewrite_without_erased(&file, walk)?;
+            }
             walk.next = file.from + 1;
         } else if walk.phase == EventErasurePhase::Others {
             (walk.phase, walk.next) = (EventErasurePhase::Named, 0);

@@ -7,12 +7,13 @@
 
 use std::collections::BTreeMap;
 use std::iter;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use prost::Message;
 use proto::stored::v1;
 
 use super::block::{BlockHeader, EventBlock};
+use super::summary::FileSummary;
 use crate::disk::Disk;
 use crate::erasure_progress::PROGRESS_FILE;
 use crate::error::StorageError;
@@ -57,6 +58,8 @@ pub(super) struct EventFile {
     /// Block headers with their file offsets.
     pub(super) blocks: Vec<(BlockHeader, u64)>,
     pub(super) bytes: u64,
+    /// Set by the first customer erasure that reads the file.
+    pub(super) summary: OnceLock<FileSummary>,
 }
 
 impl EventFile {
@@ -68,7 +71,7 @@ impl EventFile {
             (block, offset)
         };
         let blocks = blocks.into_iter().map(place).collect();
-        Some(Self { from, to, blocks, bytes: at })
+        Some(Self { from, to, blocks, bytes: at, summary: OnceLock::new() })
     }
 
     /// Returns the log time of the newest entry, or 0 if there is none.

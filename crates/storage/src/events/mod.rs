@@ -22,6 +22,7 @@ mod block;
 mod erasure;
 mod file;
 mod reading;
+mod summary;
 mod syncing;
 #[cfg(test)]
 mod tests;

@@ -18,7 +18,7 @@ use super::*;
 use crate::disk::RealDisk;
 use crate::power_cut::PowerCutDisk;
 use crate::records::ErasedCustomers;
-use crate::testing::contact;
+use crate::testing::{FailingDisk, contact};
 
 const RETENTION: EventRetention = EventRetention { age_max: Millis::days(3), bytes: 1 << 30 };
 const NOW: LogTime = LogTime(1_000_000);
@@ -454,6 +454,38 @@ fn erasure_removes_all_events_of_customer_contacts() {
     let peer_blocks = encode_blocks(61..=99, [&*closing_entry(61, 5, ERASED)]);
     store.backfill(peer_blocks).unwrap();
     assert!(store.erase_step(&erased).unwrap());
+}
+
+#[test]
+fn later_erasure_reads_only_the_files_of_its_customer() {
+    let bytes_read = |file_count: u64| {
+        let dir = tempfile::tempdir().unwrap();
+        let disk = FailingDisk::new(dir.path());
+        let store = EventStore::open(Arc::new(disk.clone()), RETENTION);
+        // Contact 3 is queued in the first file, and closes in the second. Contact 5 never closes.
+        buffer_entries(&store, 3..=3);
+        buffer_entries(&store, 5..=5);
+        let last = 10 * file_count + 9;
+        for index in 10..=last {
+            let number = if index == 15 { 3 } else { index };
+            if index.is_multiple_of(10) {
+                store.write(index - 1).unwrap();
+            }
+            store.buffer(&closing_entry(index, number, &format!("customer-{number}")));
+        }
+        store.write(last).unwrap();
+        let first = Erasures::of_all(5, [hashed(5, "unknown")], last + 1);
+        let second = first.clone().with(5, [hashed(5, "customer-3")], last + 2);
+        while store.erase_step(&ErasedCustomers::with_erasures(first.clone())).unwrap() {}
+        disk.take_byte_counts();
+        let second = ErasedCustomers::with_erasures(second);
+        while store.erase_with_orphans(&second, |_| Ok(false)).unwrap() {}
+        let [bytes, _] = disk.take_byte_counts();
+        let left: Vec<_> = (10..=last).filter(|index| *index != 15).collect();
+        assert_eq!(read(&store, 0).unwrap(), left);
+        bytes
+    };
+    assert_eq!(bytes_read(3), bytes_read(30));
 }
 
 #[test]

@@ -11,33 +11,54 @@ use acd::ids::ContactId;
 use acd::time::LogTime;
 
 use super::EntryEvents;
+use super::summary::FileSummary;
 
 /// A scan for contacts without a closing event, from the newest entry to the oldest.
-#[derive(Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct UnclosedScan {
     /// Contacts whose closing event has been scanned, but which arrived before the oldest entry
     /// scanned so far.
     closed: BTreeMap<ContactId, LogTime>,
     found: BTreeSet<ContactId>,
+    /// The time of the oldest entry scanned so far.
+    oldest: Option<LogTime>,
 }
 
 impl UnclosedScan {
-    /// Continues the scan with earlier entries, given in log order.
-    pub(super) fn scan(&mut self, entries: &[Arc<EntryEvents>]) {
+    /// Scans the entries of one file, given in log order.
+    pub(super) fn of(entries: &[Arc<EntryEvents>]) -> Self {
+        let mut scan = Self::default();
         for event in entries.iter().rev().flat_map(|entry| entry.events.iter().rev()) {
             match event {
                 Event::Contact { contact, what: ContactEvent::Closed(record) } => {
-                    self.found.remove(contact);
-                    self.closed.insert(contact.clone(), record.arrived);
+                    scan.found.remove(contact);
+                    scan.closed.insert(contact.clone(), record.arrived);
                 }
-                Event::Contact { contact, .. } if !self.closed.contains_key(contact) => {
-                    self.found.insert(contact.clone());
+                Event::Contact { contact, .. } if !scan.closed.contains_key(contact) => {
+                    scan.found.insert(contact.clone());
                 }
                 _ => {}
             }
         }
-        if let Some(first) = entries.first() {
-            self.closed.retain(|_, arrived| *arrived <= first.timestamp);
+        scan.advance_to(entries.first().map(|first| first.timestamp));
+        scan
+    }
+
+    /// Continues the scan with the next older file.
+    pub(super) fn extend(&mut self, older: &FileSummary) {
+        let Self { closed, found, oldest } = &older.unclosed;
+        // A contact with events in that file either closes there or is found again.
+        self.found.retain(|contact| !older.has_contact(contact));
+        let unclosed = found.iter().filter(|contact| !self.closed.contains_key(*contact));
+        self.found.extend(unclosed.cloned());
+        self.closed.extend(closed.clone());
+        self.advance_to(*oldest);
+    }
+
+    fn advance_to(&mut self, oldest: Option<LogTime>) {
+        if let Some(oldest) = oldest {
+            self.oldest = Some(oldest);
+            self.closed.retain(|_, arrived| *arrived <= oldest);
         }
     }
 

@@ -2,22 +2,31 @@
 //!
 //! The state identifies erased customers by keyed hashes. Each node matches its own records against
 //! them: immediately in query results, and in the background on disk.
+//!
+//! On disk, the index leads to the segments that hold a customer. All segments are scanned instead
+//! while the index lacks [erasure keys](super::index::erasure_keys) or a segment is corrupt.
 
-use std::collections::BTreeMap;
+mod orphan_search;
+mod scan;
+
 use std::sync::{Arc, MutexGuard, PoisonError};
 
 use acd::Centre;
 use acd::erasure::Erasures;
 use acd::ids::ContactId;
-use acd::record::{ContactRecord, Record};
-use acd::time::LogTime;
+use acd::record::ContactRecord;
 use proto::erased::hashed;
 
-use super::orphans::{OrphanScan, UnrecordedContacts};
-use super::segments::{LoggedRecord, Period};
-use super::{Expiry, RecordStore};
+use self::orphan_search::OrphanSearch;
+use self::scan::{RecordErasureScan, lookups_after};
+use super::index::erasure_keys::CONTACT_LINKS;
+use super::orphans::UnrecordedContacts;
+use super::segments::LoggedRecord;
+use super::{RecordStore, SearchKey};
+use crate::disk::Disk;
 use crate::erasure_progress::ErasureProgress;
 use crate::error::StorageError;
+use crate::yielding::without_yielding;
 
 /// The set of erased customers.
 #[derive(Clone, Default)]
@@ -32,6 +41,10 @@ impl ErasedCustomers {
         Self(Arc::new(erasures))
     }
 
+    pub(crate) fn erasures(&self) -> &Erasures {
+        &self.0
+    }
+
     /// Returns the log index before which a contact's events must be erased, or `None` if the state
     /// does not list the contact under an erased customer. The contact may have continued after
     /// that index.
@@ -41,7 +54,7 @@ impl ErasedCustomers {
 
     /// Returns the log index of the latest erasure.
     pub fn latest_index(&self) -> u64 {
-        self.0.iter().map(|erasure| erasure.index).max().unwrap_or(0)
+        self.0.latest_index()
     }
 
     /// Returns the log index before which a customer's records must be erased, or `None` if the
@@ -67,80 +80,26 @@ impl ErasedCustomers {
     }
 }
 
-pub(super) type RecordErasure = ErasureProgress<RecordErasureScan>;
-
-/// A scan of the record segments that deletes the records of erased customers.
-///
-/// Only a contact's own record names its customer. Its amendments (such as a rating) come before
-/// and after it, possibly in other segments. The scan therefore first finds the contacts, then
-/// deletes their amendments, and deletes the contact records last, so that after a crash the next
-/// scan finds the contacts again. [`OrphanScan`] finds amendments whose contact record a peer had
-/// deleted before sending its records.
-///
-/// Features' records are deleted like amendments. Those of live contacts also name their customer,
-/// because the record of a contact that was live during the erasure is anonymous.
-pub(super) struct RecordErasureScan {
-    erased: ErasedCustomers,
-    phase: RecordErasurePhase,
-    /// The record segments that the current phase has yet to scan, by first log index.
-    remaining: Vec<u64>,
-    /// The contacts of erased customers, each with the period of its amendments, since contact ids
-    /// can be reused.
-    contacts: BTreeMap<ContactId, Period>,
-    /// The segments that hold the contact records or messages of erased customers.
-    contact_segments: Vec<u64>,
-    /// The scan for amendments without a contact record. `None` if records are missing, in which
-    /// case such orphans cannot be identified.
-    orphans: Option<OrphanScan>,
-    /// An unreadable segment that may hold more contacts of erased customers.
-    unreadable: Option<u64>,
+/// The state of erasing customers from the records.
+pub(super) struct RecordErasure {
+    progress: ErasureProgress<RecordErasureScan>,
+    /// `None` if orphans may have appeared since the last search started.
+    orphans: Option<OrphanSearch>,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum RecordErasurePhase {
-    Find,
-    Amendments,
-    Records,
-}
-
-impl RecordErasureScan {
-    fn collect_contacts(&mut self, segment: u64, records: &[LoggedRecord]) {
-        if let Some(strays) = &mut self.orphans {
-            strays.scan_segment(records);
-        }
-        let mut is_named = false;
-        for logged in records {
-            if let Record::Contact(contact) = &logged.record
-                && self.erased.must_erase(logged.index, contact)
-            {
-                is_named = true;
-                let period = Period { from: contact.arrived, to: LogTime(u64::MAX) };
-                self.add(contact.contact.clone(), period);
-            }
-            is_named = is_named || self.erased.must_erase_live(logged);
-        }
-        if is_named {
-            self.contact_segments.push(segment);
-        }
+impl RecordErasure {
+    pub(super) fn open(disk: &dyn Disk, dir: &'static str) -> Self {
+        Self { progress: ErasureProgress::open(disk, dir), orphans: None }
     }
 
-    fn add(&mut self, contact: ContactId, period: Period) {
-        let existing = self.contacts.entry(contact).or_insert(period);
-        *existing = Period { from: existing.from.min(period.from), to: existing.to.max(period.to) };
+    /// Forgets all progress, because records are arriving that may belong to erased customers.
+    pub(super) fn reset(&mut self, disk: &dyn Disk) -> Result<(), StorageError> {
+        self.restart_orphan_search();
+        self.progress.reset(disk)
     }
 
-    /// Returns whether the erasure scan's current phase deletes this record.
-    fn is_erased(&self, logged: &LoggedRecord) -> bool {
-        match (&logged.record, logged.record.parent_contact()) {
-            (_, Some(contact)) if self.phase == RecordErasurePhase::Amendments => {
-                let period = self.contacts.get(contact);
-                period.is_some_and(|Period { from, to }| (*from..=*to).contains(&logged.timestamp))
-            }
-            (Record::Contact(contact), _) if self.phase == RecordErasurePhase::Records => {
-                self.erased.must_erase(logged.index, contact)
-            }
-            _ => self.erased.must_erase_live(logged),
-        }
+    pub(super) fn restart_orphan_search(&mut self) {
+        self.orphans = None;
     }
 }
 
@@ -150,7 +109,7 @@ impl RecordStore {
         self.erasure.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Forgets the progress of erasure, so that the next steps scan all segments again.
+    /// Forgets the progress of erasure, so that the next steps repeat all erasures.
     ///
     /// # Errors
     ///
@@ -159,122 +118,125 @@ impl RecordStore {
         self.erasure().reset(&*self.disk)
     }
 
-    /// Returns whether all records of erased customers have been deleted on this node.
-    pub fn is_erasure_complete(&self, erased: &ErasedCustomers) -> bool {
-        self.erasure().done_up_to >= erased.latest_index()
+    /// Repeats all erasures if a segment is unknown to the index at startup, because an operator may
+    /// have copied it from a backup. Indexed scans would not revisit its customers.
+    pub(super) fn restart_erasure_for_unknown_segments(&self) -> Result<(), StorageError> {
+        match self.index.erasure_key().is_some() && self.index.lacks_kind(&SearchKey::Time.prefix())
+        {
+            true => self.restart_erasure(),
+            false => Ok(()),
+        }
     }
 
-    /// Runs the next step of deleting erased customers' records, and returns whether more may
-    /// remain. `unrecorded` is called when a scan starts.
+    /// Returns whether all records of erased customers have been deleted on this node.
+    pub fn is_erasure_complete(&self, erased: &ErasedCustomers) -> bool {
+        self.erasure().progress.done_up_to >= erased.latest_index()
+    }
+
+    /// Makes the index hash customers with the cluster's erasure key. Once the existing segments
+    /// are reindexed, erasure reads only those that hold the customer. Requires feature level 6,
+    /// because earlier releases would not keep these keys up to date.
     ///
     /// # Errors
     ///
-    /// Returns [`StorageError::Io`] or `StorageError::IndexDamaged`. The caller should retry later.
-    /// Unreadable segments do not delay the others.
+    /// Returns [`StorageError::Io`]. The caller should retry later.
+    pub fn set_erasure_key(&self, key: u128) -> Result<(), StorageError> {
+        if !self.needs_maintenance() || self.index.erasure_key() == Some(key) {
+            return Ok(());
+        }
+        let _upkeep = self.maintenance_lock.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut erasure = self.erasure();
+        (erasure.progress.scan, erasure.orphans) = (None, None);
+        // Searches index segments too.
+        let _unread = self.rewrite_lock.write().unwrap_or_else(PoisonError::into_inner);
+        let result = without_yielding(|| self.index.set_erasure_key(key));
+        self.maintenance_due.notify_one();
+        result
+    }
+
+    /// Runs the next step of deleting erased customers' records, or of preparing for that, and
+    /// returns whether more may remain. `unrecorded` is called when a search for orphans starts.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`StorageError::Io`], [`StorageError::Unindexed`] or `StorageError::IndexDamaged`.
+    /// The caller should retry later. Unreadable segments do not delay the others.
     pub fn erase_step(
         &self,
         erased: &ErasedCustomers,
         unrecorded: impl FnOnce() -> UnrecordedContacts,
     ) -> Result<bool, StorageError> {
         let _upkeep = self.maintenance_lock.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut progress = self.erasure();
-        if progress.scan.is_none() {
-            // Wait until the records preceding the erasure are in segments.
-            let newest = erased.latest_index();
-            let is_covered = self.segments.covered_to() >= newest.checked_sub(1);
-            if newest <= progress.done_up_to || !is_covered {
-                return Ok(false);
+        let mut erasure = self.erasure();
+        let RecordErasure { progress, orphans } = &mut *erasure;
+        let Some(scan) = &mut progress.scan else {
+            return self.prepare_scan(&mut erasure, erased, unrecorded);
+        };
+        match scan.step(self) {
+            Ok(true) => return Ok(true),
+            Ok(false) => {}
+            // Part of the index was lost, so start again with a full scan.
+            Err(StorageError::Unindexed { .. }) => {
+                progress.scan = None;
+                return Ok(true);
             }
-            let all = self.segments.list().into_iter().map(|segment| segment.from);
-            let remaining = all.collect();
-            // Call this after listing, so that a contact closed in between appears in at least one
-            // source.
-            let strays = OrphanScan::new(unrecorded());
-            let is_whole = self.missing().is_empty() && self.damaged().is_empty();
-            progress.scan = Some(RecordErasureScan {
-                erased: erased.clone(),
-                phase: RecordErasurePhase::Find,
-                remaining,
-                contacts: BTreeMap::new(),
-                contact_segments: Vec::new(),
-                orphans: is_whole.then_some(strays),
-                unreadable: None,
-            });
+            Err(error) => return Err(error),
         }
-        let Some(walk) = &mut progress.scan else { return Ok(false) };
-        if let Some(segment) = walk.remaining.last().copied() {
-            self.erase_in_segment(segment, walk)?;
-            walk.remaining.pop();
+        // The index holds hashes of customer names, which are easy to brute-force. Always purge,
+        // because a scan interrupted here finds no contacts when it restarts.
+        if self.index.purge_step()? {
             return Ok(true);
         }
-        for (contact, period) in walk.orphans.take().map(OrphanScan::finish).unwrap_or_default() {
-            walk.add(contact, period);
+        let up_to = scan.erased.latest_index();
+        let Some(segment) = scan.unreadable else {
+            progress.finish(&*self.disk, up_to)?;
+            if let Some(search) = orphans {
+                search.found.clear();
+            }
+            return Ok(true);
+        };
+        if up_to == erased.latest_index()
+            && let Err(error @ StorageError::Io { .. }) = self.segments.read_all(segment)
+        {
+            return Err(error);
         }
-        match (walk.phase, walk.contacts.values().map(|period| period.from).min()) {
-            (RecordErasurePhase::Find, Some(first)) => {
-                (walk.phase, walk.remaining) =
-                    (RecordErasurePhase::Amendments, self.segments.segments_since(first));
-            }
-            (RecordErasurePhase::Find | RecordErasurePhase::Amendments, _)
-                if !walk.contact_segments.is_empty() =>
-            {
-                (walk.phase, walk.remaining) =
-                    (RecordErasurePhase::Records, std::mem::take(&mut walk.contact_segments));
-            }
-            _ => {
-                // The index holds hashes of customer names, which are easy to brute-force. Always
-                // shed, because a scan interrupted here finds no contacts when it restarts.
-                if self.index.purge_step()? {
-                    return Ok(true);
-                }
-                let up_to = walk.erased.latest_index();
-                match walk.unreadable {
-                    None => progress.finish(&*self.disk, up_to)?,
-                    Some(segment) => {
-                        if up_to == erased.latest_index()
-                            && let Err(error @ StorageError::Io { .. }) =
-                                self.segments.read_all(segment)
-                        {
-                            return Err(error);
-                        }
-                        // Amendments in that segment may have lost their contact record, so rescan
-                        // everything.
-                        progress.scan = None;
-                    }
-                }
-            }
-        }
+        // Amendments in that segment may have lost their contact record, so start again.
+        (progress.scan, *orphans) = (None, None);
         Ok(true)
     }
 
-    /// Runs the current phase of the customer erasure `scan` on one segment.
-    fn erase_in_segment(
+    /// Searches for orphans, and then starts a scan if one is due. Returns whether work remains.
+    fn prepare_scan(
         &self,
-        segment: u64,
-        scan: &mut RecordErasureScan,
-    ) -> Result<(), StorageError> {
-        let placed = match self.segments.read_all(segment) {
-            Ok((_, placed)) => placed,
-            Err(error) => {
-                tracing::error!(%error, "an unreadable segment may still hold data of erased customers");
-                scan.orphans = None;
-                // Retry only after I/O errors. A corrupt segment will never be readable.
-                if let StorageError::Io { .. } = error {
-                    scan.unreadable = Some(segment);
-                }
-                return Ok(());
+        RecordErasure { progress, orphans }: &mut RecordErasure,
+        erased: &ErasedCustomers,
+        unrecorded: impl FnOnce() -> UnrecordedContacts,
+    ) -> Result<bool, StorageError> {
+        let is_indexed = erased.0.key().is_some_and(|key| self.index.erasure_key() == Some(key))
+            && !self.index.lacks_kind(&CONTACT_LINKS[0])
+            && self.damaged().is_empty();
+        if !is_indexed || !self.missing().is_empty() {
+            *orphans = None;
+        } else if !orphans.as_ref().is_some_and(OrphanSearch::is_finished) {
+            let mut search = orphans.take().unwrap_or_else(|| OrphanSearch::new(unrecorded()));
+            search.step(self)?;
+            // A contact's record may be among those that have just become unavailable.
+            *orphans = self.unavailable().is_empty().then_some(search);
+            return Ok(true);
+        }
+        // Wait until the records preceding the erasure are in segments.
+        let newest = erased.latest_index();
+        if newest <= progress.done_up_to || self.segments.covered_to() < newest.checked_sub(1) {
+            return Ok(false);
+        }
+        let lookups = is_indexed.then(|| lookups_after(erased, progress.done_up_to)).flatten();
+        progress.scan = Some(match lookups {
+            Some(lookups) => {
+                let search = orphans.as_ref().map(|search| search.confirm(unrecorded()));
+                RecordErasureScan::indexed(erased, lookups, search)
             }
-        };
-        let mut retained: Vec<_> = placed.into_iter().map(|placed| placed.record).collect();
-        if scan.phase == RecordErasurePhase::Find {
-            scan.collect_contacts(segment, &retained);
-            return Ok(());
-        }
-        let before = retained.len();
-        retained.retain(|logged| !scan.is_erased(logged));
-        match retained.len() < before {
-            true => self.replace_segment(segment, &retained, Expiry::default()),
-            false => Ok(()),
-        }
+            None => RecordErasureScan::full(self, erased, unrecorded),
+        });
+        Ok(true)
     }
 }

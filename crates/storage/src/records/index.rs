@@ -10,6 +10,8 @@
 //! The segment is derived from the log index. Keys for queue visits have no position. Their offset
 //! field instead holds data for identifying repeat contacts.
 
+pub(super) mod erasure_keys;
+
 use std::collections::BTreeMap;
 use std::ops::Bound;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -26,6 +28,7 @@ use acd::time::LogTime;
 use data_encoding::HEXLOWER;
 use xxhash_rust::xxh3::xxh3_64;
 
+use self::erasure_keys::ErasureTerm;
 use super::keys::{KeyNumbers, SegmentKeys, encode_key};
 use super::marks::{ContactFlag, FlagScope};
 use super::segments::{LoggedRecord, SegmentIdentity};
@@ -108,9 +111,11 @@ mod kind {
     pub(super) const MARK: u8 = 15;
     // 16 is reserved: older files use it for customers without Unicode normalisation.
     pub(super) const CUSTOMER: u8 = 17;
+    // Not in `KINDS`, because an index has this kind only once it has the erasure key.
+    pub(super) const ERASURE: u8 = 18;
 }
 
-/// A bit mask of all kinds of record index key.
+/// A bit mask of the kinds of key that every record index has.
 pub(super) const KINDS: u32 = 1 << kind::TIME
     | 1 << kind::CONTACT
     | 1 << kind::QUEUE
@@ -128,6 +133,9 @@ pub(super) const KINDS: u32 = 1 << kind::TIME
 
 /// An index key and its record's position.
 pub type IndexPair = (Vec<u8>, RecordPosition);
+
+/// Returns whether the segment with the given first log index may have matches for a search.
+pub(super) type SegmentFilter<'a> = &'a dyn Fn(u64) -> bool;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RecordPosition {
@@ -158,9 +166,15 @@ pub trait RecordIndex: Send + Sync + 'static {
     ///
     /// # Errors
     ///
-    /// Returns [`StorageError::Unindexed`] if an unindexed segment might have matches, or
+    /// Returns [`StorageError::Unindexed`] if `is_needed` holds for an unindexed segment, or
     /// [`StorageError::IndexDamaged`], after which the affected segments count as unindexed.
-    fn scan(&self, after: &[u8], to: &[u8], limit: usize) -> Result<Vec<IndexPair>, StorageError>;
+    fn scan(
+        &self,
+        after: &[u8],
+        to: &[u8],
+        limit: usize,
+        is_needed: SegmentFilter<'_>,
+    ) -> Result<Vec<IndexPair>, StorageError>;
 
     /// Returns up to `limit` keys with their record positions, in descending key order, with both
     /// bounds exclusive. Fails like [`scan`](Self::scan).
@@ -169,6 +183,7 @@ pub trait RecordIndex: Send + Sync + 'static {
         after: &[u8],
         before: &[u8],
         limit: usize,
+        is_needed: SegmentFilter<'_>,
     ) -> Result<Vec<IndexPair>, StorageError>;
 
     /// Returns whether searches for this kind of key are rejected because some segments may lack
@@ -199,8 +214,22 @@ pub trait RecordIndex: Send + Sync + 'static {
         Ok(false)
     }
 
-    /// Purges the keys of replaced and deleted segments for a few milliseconds. Returns whether
-    /// more work remains.
+    /// Returns the key with which the index hashes customers for erasure, if any.
+    fn erasure_key(&self) -> Option<u128> {
+        None
+    }
+
+    /// Durably sets the key with which to hash customers for erasure. All segments then count as
+    /// unindexed. No other method may run concurrently.
+    fn set_erasure_key(&self, _key: u128) -> Result<(), StorageError> {
+        Ok(())
+    }
+
+    /// Tries to remove the keys of the records that were `deleted` from the `replaced` segment from
+    /// disk, which is cheaper than leaving them to [`purge_step`](Self::purge_step).
+    fn redact(&self, _replaced: &SegmentIdentity, _deleted: SegmentKeys) {}
+
+    /// Purges the keys of deleted records for a few milliseconds. Returns whether more work remains.
     fn purge_step(&self) -> Result<bool, StorageError> {
         Ok(false)
     }
@@ -401,6 +430,7 @@ impl SegmentKeys {
             [timestamp.0, *index, (*ordinal).into(), offset],
             visit.map_or(0, QueueVisit::bits),
         );
+        ErasureTerm::for_each(record, |term| self.push_erasure_term(term));
         match record.as_feature() {
             Some((_, record)) => record.keys().iter().for_each(|key| match feature_key_kind(key) {
                 kind::TIME => self.push(kind::TIME, &key.term),
@@ -585,7 +615,13 @@ impl RecordIndex for MemoryIndex {
         inner.segments.remove(&segment);
     }
 
-    fn scan(&self, after: &[u8], to: &[u8], limit: usize) -> Result<Vec<IndexPair>, StorageError> {
+    fn scan(
+        &self,
+        after: &[u8],
+        to: &[u8],
+        limit: usize,
+        _: SegmentFilter<'_>,
+    ) -> Result<Vec<IndexPair>, StorageError> {
         if after >= to {
             return Ok(Vec::new());
         }
@@ -600,6 +636,7 @@ impl RecordIndex for MemoryIndex {
         after: &[u8],
         before: &[u8],
         limit: usize,
+        _: SegmentFilter<'_>,
     ) -> Result<Vec<IndexPair>, StorageError> {
         if after >= before {
             return Ok(Vec::new());

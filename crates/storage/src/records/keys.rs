@@ -6,15 +6,18 @@
 //! sort, and the keys are then grouped by name with a counting sort.
 //!
 //! Memory use is 12 bytes per name or group of a record, 40 bytes per record, plus the names: about
-//! 1.5 MB for 10,000 contacts.
+//! 3 MB for 10,000 contacts, including the terms for erasure.
 
+use std::mem::take;
 use std::slice;
 
 use hashbrown::HashTable;
 use xxhash_rust::xxh3::xxh3_64;
 
+use super::index::erasure_keys::ErasureTerm;
 use super::index::{LOG_POSITION_BYTES, VISITS, encode_position, push_prefix};
 use crate::error::StorageError;
+use crate::yielding::yield_cpu;
 
 /// The numbers that end an index key: timestamp, log index and ordinal. The fourth is the record's
 /// offset, which is not part of the key.
@@ -46,6 +49,9 @@ pub struct SegmentKeys {
     /// The search terms and groups of terms under which each record is indexed, each paired with
     /// the record's position.
     name_refs: Vec<(NameRef, u32)>,
+    /// The terms that become keys only in an index that has the erasure key, each paired with the
+    /// record's position.
+    erasure_terms: Vec<(ErasureTerm, u32)>,
 }
 
 /// The id of an index key's name (its kind and search term), or of a group of names that many
@@ -104,6 +110,23 @@ impl SegmentKeys {
         push_prefix(&mut self.names.bytes, kind, name);
         let name = self.names.finish_uninterned();
         self.add_name_ref(NameRef::Name(name));
+    }
+
+    /// Adds a term of the current record for [`add_erasure_keys`](Self::add_erasure_keys).
+    pub(super) fn push_erasure_term(&mut self, term: ErasureTerm) {
+        self.erasure_terms.push((term, self.records.len() as u32 - 1));
+    }
+
+    /// Adds the keys for erasure, hashing customers with `key`.
+    pub(super) fn add_erasure_keys(&mut self, key: u128) {
+        for (number, (term, record)) in take(&mut self.erasure_terms).into_iter().enumerate() {
+            if number.is_multiple_of(512) {
+                yield_cpu();
+            }
+            self.names.bytes.extend(term.prefix(key));
+            let name = self.names.finish_uninterned();
+            self.name_refs.push((NameRef::Name(name), record));
+        }
     }
 
     /// Adds a group of index keys for the current record. The bytes that `describe` writes identify

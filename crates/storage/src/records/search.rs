@@ -99,7 +99,7 @@ impl RecordStore {
     ///
     /// # Errors
     ///
-    /// Returns [`StorageError::Unindexed`] if the caller should retry later, or
+    /// Returns [`StorageError::Unindexed`] while records since `query.from` are being indexed, or
     /// [`StorageError::BadCursor`], [`StorageError::SegmentDamaged`],
     /// [`StorageError::IndexDamaged`] or [`StorageError::Io`].
     pub fn find(&self, query: &RecordQuery) -> Result<RecordPage, StorageError> {
@@ -194,11 +194,31 @@ impl RecordStore {
         order: SearchOrder,
         mut unreadable: impl FnMut(StorageError) -> Result<(), StorageError>,
     ) -> Result<RecordPage, StorageError> {
+        let since = self.earliest_search_time(query, order);
+        match self.look_up_since(query, order, since, &mut unreadable) {
+            // A page that fills up within the indexed period needs no older records.
+            Err(error @ StorageError::Unindexed { .. }) if order == SearchOrder::NewestFirst => {
+                let since = since.max(self.indexed_since());
+                let page = self.look_up_since(query, order, since, &mut unreadable)?;
+                if page.next.is_some() { Ok(page) } else { Err(error) }
+            }
+            page => page,
+        }
+    }
+
+    /// Like [`look_up_one`](Self::look_up_one), for the records written at or after `since`.
+    fn look_up_since(
+        &self,
+        query: &RecordQuery,
+        order: SearchOrder,
+        since: LogTime,
+        unreadable: &mut dyn FnMut(StorageError) -> Result<(), StorageError>,
+    ) -> Result<RecordPage, StorageError> {
         let _unchanged = self.rewrite_lock.read().unwrap_or_else(PoisonError::into_inner);
         let prefix = query.by.prefix();
         let key = |at: &[u8]| [&prefix[..], at].concat();
         // These bounds are prefixes of the keys at those times, so they sort before them.
-        let mut after = key(&first_position_at(self.earliest_search_time(query, order))[..8]);
+        let mut after = key(&first_position_at(since)[..8]);
         let mut to = key(&first_position_at(query.to)[..8]);
         if let Some(cursor) = &query.after {
             let cursor = key(&parse_cursor(cursor)?);
@@ -216,10 +236,10 @@ impl RecordStore {
         while records.len() < limit {
             let wanted = limit - records.len() + 1;
             let found = match order {
-                SearchOrder::OldestFirst => self.scan(&after, &to, wanted)?,
-                SearchOrder::NewestFirst => {
-                    self.search(|index| index.scan_back(&after, &to, wanted))?
-                }
+                SearchOrder::OldestFirst => self.scan(&after, &to, wanted, since)?,
+                SearchOrder::NewestFirst => self.search(since, |index, is_needed| {
+                    index.scan_back(&after, &to, wanted, is_needed)
+                })?,
             };
             let more = found.len() == wanted;
             // Continue from the last key.

@@ -1,8 +1,11 @@
 //! Index maintenance. Unindexed segments are indexed at startup, in the background, and when a
-//! search hits a corrupt file.
+//! search hits a corrupt file. The newest come first, so that recent periods are served early.
 
 use std::sync::PoisonError;
 
+use acd::time::LogTime;
+
+use super::index::SegmentFilter;
 use super::{IndexPair, RecordIndex, RecordStore, SegmentInfo, build_keys};
 use crate::error::StorageError;
 
@@ -11,7 +14,7 @@ use crate::error::StorageError;
 pub(super) const INLINE_RECORDS_MAX: u64 = 20_000;
 
 impl RecordStore {
-    /// Searches the index, repairing it as needed.
+    /// Searches the index for records written at or after `since`, repairing it as needed.
     ///
     /// A failed search deletes the corrupt file that it hit. That file's segments are then
     /// reindexed and the search is retried until it succeeds. A power cut can corrupt all unmerged
@@ -21,11 +24,13 @@ impl RecordStore {
     /// Rebuilding a merged file would take too long, so its segments are left to `maintain_index`.
     pub(super) fn search(
         &self,
-        search: impl Fn(&dyn RecordIndex) -> Result<Vec<IndexPair>, StorageError>,
+        since: LogTime,
+        search: impl Fn(&dyn RecordIndex, SegmentFilter<'_>) -> Result<Vec<IndexPair>, StorageError>,
     ) -> Result<Vec<IndexPair>, StorageError> {
+        let is_needed = |segment: u64| self.segments.newest_record_time(segment) >= Some(since);
         // Bounded by the file count: rebuilt files are valid unless the disk is failing.
         for _ in 0..self.index.file_count() {
-            match search(&*self.index) {
+            match search(&*self.index, &is_needed) {
                 Err(error @ StorageError::IndexDamaged { .. }) => {
                     tracing::warn!(%error, "rebuilding part of the record index");
                     self.catch_up()?;
@@ -33,7 +38,7 @@ impl RecordStore {
                 other => return other,
             }
         }
-        search(&*self.index)
+        search(&*self.index, &is_needed)
     }
 
     pub(super) fn scan(
@@ -41,8 +46,22 @@ impl RecordStore {
         after: &[u8],
         to: &[u8],
         limit: usize,
+        since: LogTime,
     ) -> Result<Vec<IndexPair>, StorageError> {
-        self.search(|index| index.scan(after, to, limit))
+        self.search(since, |index, is_needed| index.scan(after, to, limit, is_needed))
+    }
+
+    /// Returns the number of segments that are waiting to be indexed or reindexed.
+    pub fn unindexed_count(&self) -> usize {
+        self.index.unindexed().len()
+    }
+
+    /// Returns the time from which all records are indexed.
+    pub(super) fn indexed_since(&self) -> LogTime {
+        let unindexed = self.index.unindexed().into_iter();
+        let newest =
+            unindexed.filter_map(|segment| self.segments.newest_record_time(segment)).max();
+        newest.map_or(LogTime(0), |newest| LogTime(newest.0.saturating_add(1)))
     }
 
     /// Indexes unindexed segments, unless there are many and the index has background maintenance.
@@ -55,7 +74,7 @@ impl RecordStore {
             if records > INLINE_RECORDS_MAX {
                 tracing::info!(
                     records,
-                    "indexing records; searches omit them until indexing completes"
+                    "indexing records, newest first; searches of unindexed periods are rejected"
                 );
                 self.maintenance_due.notify_one();
                 return Ok(());
@@ -77,7 +96,7 @@ impl RecordStore {
         }
         let unindexed = self.index.unindexed();
         let mut failed = None;
-        for segment in &unindexed {
+        for segment in unindexed.iter().rev() {
             match self.index_segment(*segment) {
                 Ok(()) if unindexed.len() == 1 => tracing::info!("record indexing complete"),
                 Ok(()) => {}
@@ -117,8 +136,9 @@ impl RecordStore {
             Err(error @ StorageError::Io { .. }) => return Err(error),
             Err(error) => {
                 tracing::error!(%error, "failed to index record segment");
-                self.index.remove(from);
+                // Flag the damage first, so that no search misses both the keys and the flag.
                 self.damaged().insert(from);
+                self.index.remove(from);
             }
         }
         Ok(())

@@ -38,22 +38,24 @@ impl RecordStore {
         after: &[u8],
         to: &[u8],
         limit: usize,
+        since: LogTime,
     ) -> Result<Vec<IndexPair>, StorageError> {
         let _unchanged = self.rewrite_lock.read().unwrap_or_else(PoisonError::into_inner);
-        self.scan(after, to, limit)
+        self.scan(after, to, limit, since)
     }
 
-    /// Returns the queues that any indexed contact has visited, sorted by id.
+    /// Returns the queues that any indexed contact has visited, sorted by id. Includes those of all
+    /// contacts recorded at or after `since`.
     ///
     /// # Errors
     ///
     /// See [`find`](Self::find).
-    pub fn visited_queues(&self) -> Result<Vec<QueueId>, StorageError> {
+    pub fn visited_queues(&self, since: LogTime) -> Result<Vec<QueueId>, StorageError> {
         // These bounds enclose all visit keys, as names contain neither 0 nor 255.
         let mut after = vec![VISITS];
         let end = [VISITS, u8::MAX];
         let mut queues = Vec::new();
-        while let Some((key, _)) = self.scan_visits(&after, &end, 1)?.pop() {
+        while let Some((key, _)) = self.scan_visits(&after, &end, 1, since)?.pop() {
             let name = &key[1..key.len().saturating_sub(LOG_POSITION_BYTES + 1)];
             let name = std::str::from_utf8(name).ok();
             queues.extend(name.and_then(|name| QueueId::new(name).ok()));
@@ -81,7 +83,7 @@ impl RecordStore {
         let (mut after, to) = (key(time.start), key(time.end));
         let mut visits = QueueVisits::default();
         loop {
-            let found = self.scan_visits(&after, &to, VISITS_PER_BATCH)?;
+            let found = self.scan_visits(&after, &to, VISITS_PER_BATCH, time.start)?;
             for (key, place) in &found {
                 let Some(at) = key.last_chunk::<LOG_POSITION_BYTES>() else { continue };
                 let stamp = at.first_chunk().map_or(0, |stamp| u64::from_be_bytes(*stamp));

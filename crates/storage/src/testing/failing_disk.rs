@@ -3,6 +3,7 @@
 use std::io;
 use std::ops::Range;
 use std::path::Path;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 
 use crate::disk::{Disk, DiskFile, DiskSpace, RealDisk};
@@ -14,6 +15,8 @@ pub struct FailingDisk {
     disk: RealDisk,
     changes: Arc<Mutex<CallFaults>>,
     reads: Arc<Mutex<CallFaults>>,
+    bytes_read: Arc<AtomicUsize>,
+    bytes_written: Arc<AtomicUsize>,
 }
 
 #[derive(Default)]
@@ -25,7 +28,13 @@ struct CallFaults {
 
 impl FailingDisk {
     pub fn new(dir: &Path) -> Self {
-        Self { disk: RealDisk::new(dir), changes: Arc::default(), reads: Arc::default() }
+        let (changes, reads, bytes_read, bytes_written) = Default::default();
+        Self { disk: RealDisk::new(dir), changes, reads, bytes_read, bytes_written }
+    }
+
+    /// Returns the numbers of bytes read and written since the previous call.
+    pub fn take_byte_counts(&self) -> [usize; 2] {
+        [&self.bytes_read, &self.bytes_written].map(|bytes| bytes.swap(0, Ordering::Relaxed))
     }
 
     /// Selects which upcoming modifying operations (writes, syncs, creations, renames and removals)
@@ -74,6 +83,10 @@ impl Disk for FailingDisk {
         Ok(self.wrap_file(self.disk.open(path)?))
     }
 
+    fn open_for_update(&self, path: &str) -> io::Result<Box<dyn DiskFile>> {
+        Ok(self.wrap_file(self.disk.open_for_update(path)?))
+    }
+
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {
         count_call(&self.changes)?;
         self.disk.rename(from, to)
@@ -103,12 +116,15 @@ impl DiskFile for FailingFile {
         let changed = count_call(&self.disk.changes);
         let written = if changed.is_ok() { bytes } else { &bytes[..bytes.len() / 2] };
         self.file.write_at(offset, written)?;
+        self.disk.bytes_written.fetch_add(written.len(), Ordering::Relaxed);
         changed
     }
 
     fn read_at(&self, offset: u64, buffer: &mut [u8]) -> io::Result<usize> {
         count_call(&self.disk.reads)?;
-        self.file.read_at(offset, buffer)
+        let read = self.file.read_at(offset, buffer)?;
+        self.disk.bytes_read.fetch_add(read, Ordering::Relaxed);
+        Ok(read)
     }
 
     fn length(&self) -> io::Result<u64> {

@@ -65,8 +65,9 @@ pub(crate) fn not_found<RT: AsyncRuntime>(
 /// Builds the error for unreadable records.
 pub(crate) fn unreadable_error(error: &StorageError) -> Status {
     match error {
-        // Clients retry until the index is ready.
-        StorageError::Unindexed { .. } => errors::unavailable(errors::relayed(error)),
+        StorageError::Unindexed { .. } => {
+            retry_later_error(error_text!("records-period-unindexed"))
+        }
         error => retry_later_error(error_text!("records-unreadable-on-node", error)),
     }
 }

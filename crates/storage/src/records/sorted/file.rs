@@ -1,4 +1,5 @@
-//! Index files: immutable trees of blocks, written bottom-up.
+//! Index files: trees of blocks, written bottom-up and changed only by
+//! [redaction](super::redaction).
 //!
 //! ```text
 //! frame: magic, version, length, checksum | head | leaves and inner blocks | root
@@ -54,6 +55,11 @@ impl IndexHeader {
     /// block covers its children.
     pub fn checksum(&self) -> u64 {
         xxh3_64(&self.to_bytes())
+    }
+
+    /// Returns the bytes at the start of the file.
+    pub fn frame(&self) -> Vec<u8> {
+        FORMAT.frame(&self.to_bytes())
     }
 
     fn to_bytes(&self) -> Vec<u8> {
@@ -116,8 +122,8 @@ pub(super) fn parse_name(name: &str) -> Option<u64> {
 pub(super) struct IndexFile {
     pub number: u64,
     pub header: IndexHeader,
-    path: String,
-    file: Mutex<Box<dyn DiskFile>>,
+    pub path: String,
+    file: Arc<Mutex<Box<dyn DiskFile>>>,
 }
 
 impl IndexFile {
@@ -138,7 +144,12 @@ impl IndexFile {
             let what = "the file length does not match the header".into();
             return Err(StorageError::IndexDamaged { file: path, what });
         }
-        Ok(Self { number, header, path, file: Mutex::new(file) })
+        Ok(Self { number, header, path, file: Arc::new(Mutex::new(file)) })
+    }
+
+    /// Returns a view of the same file through another header.
+    pub fn with_header(&self, header: IndexHeader) -> Self {
+        Self { number: self.number, header, path: self.path.clone(), file: self.file.clone() }
     }
 
     pub fn remove(disk: &dyn Disk, number: u64) -> Result<(), StorageError> {
@@ -319,7 +330,7 @@ impl IndexWriter {
         self.header.root = self.write_block(&root)?;
         self.header.inner_levels = level as u32;
         self.flush()?;
-        let head = FORMAT.frame(&self.header.to_bytes());
+        let head = self.header.frame();
         self.file.write_at(0, &head).map_err(self.map_io_error("write"))?;
         let name = name(self.number);
         if self.header.level > 0 {

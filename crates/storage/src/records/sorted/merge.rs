@@ -56,14 +56,12 @@ pub(super) fn select_by_level<'a>(
     Some((vec![hollow], hollow.file.header.level))
 }
 
-/// Selects an index file to rewrite because it has keys of replaced or deleted segments.
+/// Selects an index file to rewrite because it may have keys of deleted records.
 pub(super) fn select_outdated<'a>(
     files: &'a BTreeMap<u64, LiveFile>,
-    params: &IndexParams,
+    _: &IndexParams,
 ) -> Option<(Vec<&'a LiveFile>, u32)> {
-    let is_outdated =
-        |held: &&LiveFile| params.has_all_kinds(&held.file.header) && held.live.contains(&false);
-    let outdated = files.values().find(is_outdated)?;
+    let outdated = files.values().find(|held| held.is_stale)?;
     Some((vec![outdated], outdated.file.header.level))
 }
 
@@ -76,7 +74,7 @@ impl IndexMerge {
         level: u32,
         params: &IndexParams,
     ) -> Result<Self, (Option<u64>, StorageError)> {
-        let segments = files.iter().flat_map(|LiveFile { file, live }| {
+        let segments = files.iter().flat_map(|LiveFile { file, live, .. }| {
             let segments = file.header.segments.iter().zip(live.iter());
             segments.filter(|(_, live)| **live).map(|(segment, _)| *segment)
         });
@@ -85,7 +83,7 @@ impl IndexMerge {
         let kinds = files.iter().fold(u32::MAX, |kinds, held| kinds & held.file.header.kinds);
         let inputs = files.iter().map(|held| held.file.number).collect();
         let mut cursors = Vec::new();
-        for LiveFile { file, live } in files {
+        for LiveFile { file, live, .. } in files {
             let number = file.number;
             let cursor = Cursor::seek(file, live, &[]).map_err(|error| (Some(number), error))?;
             cursors.extend(cursor);

@@ -6,7 +6,7 @@
 //!                      └─────────── lookups search all files ───────────┘
 //! ```
 //!
-//! Like segments, index files are immutable. Each lists its segments with their checksums. Every
+//! Only erasure changes an index file. Each file lists its segments with their checksums. Every
 //! segment is *live* in exactly one file, and its keys in other files are ignored. This one rule
 //! handles deleted segments, a crash between a merge and the removal of its inputs, externally
 //! replaced segments and new key kinds. A file with no live segment is removed.
@@ -18,22 +18,25 @@
 mod block;
 mod catalogue;
 mod cursor;
+mod erasure_key;
 mod file;
 mod merge;
+mod redaction;
 mod reverse_cursor;
 #[cfg(test)]
 mod tests;
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock};
 
 use self::catalogue::Catalogue;
 use self::cursor::{Cursor, MergeCursor};
 use self::file::{IndexFile, IndexHeader, IndexWriter};
 use self::merge::{IndexMerge, MergeStrategy};
 use self::reverse_cursor::ReverseCursor;
-use super::index::{IndexPair, KINDS, RecordIndex, RecordPosition};
-use super::keys::SegmentKeys;
+use super::index::erasure_keys::ERASURE_KIND;
+use super::index::{IndexPair, KINDS, RecordIndex, RecordPosition, SegmentFilter};
+use super::keys::{SegmentKeys, encode_key};
 use super::segments::SegmentIdentity;
 use crate::disk::{Disk, RealDisk};
 use crate::error::StorageError;
@@ -45,6 +48,8 @@ pub const SORTED_INDEX_DIR: &str = "sorted-index";
 const CATALOGUE_DIR: &str = "list";
 /// Target size of a block in an index file, in bytes: about 300 keys.
 const BLOCK_BYTES: usize = 4 << 10;
+const PARAMS: IndexParams =
+    IndexParams { kinds: KINDS, block_bytes: BLOCK_BYTES, fan_in: merge::FAN_IN };
 
 /// A record index stored in sorted files on a [`Disk`].
 pub struct SortedIndex {
@@ -53,9 +58,12 @@ pub struct SortedIndex {
     params: IndexParams,
     state: Mutex<IndexState>,
     merge: Mutex<Option<IndexMerge>>,
+    /// Read-locked by searches, so that redaction does not zero a block that they may still read.
+    readers: RwLock<()>,
 }
 
 /// Parameters for new index files.
+#[derive(Clone, Copy)]
 struct IndexParams {
     kinds: u32,
     block_bytes: usize,
@@ -63,6 +71,11 @@ struct IndexParams {
 }
 
 impl IndexParams {
+    /// Returns the parameters of an index with the given erasure key.
+    fn with_erasure_key(self, key: Option<u128>) -> Self {
+        Self { kinds: self.kinds | key.map_or(0, |_| ERASURE_KIND), ..self }
+    }
+
     /// Returns whether the index file with this `header` has every kind of key that new files get.
     fn has_all_kinds(&self, header: &IndexHeader) -> bool {
         header.kinds & self.kinds == self.kinds
@@ -78,6 +91,7 @@ struct IndexState {
     segments: BTreeMap<u64, SegmentEntry>,
     /// Segments that are not fully indexed, with the key kinds that they do have.
     unindexed: BTreeMap<u64, u32>,
+    erasure_key: Option<u128>,
 }
 
 /// An index file, and which of its segments are live, meaning that searches use this file for them.
@@ -85,6 +99,8 @@ struct IndexState {
 struct LiveFile {
     file: Arc<IndexFile>,
     live: Arc<[bool]>,
+    /// Whether the file may have keys of deleted records.
+    is_stale: bool,
 }
 
 struct SegmentEntry {
@@ -111,12 +127,13 @@ impl IndexState {
             }
         }
         let live = Arc::default();
-        self.files.insert(file.number, LiveFile { file: Arc::new(file), live });
+        self.files.insert(file.number, LiveFile { file: Arc::new(file), live, is_stale: false });
     }
 
     /// Recomputes which index file serves each segment, then drops the files that serve none and
     /// returns their numbers.
     fn prune(&mut self, params: &IndexParams) -> Vec<u64> {
+        let params = params.with_erasure_key(self.erasure_key);
         let Self { files, segments, unindexed, .. } = self;
         let counts = |number: u64, segment: &SegmentIdentity| {
             segments.get(&segment.from).is_some_and(|entry| entry.file == Some(number))
@@ -124,6 +141,11 @@ impl IndexState {
         for (number, held) in files.iter_mut() {
             let of_file = held.file.header.segments.iter();
             held.live = of_file.map(|segment| counts(*number, segment)).collect();
+            let mut listed = held.file.header.segments.iter().zip(held.live.iter());
+            held.is_stale = listed.any(|(listed, is_live)| {
+                let current = || segments.get(&listed.from).map(|entry| &entry.identity);
+                !is_live && current().is_none_or(|current| !is_entry_of(listed, current))
+            });
         }
         let hollow = files.iter().filter(|(_, held)| !held.live.contains(&true));
         let hollow: Vec<u64> = hollow.map(|(number, _)| *number).collect();
@@ -139,6 +161,11 @@ impl IndexState {
     }
 }
 
+/// Returns whether all keys under a header's `entry` belong to records of `segment`.
+fn is_entry_of(entry: &SegmentIdentity, segment: &SegmentIdentity) -> bool {
+    entry == segment || *entry == redaction::redacted(segment)
+}
+
 impl SortedIndex {
     /// Opens the index of a data directory. The files are read in [`RecordIndex::set_segments`].
     ///
@@ -147,12 +174,18 @@ impl SortedIndex {
     /// Returns [`StorageError::IndexDamaged`] if the catalogue can be neither opened nor created.
     pub fn open(disk: RealDisk) -> Result<Self, StorageError> {
         let catalogue = Catalogue::open(&disk.root().join(SORTED_INDEX_DIR).join(CATALOGUE_DIR))?;
-        let shape = IndexParams { kinds: KINDS, block_bytes: BLOCK_BYTES, fan_in: merge::FAN_IN };
-        Ok(Self::with_params(Arc::new(disk), catalogue, shape))
+        Ok(Self::with_params(Arc::new(disk), catalogue, PARAMS))
+    }
+
+    /// Opens an index without a catalogue.
+    #[cfg(test)]
+    pub(super) fn on_disk(disk: Arc<dyn Disk>) -> Self {
+        Self::with_params(disk, Catalogue::default(), PARAMS)
     }
 
     fn with_params(disk: Arc<dyn Disk>, catalogue: Catalogue, params: IndexParams) -> Self {
-        Self { disk, catalogue, params, state: Mutex::default(), merge: Mutex::default() }
+        let (state, merge, readers) = Default::default();
+        Self { disk, catalogue, params, state, merge, readers }
     }
 
     fn lock(&self) -> MutexGuard<'_, IndexState> {
@@ -180,13 +213,19 @@ impl SortedIndex {
     }
 
     /// Returns the files to search for keys of the same kind as `key`.
-    fn files_for(&self, key: &[u8]) -> Result<Vec<LiveFile>, StorageError> {
+    fn files_for(
+        &self,
+        key: &[u8],
+        is_needed: SegmentFilter<'_>,
+    ) -> Result<Vec<LiveFile>, StorageError> {
         let state = self.lock();
         let kind = key.first().and_then(|kind| 1_u32.checked_shl(u32::from(*kind))).unwrap_or(0);
-        let unindexed = state.unindexed.values().filter(|kinds| *kinds & kind == 0).count();
-        match unindexed {
-            0 => Ok(state.files.values().cloned().collect()),
-            segments => Err(StorageError::Unindexed { segments }),
+        let mut lacking = state.unindexed.iter().filter(|(_, kinds)| *kinds & kind == 0);
+        let segments = lacking.clone().count();
+        // The newest segment is the most likely to be needed.
+        match lacking.rfind(|(segment, _)| is_needed(**segment)) {
+            None => Ok(state.files.values().cloned().collect()),
+            Some(_) => Err(StorageError::Unindexed { segments }),
         }
     }
 
@@ -218,7 +257,8 @@ impl SortedIndex {
         choice: MergeStrategy,
     ) -> Result<Option<IndexMerge>, (Option<u64>, StorageError)> {
         let mut state = self.lock();
-        let Some((files, level)) = choice(&state.files, &self.params) else {
+        let params = self.params.with_erasure_key(state.erasure_key);
+        let Some((files, level)) = choice(&state.files, &params) else {
             return Ok(None);
         };
         let files = files.into_iter().cloned().collect();
@@ -271,6 +311,7 @@ impl RecordIndex for SortedIndex {
         let names =
             self.disk.list(SORTED_INDEX_DIR).map_err(StorageError::io("list", SORTED_INDEX_DIR))?;
         let listed = self.catalogue.files();
+        let erasure_key = erasure_key::read(&*self.disk);
         let is_listed = |file: &IndexFile| {
             let checksum = listed.as_ref().map(|listed| listed.get(&file.number));
             checksum.is_none_or(|checksum| checksum == Some(&file.header.checksum()))
@@ -279,6 +320,10 @@ impl RecordIndex for SortedIndex {
         let mut bad = Vec::new();
         for number in names.iter().filter_map(|name| file::parse_name(name)) {
             match IndexFile::open(&*self.disk, number) {
+                // Hashes under an unknown key would hide customers from erasure.
+                Ok(file) if erasure_key.is_none() && file.header.kinds & ERASURE_KIND != 0 => {
+                    bad.push(file.number);
+                }
                 Ok(file) if is_listed(&file) => files.push(file),
                 Ok(file) => {
                     tracing::warn!(
@@ -300,8 +345,9 @@ impl RecordIndex for SortedIndex {
             self.catalogue.reset(&valid);
         }
         // After a crash, several files may cover the same segment. The one with the most keys wins.
+        let params = self.params.with_erasure_key(erasure_key);
         files.sort_by_key(|file| {
-            (self.params.has_all_kinds(&file.header), file.header.level, file.number)
+            (params.has_all_kinds(&file.header), file.header.level, file.number)
         });
         let entry = |identity: &SegmentIdentity| {
             (identity.from, SegmentEntry { identity: *identity, file: None })
@@ -309,6 +355,7 @@ impl RecordIndex for SortedIndex {
         self.update(|state| {
             *state = IndexState {
                 next_file_number,
+                erasure_key,
                 segments: existing.iter().map(entry).collect(),
                 ..IndexState::default()
             };
@@ -324,10 +371,16 @@ impl RecordIndex for SortedIndex {
         self.lock().unindexed.keys().copied().collect()
     }
 
-    fn add(&self, segment: &SegmentIdentity, keys: SegmentKeys) -> Result<(), StorageError> {
-        let number = self.lock().take_number();
+    fn add(&self, segment: &SegmentIdentity, mut keys: SegmentKeys) -> Result<(), StorageError> {
+        let (number, erasure_key) = {
+            let mut state = self.lock();
+            (state.take_number(), state.erasure_key)
+        };
+        if let Some(key) = erasure_key {
+            keys.add_erasure_keys(key);
+        }
         let head = IndexHeader {
-            kinds: self.params.kinds,
+            kinds: self.params.with_erasure_key(erasure_key).kinds,
             segments: vec![*segment],
             ..IndexHeader::default()
         };
@@ -355,17 +408,24 @@ impl RecordIndex for SortedIndex {
         });
     }
 
-    fn scan(&self, after: &[u8], to: &[u8], limit: usize) -> Result<Vec<IndexPair>, StorageError> {
+    fn scan(
+        &self,
+        after: &[u8],
+        to: &[u8],
+        limit: usize,
+        is_needed: SegmentFilter<'_>,
+    ) -> Result<Vec<IndexPair>, StorageError> {
         if after >= to {
             return Ok(Vec::new());
         }
-        let files = self.files_for(to)?;
+        let _unchanged = self.readers.read().unwrap_or_else(PoisonError::into_inner);
+        let files = self.files_for(to, is_needed)?;
         let failed = |(number, error)| {
             self.discard_file(number);
             error
         };
         let mut cursors = Vec::new();
-        for LiveFile { file, live } in files {
+        for LiveFile { file, live, .. } in files {
             let number = file.number;
             let cursor =
                 Cursor::seek(file, live, after).map_err(|error| failed((number, error)))?;
@@ -389,6 +449,7 @@ impl RecordIndex for SortedIndex {
         after: &[u8],
         before: &[u8],
         limit: usize,
+        is_needed: SegmentFilter<'_>,
     ) -> Result<Vec<IndexPair>, StorageError> {
         if after >= before {
             return Ok(Vec::new());
@@ -398,7 +459,8 @@ impl RecordIndex for SortedIndex {
             error
         };
         let mut cursors = Vec::new();
-        for LiveFile { file, live } in self.files_for(before)? {
+        let _unchanged = self.readers.read().unwrap_or_else(PoisonError::into_inner);
+        for LiveFile { file, live, .. } in self.files_for(before, is_needed)? {
             let number = file.number;
             let cursor = ReverseCursor::seek(file, live, before);
             cursors.push(cursor.map_err(|error| failed(number, error))?);
@@ -414,7 +476,7 @@ impl RecordIndex for SortedIndex {
     }
 
     fn lacks_kind(&self, key: &[u8]) -> bool {
-        self.files_for(key).is_err()
+        self.files_for(key, &|_| true).is_err()
     }
 
     fn file_count(&self) -> usize {
@@ -433,6 +495,54 @@ impl RecordIndex for SortedIndex {
 
     fn compact_step(&self) -> Result<bool, StorageError> {
         self.merge_step(merge::select_by_level)
+    }
+
+    fn erasure_key(&self) -> Option<u128> {
+        self.lock().erasure_key
+    }
+
+    fn set_erasure_key(&self, key: u128) -> Result<(), StorageError> {
+        *self.merge.lock().unwrap_or_else(PoisonError::into_inner) = None;
+        // Hashes under the previous key would hide customers from erasure.
+        let files: Vec<_> = self.lock().files.values().map(|held| held.file.clone()).collect();
+        for file in files.iter().filter(|file| file.header.kinds & ERASURE_KIND != 0) {
+            self.discard_file(file.number);
+        }
+        // A failed write may have replaced the key on disk, so hash with neither key until then.
+        self.update(|state| state.erasure_key = None);
+        erasure_key::write(&*self.disk, key)?;
+        self.update(|state| state.erasure_key = Some(key));
+        Ok(())
+    }
+
+    fn redact(&self, replaced: &SegmentIdentity, mut deleted: SegmentKeys) {
+        let mut merge = self.merge.lock().unwrap_or_else(PoisonError::into_inner);
+        let state = self.lock();
+        let current = state.segments.get(&replaced.from).map(|entry| entry.identity);
+        let (Some(key), Some(current)) = (state.erasure_key, current) else { return };
+        let files = state.files.values().map(|held| &held.file);
+        let has_keys = |file: &&Arc<IndexFile>| {
+            file.header.segments.iter().any(|entry| is_entry_of(entry, replaced))
+        };
+        let files: Vec<_> = files.filter(has_keys).cloned().collect();
+        drop(state);
+        deleted.add_erasure_keys(key);
+        let mut keys = Vec::new();
+        // The visitor never fails.
+        let _ = deleted.for_each_key(|name, numbers| {
+            keys.push(encode_key(name, numbers));
+            Ok(())
+        });
+        if keys.len() > redaction::KEYS_MAX {
+            return;
+        }
+        for file in files {
+            // A running merge would read zeroed blocks, and may have copied the keys already.
+            merge.take_if(|merge| merge.inputs.contains(&file.number));
+            if let Err(error) = self.redact_file(&file, &current, &keys) {
+                tracing::warn!(%error, "failed to redact a record index file; rewriting it instead");
+            }
+        }
     }
 
     fn purge_step(&self) -> Result<bool, StorageError> {

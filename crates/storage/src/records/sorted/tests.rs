@@ -1,5 +1,7 @@
 //! Compares the on-disk index with the in-memory index.
 
+mod redaction;
+
 use std::ops::Range;
 use std::time::Duration;
 
@@ -183,17 +185,21 @@ impl IndexComparison {
             let prefix = by.prefix();
             let (after, to) = ([&prefix[..], &at()].concat(), [&prefix[..], &at()].concat());
             let limit = [1, 5, 1_000][chance.random_range(0..3)];
-            let expected = self.memory.scan(&after, &to, limit).unwrap();
-            assert_eq!(self.files.scan(&after, &to, limit).unwrap(), expected, "{by:?}");
-            let expected = self.memory.scan_back(&after, &to, limit).unwrap();
-            assert_eq!(self.files.scan_back(&after, &to, limit).unwrap(), expected, "{by:?}");
+            let expected = self.memory.scan(&after, &to, limit, &|_| true).unwrap();
+            assert_eq!(self.files.scan(&after, &to, limit, &|_| true).unwrap(), expected, "{by:?}");
+            let expected = self.memory.scan_back(&after, &to, limit, &|_| true).unwrap();
+            assert_eq!(
+                self.files.scan_back(&after, &to, limit, &|_| true).unwrap(),
+                expected,
+                "{by:?}"
+            );
         }
     }
 
     fn compare_all(&self) {
-        let all = |index: &dyn RecordIndex| index.scan(&[1], &[7], usize::MAX).unwrap();
+        let all = |index: &dyn RecordIndex| index.scan(&[1], &[7], usize::MAX, &|_| true).unwrap();
         assert_eq!(all(&self.files), all(&self.memory));
-        let mut back = self.files.scan_back(&[1], &[7], usize::MAX).unwrap();
+        let mut back = self.files.scan_back(&[1], &[7], usize::MAX, &|_| true).unwrap();
         back.reverse();
         assert_eq!(back, all(&self.memory));
     }
@@ -317,7 +323,7 @@ fn merged_file_survives_transient_read_error() {
     pairs.disk.fail_reads(1);
     assert_eq!(pairs.reopen(SMALL), 0, "the index is not rebuilt on startup either");
     pairs.disk.fail_reads(2);
-    assert!(pairs.files.scan(&[1], &[7], 1).is_err());
+    assert!(pairs.files.scan(&[1], &[7], 1, &|_| true).is_err());
     assert_eq!(pairs.files.unindexed(), [0, 10, 20]);
 }
 
@@ -337,7 +343,7 @@ fn new_key_kind_triggers_reindex_without_blocking_others() {
     assert_eq!(pairs.files.unindexed().len(), 10);
     let query = |index: &dyn RecordIndex, by: SearchKey| {
         let prefix = by.prefix();
-        index.scan(&prefix, &[&prefix[..], &[0xff]].concat(), 1_000)
+        index.scan(&prefix, &[&prefix[..], &[0xff]].concat(), 1_000, &|_| true)
     };
     let agent = || SearchKey::Agent(AgentId::new("a1").unwrap());
     let queue = || SearchKey::Queue(QueueId::new("q1").unwrap());

@@ -1,5 +1,7 @@
 //! Erasure tests: no trace of a customer remains, despite late backfill or interruptions.
 
+mod indexed;
+
 use acd::record::{Amended, Amendment};
 
 use super::*;

@@ -3,6 +3,7 @@
 use std::os::unix::fs::FileExt;
 
 use super::*;
+use crate::records::index::SegmentFilter;
 use crate::records::upkeep::INLINE_RECORDS_MAX;
 
 /// An index that records the start key of each search.
@@ -31,9 +32,15 @@ impl RecordIndex for RecordingIndex {
         self.index.remove(segment);
     }
 
-    fn scan(&self, after: &[u8], to: &[u8], limit: usize) -> Result<Vec<IndexPair>, StorageError> {
+    fn scan(
+        &self,
+        after: &[u8],
+        to: &[u8],
+        limit: usize,
+        is_needed: SegmentFilter<'_>,
+    ) -> Result<Vec<IndexPair>, StorageError> {
         self.searched.lock().unwrap().push(after.to_vec());
-        self.index.scan(after, to, limit)
+        self.index.scan(after, to, limit, is_needed)
     }
 
     fn scan_back(
@@ -41,9 +48,10 @@ impl RecordIndex for RecordingIndex {
         after: &[u8],
         before: &[u8],
         limit: usize,
+        is_needed: SegmentFilter<'_>,
     ) -> Result<Vec<IndexPair>, StorageError> {
         self.searched.lock().unwrap().push(after.to_vec());
-        self.index.scan_back(after, before, limit)
+        self.index.scan_back(after, before, limit, is_needed)
     }
 
     fn lacks_kind(&self, key: &[u8]) -> bool {
@@ -203,7 +211,7 @@ fn unindexable_records_are_kept_and_searches_fail() {
 }
 
 #[test]
-fn searches_are_rejected_during_background_indexing() {
+fn only_indexed_periods_are_served_during_background_indexing() {
     let dir = new_dir();
     let last = INLINE_RECORDS_MAX / 2;
     let store = in_memory(&dir).unwrap();
@@ -215,6 +223,24 @@ fn searches_are_rejected_during_background_indexing() {
     assert!(refused.to_string().contains("2 files remaining"), "{refused}");
     assert!(store.maintain_index().unwrap());
     assert!(store.find(&query(SearchKey::Audit)).is_err());
+    // The newer segment is indexed first.
+    let (first, sales) = (last / 2 + 1, QueueId::new("sales").unwrap());
+    let since =
+        |index| RecordQuery { from: LogTime(1_000 * index), limit: 2, ..query(SearchKey::Time) };
+    assert_eq!(store.find(&since(first)).unwrap().records, records_in(first..=first));
+    assert_eq!(store.find(&since(first - 1)).unwrap_err().code(), "E-UNINDEXED");
+    let visits = |index| {
+        let time = LogTime(1_000 * index)..LogTime(u64::MAX);
+        let queues = store.visited_queues(time.start);
+        [queues.is_ok(), store.for_each_visit(&sales, time, |_| ControlFlow::Break(())).is_ok()]
+    };
+    assert_eq!([visits(first), visits(first - 1)], [[true; 2], [false; 2]]);
+    // A list that starts with the newest record fails only when it reaches the unindexed period.
+    let mut backwards = RecordQuery { to: LogTime(1_000 * (first + 2)), ..since(0) };
+    let page = store.find_newest_first(&backwards).unwrap();
+    assert!(page.records.iter().rev().eq(&records_in(first + 1..=first + 1)));
+    backwards.after = Some(page.next.unwrap());
+    assert_eq!(store.find_newest_first(&backwards).unwrap_err().code(), "E-UNINDEXED");
     // Writing new segments does not unblock searches.
     write(&store, last + 1..=last + 5);
     assert!(store.find(&query(SearchKey::Audit)).is_err());

@@ -32,7 +32,7 @@ fn record_of(n: u64, body: MessageBody) -> Record {
     }))
 }
 
-fn message(n: u64, customer: &str) -> Record {
+pub(super) fn message(n: u64, customer: &str) -> Record {
     let posted = PostedMessage {
         author: MessageAuthor::Customer,
         agent: None,
@@ -46,7 +46,7 @@ fn message(n: u64, customer: &str) -> Record {
     record_of(n, MessageBody::Posted(posted))
 }
 
-fn delivery(n: u64) -> Record {
+pub(super) fn delivery(n: u64) -> Record {
     record_of(n, MessageBody::Delivery(MessageDelivery { failure: None }))
 }
 
