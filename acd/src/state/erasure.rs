@@ -4,10 +4,11 @@
 //! again. Nodes, which hold the records, compute the hashes; this crate treats them as opaque
 //! numbers.
 
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use crate::collections::digest::Digest;
+use crate::collections::sharded::ShardedMap;
 use crate::ids::ContactId;
 use crate::limits;
 use crate::text::Label;
@@ -32,7 +33,8 @@ pub struct Erasure {
 pub struct Erasures {
     /// The key for hashing customer ids, or `None` if none has been set yet.
     pub(crate) key: Option<u128>,
-    customers: BTreeMap<u128, Erasure>,
+    customers: ShardedMap<Erasure>,
+    latest_index: u64,
     /// An index of the erased customers' contacts, as pairs of contact id and customer id hash.
     contacts: BTreeSet<(ContactId, u128)>,
     /// The log index and customer id hash of each erasure that still lists recordings or contacts,
@@ -71,14 +73,14 @@ impl Erasures {
     /// Returns the log index before which a customer's records are erased, or `None` if the
     /// customer was not erased.
     pub fn of(&self, customer: u128) -> Option<u64> {
-        self.customers.get(&customer).map(|erasure| erasure.index)
+        self.customers.get(customer).map(|erasure| erasure.index)
     }
 
     /// Adds a customer's erasure, or updates an existing one. Previously listed recordings and
     /// contacts are kept, because they may not be deleted yet and no record refers to them any
     /// more.
     pub(crate) fn add(&mut self, new: Erasure) {
-        let before = self.customers.get(&new.customer).cloned().unwrap_or_default();
+        let before = self.customers.get(new.customer).cloned().unwrap_or_default();
         self.insert(Erasure {
             recordings: merge_limited(
                 new.recordings,
@@ -114,7 +116,7 @@ impl Erasures {
     /// the id, so that the new contact's data is not erased.
     pub(crate) fn unlist_contact(&mut self, contact: &ContactId) {
         for customer in self.customers_of(contact) {
-            if let Some(mut erasure) = self.customers.get(&customer).cloned() {
+            if let Some(mut erasure) = self.customers.get(customer).cloned() {
                 erasure.contacts.retain(|existing| existing != contact);
                 self.insert(erasure);
             }
@@ -143,7 +145,23 @@ impl Erasures {
 
     /// Iterates over the erasures, sorted by customer hash.
     pub fn iter(&self) -> impl Iterator<Item = &Erasure> {
-        self.customers.values()
+        self.iter_after(0)
+    }
+
+    /// Like [`iter`](Self::iter), but skips `count` erasures without visiting them.
+    pub fn iter_after(&self, count: usize) -> impl Iterator<Item = &Erasure> {
+        self.customers.values_after(count)
+    }
+
+    /// Iterates over the erasures that still list recordings or contacts, oldest first. There are at
+    /// most [`ERASED_RECORDINGS_KEPT`](limits::ERASED_RECORDINGS_KEPT).
+    pub fn with_lists(&self) -> impl Iterator<Item = &Erasure> {
+        self.with_items.iter().filter_map(|(_, customer)| self.customers.get(*customer))
+    }
+
+    /// Returns the log index of the latest erasure, or 0 if there is none.
+    pub fn latest_index(&self) -> u64 {
+        self.latest_index
     }
 
     /// Returns the number of erasures.
@@ -153,13 +171,14 @@ impl Erasures {
 
     /// Returns whether there are no erasures.
     pub fn is_empty(&self) -> bool {
-        self.customers.is_empty()
+        self.len() == 0
     }
 
     pub(crate) fn insert(&mut self, erasure: Erasure) {
         let mut digest = Digest::default();
         let customer = erasure.customer;
-        if let Some(before) = self.customers.remove(&customer) {
+        self.latest_index = self.latest_index.max(erasure.index);
+        if let Some(before) = self.customers.insert(customer, erasure.clone()) {
             self.sum = self.sum.wrapping_sub(before.hash(&mut digest));
             self.item_count -= before.item_count();
             self.with_items.remove(&(before.index, customer));
@@ -172,15 +191,22 @@ impl Erasures {
             self.item_count += erasure.item_count();
             self.with_items.insert((erasure.index, customer));
         }
-        self.contacts.extend(erasure.contacts.iter().map(|contact| (contact.clone(), customer)));
-        self.customers.insert(customer, erasure);
+        self.contacts.extend(erasure.contacts.into_iter().map(|contact| (contact, customer)));
     }
 
     /// Returns the erasures' contribution to the state hash, which is 0 until a key for hashing
     /// customer ids is set.
     pub(crate) fn hash(&self, out: &mut Digest) -> u128 {
         // `sum` covers `customers`, from which the other fields are derived.
-        let Self { key, customers: _, contacts: _, with_items: _, item_count: _, sum } = self;
+        let Self {
+            key,
+            customers: _,
+            latest_index: _,
+            contacts: _,
+            with_items: _,
+            item_count: _,
+            sum,
+        } = self;
         key.map_or(0, |key| {
             out.start(17);
             out.u128(key).finish().wrapping_add(*sum)

@@ -13,14 +13,22 @@ use crate::erasure::Erasure;
 use crate::event::OfferEnd;
 use crate::features::dispatch;
 use crate::ids::ContactId;
-use crate::limits;
 use crate::record::{ContactRecord, Outcome as Ending};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::state::centre::Centre;
 use crate::text::{Attributes, Label};
+use crate::{level, limits};
 
 impl Centre {
+    /// Returns the maximum number of erased customer ids at the current feature level.
+    pub(crate) fn erasures_max(&self) -> usize {
+        match self.supports_level(level::LARGE_CENTRES) {
+            true => limits::LARGE_ERASURES_MAX,
+            false => limits::ERASURES_MAX,
+        }
+    }
+
     /// Records the erasure of the customers' data up to the current log entry. `customers` are
     /// hashes of customer ids, keyed with `key`.
     pub(crate) fn erase(
@@ -38,7 +46,7 @@ impl Centre {
         customers.dedup();
         let new = customers.iter().filter(|customer| self.erasures.of(**customer).is_none());
         let all = self.erasures.len() + new.count();
-        limit("customers who were erased", all, limits::ERASURES_MAX)?;
+        limit("customers who were erased", all, self.erasures_max())?;
         let erasures = Arc::make_mut(&mut self.erasures);
         erasures.key = Some(key);
         for customer in &customers {

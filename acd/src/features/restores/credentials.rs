@@ -33,8 +33,9 @@ impl Centre {
         }
     }
 
-    /// Returns the safeguards, without the cluster's id, its members and the assets' contents. From
-    /// feature level 6, the result does not depend on the time of the call.
+    /// Returns the safeguards, without the cluster's id, its members, the assets' contents and the
+    /// [erasure times](Self::erasure_times_from). From feature level 6, the result does not depend on
+    /// the time of the call.
     pub fn safeguards(&self) -> Safeguards {
         let mut subjects: Vec<v1::Holder> = self.subjects().map(|it| it.to_stored()).collect();
         subjects.sort_by(|one, other| one.id.cmp(&other.id));
@@ -56,7 +57,6 @@ impl Centre {
             passwords,
             do_not_call: self.do_not_call().map(|state| state.to_stored()),
             recent: self.recent_do_not_call().values().map(Into::into).collect(),
-            erasure_times: self.features.restores.erasure_times.iter().collect(),
             ..Safeguards::default()
         }
     }

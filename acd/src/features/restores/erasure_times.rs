@@ -1,13 +1,12 @@
 //! When each customer was last erased. A log index cannot be compared with a message's arrival.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
-use alloc::sync::Arc;
 
 use proto::stored::v1::ErasureTime;
 
 use crate::codec::stored::Stored;
 use crate::collections::digest::Digest;
+use crate::collections::sharded::ShardedMap;
 use crate::features::ItemKind;
 use crate::level::SAFE_RESTORES;
 use crate::state::centre::Centre;
@@ -16,7 +15,7 @@ use crate::time::LogTime;
 /// At most one time for each of the centre's erasures.
 #[derive(Clone, Default)]
 pub(super) struct ErasureTimes {
-    by_customer: Arc<BTreeMap<u128, LogTime>>,
+    by_customer: ShardedMap<LogTime>,
     /// The running sum of the entries' hashes.
     sum: u128,
 }
@@ -28,8 +27,8 @@ impl ErasureTimes {
             digest.start(ItemKind::ErasureTime as u8);
             digest.u128(customer).u64(at.0).finish()
         };
-        if self.by_customer.get(&customer) < Some(&at) {
-            let before = Arc::make_mut(&mut self.by_customer).insert(customer, at);
+        if self.by_customer.get(customer) < Some(&at) {
+            let before = self.by_customer.insert(customer, at);
             self.sum = self.sum.wrapping_add(hash(at)).wrapping_sub(before.map_or(0, hash));
         }
     }
@@ -39,7 +38,11 @@ impl ErasureTimes {
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = ErasureTime> {
-        let all = self.by_customer.iter();
+        self.range_from(0)
+    }
+
+    fn range_from(&self, first: u128) -> impl Iterator<Item = ErasureTime> {
+        let all = self.by_customer.range_from(first);
         all.map(|(customer, at)| ErasureTime { customer: customer.to_stored(), at_ms: at.0 })
     }
 }
@@ -54,8 +57,14 @@ impl Centre {
 
     /// Like [`Self::erasure_time`], for the keyed hash of one identifier.
     pub fn erasure_time_of(&self, customer: u128) -> Option<LogTime> {
-        let time = self.features.restores.erasure_times.by_customer.get(&customer);
+        let time = self.features.restores.erasure_times.by_customer.get(customer);
         self.erasures.of(customer).map(|_| time.copied().unwrap_or_default())
+    }
+
+    /// Iterates over the erasure times of the customers whose hashes are at least `first`, sorted by
+    /// hash.
+    pub fn erasure_times_from(&self, first: u128) -> impl Iterator<Item = ErasureTime> {
+        self.features.restores.erasure_times.range_from(first)
     }
 
     /// Dates a customer's erasure, unless it has a later time. Also used while restoring a backup.

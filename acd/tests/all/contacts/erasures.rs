@@ -50,8 +50,8 @@ fn erasures_share_one_key_that_audit_log_omits() {
 }
 
 #[test]
-fn number_of_erasures_is_limited() {
-    let mut s = Scene::new();
+fn level_6_lifts_the_limit_on_erasures() {
+    let mut s = Scene::at_level(5);
     let (max, some) = (limits::ERASURES_MAX as u128, limits::ERASED_AT_ONCE_MAX as u128);
     for from in (0..max).step_by(some as usize) {
         let command = ClusterCommand::Erase {
@@ -64,6 +64,14 @@ fn number_of_erasures_is_limited() {
     }
     s.apply_ok("olena", erase(7, [1]));
     assert_eq!(s.refused("olena", erase(7, [max])).code(), "limit-reached");
+    s.apply_ok("olena", ClusterCommand::RaiseVersion { to: acd::level::LARGE_CENTRES });
+    s.apply_ok("olena", erase(7, [max]));
+    let erasures = s.centre.erasures().clone();
+    assert_eq!(erasures.len(), limits::ERASURES_MAX + 1);
+    assert_eq!(Some(erasures.latest_index()), erasures.of(max));
+    assert!(erasures.with_lists().map(|erasure| erasure.customer).eq([1, max]));
+    restore(&mut s);
+    assert!(*s.centre.erasures() == erasures, "a snapshot holds them all");
 }
 
 #[test]

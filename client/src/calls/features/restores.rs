@@ -41,7 +41,8 @@ impl Question for api::ListHeldRequest {
     });
 }
 
-/// The response includes the contents of all assets. It is empty if the node predates safeguards.
+/// The response includes all erasure times and the contents of all assets. It is empty if the node
+/// predates safeguards.
 impl Question for api::ExportSafeguardsRequest {
     type Answer = api::ExportSafeguardsResponse;
 
@@ -52,9 +53,22 @@ impl Question for api::ExportSafeguardsRequest {
             response => response?,
         };
         for asset in std::mem::take(&mut response.assets) {
-            let query = api::ExportSafeguardsRequest { linearizable, asset: Some(asset) };
+            let query = api::ExportSafeguardsRequest {
+                linearizable,
+                asset: Some(asset),
+                erasure_times_from: None,
+            };
             let content = export(client, owner, query).await?.safeguards.unwrap_or_default().assets;
             response.safeguards.get_or_insert_default().assets.extend(content);
+        }
+        while let Some(from) = response.next_erasure_time.take() {
+            let erasure_times_from = Some(from);
+            let query =
+                api::ExportSafeguardsRequest { linearizable, asset: None, erasure_times_from };
+            let page = export(client, owner, query).await?;
+            let times = page.safeguards.unwrap_or_default().erasure_times;
+            response.safeguards.get_or_insert_default().erasure_times.extend(times);
+            response.next_erasure_time = page.next_erasure_time;
         }
         Ok(response)
     });

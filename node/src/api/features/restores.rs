@@ -4,6 +4,7 @@ use acd::Centre;
 use acd::asset::Asset;
 use acd::features::do_not_call::DoNotCallState;
 use acd::roles::Role::{Admin, Operator};
+use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::restores_server::{Restores, RestoresServer};
@@ -28,6 +29,8 @@ use crate::streams::SessionSection;
 const IMPORT_BYTES_MAX: u64 = 16_000_000;
 /// Maximum number of held items in a response.
 const ITEMS_MAX: usize = 100_000;
+/// Maximum number of erasure times in a response, which take 540 KB.
+const ERASURE_TIMES_PER_PAGE: usize = 20_000;
 
 pub(super) const METHODS: &[Method] = &[
     Method::new("/quorumcall.api.v1.Restores/ExportSafeguards", AnyOf(&[Admin]), Denied)
@@ -57,14 +60,28 @@ impl<RT: AsyncRuntime> Restores for RestoresService<RT> {
         &self,
         message: Request<api::ExportSafeguardsRequest>,
     ) -> Result<Response<api::ExportSafeguardsResponse>, Status> {
-        let api::ExportSafeguardsRequest { linearizable, asset } = message.into_inner();
+        let api::ExportSafeguardsRequest { linearizable, asset, erasure_times_from } =
+            message.into_inner();
+        let is_first = asset.is_none() && erasure_times_from.is_none();
+        let first_time = match erasure_times_from.as_deref().map(<[u8; 16]>::try_from) {
+            Some(Ok(hash)) => u128::from_be_bytes(hash),
+            Some(Err(_)) => {
+                return Err(errors::invalid_argument(error_text!("erasure-cursor-invalid")));
+            }
+            None => 0,
+        };
         let ServiceContext { node, reads, .. } = &self.0;
         let read = reads.read_state(Viewer::Unscoped, linearizable, |centre, _| {
-            let safeguards =
-                if asset.is_none() { centre.safeguards() } else { Safeguards::default() };
+            let mut safeguards = if is_first { centre.safeguards() } else { Safeguards::default() };
+            if asset.is_none() {
+                let times = centre.erasure_times_from(first_time);
+                safeguards.erasure_times.extend(times.take(ERASURE_TIMES_PER_PAGE + 1));
+            }
             Ok((safeguards, centre.do_not_call().map(exported_assets).unwrap_or_default()))
         });
         let (freshness, (mut safeguards, mut assets)) = read.await?;
+        let has_more = safeguards.erasure_times.len() > ERASURE_TIMES_PER_PAGE;
+        let next_erasure_time = safeguards.erasure_times.pop_if(|_| has_more).map(|it| it.customer);
         if let Some(asset) = asset {
             let asset = Asset::try_from(asset).ok().filter(|asset| assets.contains(asset));
             let stale =
@@ -75,14 +92,15 @@ impl<RT: AsyncRuntime> Restores for RestoresService<RT> {
                 Err(status) if status.code() == tonic::Code::NotFound => {}
                 Err(status) => return Err(status),
             }
-            assets.clear();
-        } else {
+        } else if is_first {
             let directory = node.directory();
             safeguards.cluster = directory.own_identity().cluster.to_be_bytes().to_vec().into();
             safeguards.members =
                 directory.all().iter().map(|(id, it)| member_to_stored(*id, it)).collect();
         }
+        assets.retain(|_| is_first);
         Ok(Response::new(api::ExportSafeguardsResponse {
+            next_erasure_time,
             freshness: Some(freshness),
             safeguards: Some(safeguards),
             assets: assets.into_iter().map(Into::into).collect(),

@@ -152,7 +152,7 @@ fn with_safeguards(
     list: &ErasedList,
     ReadArgs { linearizable }: ReadArgs,
 ) -> Result<String, Failure> {
-    let request = api::ExportSafeguardsRequest { linearizable, asset: None };
+    let request = api::ExportSafeguardsRequest { linearizable, ..Default::default() };
     // Only admins receive the epoch.
     let response = list.epoch.map(|_| connection.read(request)).transpose()?;
     Ok(proto::safeguards::format(list, response.and_then(|it| it.safeguards).as_ref()))

@@ -19,6 +19,7 @@ use super::{ADMIN_ROLES, Reason, stale_revision};
 use crate::cluster::request_context::RequestContext;
 use crate::protocol::pagination::PAGE_SIZE_MAX;
 use crate::protocol::problem::Problem;
+use crate::protocol::query::{Parameter, Query};
 use crate::protocol::responses::{Body, DONE, ok};
 use crate::routing::{Access, Change, Json, Route};
 use crate::views::{self, Time, decode_attributes, format_time};
@@ -98,6 +99,10 @@ pub(super) fn routes() -> Vec<Route> {
     vec![
         Route::get("/v1/admin/erasures", Access::Session, list)
             .calls("Reads/ListErasures")
+            .with_parameters(&[Parameter::text(
+                "count_only",
+                "`true` leaves `file` empty, which is much faster for a long list.",
+            )])
             .historical()
             .with_docs(
                 "listErasures",
@@ -124,11 +129,16 @@ pub(super) fn routes() -> Vec<Route> {
     ]
 }
 
-async fn list(context: RequestContext) -> Result<Response<Body>, Problem> {
+async fn list(context: RequestContext, query: Query) -> Result<Response<Body>, Problem> {
+    let is_count_only = query.parse_bool("count_only")?;
     let number = |bytes: &[u8]| bytes.try_into().ok().map(u128::from_be_bytes);
     let (mut list, mut after) = (ErasedList::default(), None);
     loop {
         let page = context.query(api::ListErasuresRequest { linearizable: true, after }).await?;
+        // Nodes of earlier releases do not report the total.
+        if let Some(total) = page.total.filter(|_| is_count_only) {
+            return Ok(ok(&ErasureList { count: total as usize, file: String::new() }));
+        }
         list.key = page.key.as_deref().and_then(number);
         list.epoch = Some(page.epoch).filter(|epoch| *epoch > 0);
         for erasure in page.customers {
@@ -138,13 +148,16 @@ async fn list(context: RequestContext) -> Result<Response<Body>, Problem> {
         }
         after = page.next;
         if after.is_none() {
-            let request = api::ExportSafeguardsRequest { linearizable: true, asset: None };
+            let request = api::ExportSafeguardsRequest { linearizable: true, ..Default::default() };
             // Only admins receive the epoch.
             let safeguards = match list.epoch {
                 Some(_) => context.query(request).await?.safeguards,
                 None => None,
             };
-            let file = proto::safeguards::format(&list, safeguards.as_ref());
+            let file = match is_count_only {
+                true => String::new(),
+                false => proto::safeguards::format(&list, safeguards.as_ref()),
+            };
             return Ok(ok(&ErasureList { count: list.customers.len(), file }));
         }
     }

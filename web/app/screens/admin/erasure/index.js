@@ -95,7 +95,7 @@ export async function mount({page}) {
 
   const readList = () => get('/v1/admin/erasures')
   async function showList() {
-    const {count} = await readList()
+    const {count} = await get('/v1/admin/erasures?count_only=true')
     const onclick = () => readList().then(({file}) => saveFile('erased.txt', file, 'text/plain'), toastError)
     patch(
       listBody,
