@@ -418,6 +418,16 @@ groups:
             Contact records usually cause the growth: set keep in centre.toml, or use a larger disk.
           runbook: docs/operations.md#disk-full
 
+      - alert: QuorumcallRecordingsFilling
+        expr: quorumcall_recordings_full_in_seconds < 7 * 86400
+        for: 1h
+        labels: { severity: ticket }
+        annotations:
+          summary: "The recordings volume of {{ $labels.instance }} will be full within a week"
+          description: >-
+            Extend the volume, or shorten the retention periods of the queues' recordings.
+          runbook: docs/operations.md#recording-store
+
       - alert: QuorumcallRecordingsFull
         expr: quorumcall_recordings_available_bytes < 1e9 and quorumcall_recordings_holder == 1
         for: 30m

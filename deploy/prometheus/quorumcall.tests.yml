@@ -314,12 +314,15 @@ tests:
       - { series: 'quorumcall_recordings_available_bytes{instance="kyiv-1"}', values: "0x70" }
       - { series: 'quorumcall_recordings_available_bytes{instance="lviv-1"}', values: "5000000000x70" }
       - { series: 'quorumcall_recordings_available_bytes{instance="dnipro-1"}', values: "0x70" }
+      - { series: 'quorumcall_recordings_full_in_seconds{instance="kyiv-1"}', values: "0x70" }
+      - { series: 'quorumcall_recordings_full_in_seconds{instance="lviv-1"}', values: "604800x70" }
       - { series: 'quorumcall_recordings_missing_parts{instance="kyiv-1"}', values: "1+5x70" }
       - { series: 'quorumcall_recordings_missing_parts{instance="lviv-1"}', values: "0x60 3x9" }
     promql_expr_test:
       - expr: 'count by (alertname, instance) (ALERTS{alertname=~"QuorumcallRecordings.*",alertstate="firing"})'
         eval_time: 65m
         exp_samples:
+          - { labels: '{alertname="QuorumcallRecordingsFilling",instance="kyiv-1"}', value: 1 }
           - { labels: '{alertname="QuorumcallRecordingsFull",instance="kyiv-1"}', value: 1 }
           - { labels: '{alertname="QuorumcallRecordingsNotCopied",instance="kyiv-1"}', value: 1 }
 

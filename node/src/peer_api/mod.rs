@@ -496,6 +496,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             records_missing,
             rollback,
             has_damaged_recordings,
+            has_filling_recordings_volume,
             recording_parts,
             lacks_recordings,
         } = self.vitals.read::<RT>();
@@ -530,6 +531,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             recording_parts,
             lacks_recordings,
             has_damaged_recordings,
+            has_filling_recordings_volume,
             records_missing_from_ms: records_missing.map(|missing| missing.from.0),
             records_missing_to_ms: records_missing.map(|missing| missing.to.0),
             records_lacking: convert::ranges_to_wire(&self.records.unavailable()),

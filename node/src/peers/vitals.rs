@@ -28,6 +28,8 @@ pub struct Vitals {
     /// The state of a recent disk rollback, if any.
     pub rollback: Option<RollbackState>,
     pub has_damaged_recordings: bool,
+    /// Whether the recordings volume is full, or forecast to be full within days.
+    pub has_filling_recordings_volume: bool,
     /// The number of recording parts, if the node is a holder and has counted them.
     pub recording_parts: Option<u64>,
     /// Whether the node has yet to copy recording parts from another holder.
@@ -53,6 +55,7 @@ impl Vitals {
                 .map(|(from, to)| Period { from: LogTime(from), to: LogTime(to) }),
             rollback: answer.went_back.then_some(lacks),
             has_damaged_recordings: answer.has_damaged_recordings,
+            has_filling_recordings_volume: answer.has_filling_recordings_volume,
             recording_parts: answer.recording_parts,
             lacks_recordings: answer.lacks_recordings,
         }
@@ -116,6 +119,7 @@ impl OwnVitals {
             records_missing: self.records.missing_period(),
             rollback: self.rollback.state(),
             has_damaged_recordings: self.holder.as_ref().is_some_and(|holder| holder.is_damaged()),
+            has_filling_recordings_volume: self.holder.as_ref().is_some_and(|it| it.is_filling()),
             recording_parts: self.holder.as_ref().and_then(|holder| holder.counted_parts()),
             lacks_recordings: self.holder.as_ref().is_some_and(|holder| holder.lacks_parts()),
         }

@@ -11,7 +11,7 @@ recording-pauses = Not recorded: { $times }
 recording-failed = Could not play the recording
 recording-failed-detail = It was deleted, or no site with a copy is responding. Try again later.
 recording-incomplete = Some recordings may be missing
-recording-unreachable = Unreachable sites: { $sites }
+recording-unreachable = Sites that are unreachable or still indexing: { $sites }
 
 recording-transcript = Transcript
 recording-show-transcript = Show transcript

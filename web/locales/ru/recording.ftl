@@ -11,7 +11,7 @@ recording-pauses = Не записано: { $times }
 recording-failed = Не удалось воспроизвести запись
 recording-failed-detail = Она удалена, или ни одна площадка с копией не отвечает. Повторите позже.
 recording-incomplete = Некоторые записи могут отсутствовать
-recording-unreachable = Недоступные площадки: { $sites }
+recording-unreachable = Площадки, которые недоступны или ещё индексируют записи: { $sites }
 
 recording-transcript = Расшифровка
 recording-show-transcript = Показать расшифровку

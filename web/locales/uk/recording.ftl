@@ -11,7 +11,7 @@ recording-pauses = Не записано: { $times }
 recording-failed = Не вдалося відтворити запис
 recording-failed-detail = Його видалено, або жоден майданчик із копією не відповідає. Спробуйте пізніше.
 recording-incomplete = Деяких записів може бракувати
-recording-unreachable = Недоступні майданчики: { $sites }
+recording-unreachable = Майданчики, які недоступні або ще індексують записи: { $sites }
 
 recording-transcript = Розшифровка
 recording-show-transcript = Показати розшифровку

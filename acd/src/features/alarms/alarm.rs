@@ -133,6 +133,8 @@ texts! {
     drain_expired(site) = "site {site} was unhealthy when its drain expired and remains out of service";
     /// Alarm text for a holder that has quarantined recordings, or cannot read their directory.
     recordings_damaged(node, site) = "node {node} at {site} has damaged or unreadable recordings";
+    /// Alarm text for a holder whose volume is full, or forecast to be full soon.
+    recordings_filling(node, site) = "the recordings volume of node {node} at {site} is full or will be within days";
     /// Alarm text for a node whose disk is nearly full.
     disk_full(node, site, percent) = "the disk of node {node} at {site} is over {percent} % full";
     /// Alarm text for a node whose disk was rolled back and lacks log entries that the node had

@@ -94,5 +94,6 @@ alarm-inbox-send-failing = inbox { $inbox } cannot send replies: { $why }
 alarm-crm-failing = CRM lookups at site { $site } are failing: { $why }
 alarm-webhook-failing = deliveries to webhook { $webhook } are failing: { $why }
 alarm-transcription-failing = transcription at site { $site } is failing: { $why }
+alarm-recordings-filling = the recordings volume of node { $node } at { $site } is full or will be within days
 alarm-recordings-damaged = node { $node } at { $site } has damaged or unreadable recordings
 alarm-recording-files-failing = the connector at site { $site } cannot update the recording files of its PBX

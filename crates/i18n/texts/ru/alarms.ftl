@@ -63,5 +63,6 @@ alarm-inbox-send-failing = ящик { $inbox } не может отправля�
 alarm-crm-failing = поиск в CRM на площадке { $site } не работает: { $why }
 alarm-webhook-failing = не удаётся доставить события вебхуку { $webhook }: { $why }
 alarm-transcription-failing = распознавание речи на площадке { $site } не работает: { $why }
+alarm-recordings-filling = том с записями разговоров на узле { $node } ({ $site }) заполнен или заполнится за несколько дней
 alarm-recordings-damaged = на узле { $node } ({ $site }) есть повреждённые или недоступные записи разговоров
 alarm-recording-files-failing = коннектор на площадке { $site } не может изменять файлы записей своей АТС

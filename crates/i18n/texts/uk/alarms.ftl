@@ -63,5 +63,6 @@ alarm-inbox-send-failing = скринька { $inbox } не може надси�
 alarm-crm-failing = пошук у CRM на майданчику { $site } не працює: { $why }
 alarm-webhook-failing = не вдається доставити події вебхуку { $webhook }: { $why }
 alarm-transcription-failing = розпізнавання мовлення на майданчику { $site } не працює: { $why }
+alarm-recordings-filling = том із записами розмов на вузлі { $node } ({ $site }) заповнений або заповниться за кілька днів
 alarm-recordings-damaged = вузол { $node } ({ $site }) має пошкоджені або недоступні записи розмов
 alarm-recording-files-failing = конектор на майданчику { $site } не може змінювати файли записів своєї АТС

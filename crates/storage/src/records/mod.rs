@@ -68,6 +68,7 @@ pub use self::segments::{
     segment_fingerprint,
 };
 use self::segments::{PlacedRecord, Segments};
+pub(crate) use self::sorted::wait_for_lock;
 pub use self::sorted::{SORTED_INDEX_DIR, SortedIndex};
 pub use self::visits::QueueVisits;
 use crate::disk::Disk;

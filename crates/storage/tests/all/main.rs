@@ -4,5 +4,6 @@
 
 mod errors;
 mod log_suite;
+mod recording_index;
 mod recordings;
 mod released_recordings;

@@ -264,6 +264,9 @@ pub(super) fn evaluate_rules(facts: &AlarmFacts) -> BTreeMap<AlarmId, WantedAlar
             let text = alarm::disk_full(node, site, 100 - DISK_FREE_PERCENT_MIN);
             want(true, "disk-full", node, text);
         }
+        if vitals.has_filling_recordings_volume {
+            want(false, "recordings-filling", node, alarm::recordings_filling(node, site));
+        }
         if vitals.has_damaged_recordings {
             want(false, "recordings-damaged", node, alarm::recordings_damaged(node, site));
         }
@@ -606,6 +609,12 @@ mod tests {
         );
         let missed = |facts: &mut AlarmFacts| facts.webhooks = vec![webhook(Millis::ZERO, true)];
         assert_eq!(alarms_after(missed), ["webhook-missed:crm"]);
+    }
+
+    #[test]
+    fn filling_recordings_volume_raises_alarm() {
+        let alarms = alarms_after(|it| it.nodes[1].vitals.has_filling_recordings_volume = true);
+        assert_eq!(alarms, ["recordings-filling:2"]);
     }
 
     #[test]

@@ -100,14 +100,18 @@ fn only_released_formats_are_written_before_finalisation() {
         CUSTOMER.assert_readable(&cluster);
         cluster.stop(&NODES);
 
-        let written = file_kinds(&cluster);
+        let mut written = file_kinds(&cluster);
+        // The release ignores the recording index, which has customer data only from level 6.
+        written.retain(|kind| !kind.starts_with("recordings/index/") || kind.ends_with(".words"));
         let unknown: Vec<_> = written.difference(&released).collect();
         assert!(unknown.is_empty(), "release {FIXTURE} does not know {unknown:#?}");
         assert_eq!(cluster.check(current_binary(), 1)["rules_version"], 5);
         for holder in [1, 2] {
             let store = RecordingStore::open(&cluster.data_dir(holder).join("recordings")).unwrap();
-            assert_eq!(store.usage().0, 3);
-            for metadata in store.scan(None).map(|entry| store.metadata(&entry.key).unwrap()) {
+            while store.index_step() {}
+            assert_eq!(store.totals().parts, 3);
+            let entries = store.hours().into_iter().flat_map(|hour| store.entries(hour));
+            for metadata in entries.map(|entry| store.metadata(&entry.key).unwrap()) {
                 assert_eq!(metadata, released_fields(metadata.clone()));
             }
         }

@@ -134,7 +134,7 @@ fn open(dir: &Path) -> Result<sled::Db, String> {
     clippy::disallowed_methods,
     reason = "waits for an OS file lock, which is never simulated"
 )]
-pub(super) fn wait_for_lock(dir: &Path, lock_timeout: Duration) -> Result<(), String> {
+pub(crate) fn wait_for_lock(dir: &Path, lock_timeout: Duration) -> Result<(), String> {
     let Ok(file) = fs::File::open(dir.join("db")) else { return Ok(()) };
     let started_at = Instant::now();
     while let Err(fs::TryLockError::WouldBlock) = file.try_lock() {

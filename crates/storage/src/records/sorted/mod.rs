@@ -30,6 +30,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock};
 
 use self::catalogue::Catalogue;
+pub(crate) use self::catalogue::wait_for_lock;
 use self::cursor::{Cursor, MergeCursor};
 use self::file::{IndexFile, IndexHeader, IndexWriter};
 use self::merge::{IndexMerge, MergeStrategy};

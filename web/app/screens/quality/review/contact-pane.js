@@ -68,7 +68,7 @@ export class ContactPane {
       'div',
       {class: 'card__body'},
       unreachableBanner(unreachable_sites, directory),
-      this.player?.element ?? missingState(),
+      this.player?.element ?? (unreachable_sites.length === 0 && missingState()),
     )
   }
 }
