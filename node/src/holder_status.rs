@@ -1,6 +1,7 @@
 //! What probes and metrics report about a node that holds recordings.
 
 use std::path::PathBuf;
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 /// A holder's directory and gauges. The holder's tasks update the gauges, so that a scrape never
@@ -9,7 +10,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 pub struct HolderStatus {
     pub dir: PathBuf,
     pub parts: AtomicU64,
-    /// Whether `parts` has been set. Opening a large store takes minutes.
+    /// Whether `parts` has been set. It is not while the store is being indexed.
     pub is_counted: AtomicBool,
     pub audio_bytes: AtomicU64,
     /// The free space above the reserve.
@@ -20,10 +21,16 @@ pub struct HolderStatus {
     pub quarantined_parts: AtomicU64,
     /// The number of parts whose customer or expiry is unknown.
     pub unattributed_parts: AtomicU64,
-    /// Whether the directory or one of its subdirectories cannot be listed.
+    /// Whether the directory or one of its subdirectories cannot be listed, or its index has failed.
     pub is_unreadable: AtomicBool,
-    /// Whether the last sweep failed to delete an expired or erased part.
+    /// Whether the last sweep failed to delete an expired or erased part, or to save the index.
     pub has_failed_deletion: AtomicBool,
+    /// Whether days await indexing, so that lists and searches are incomplete.
+    pub is_indexing: AtomicBool,
+    /// The whole days until the volume is forecast to be full, unless that is beyond the horizon.
+    pub days_until_full: Mutex<Option<u64>>,
+    /// Whether that forecast warrants an alarm.
+    pub is_filling: AtomicBool,
 }
 
 impl HolderStatus {
@@ -35,6 +42,11 @@ impl HolderStatus {
     /// Returns whether parts have yet to be copied from another holder.
     pub fn lacks_parts(&self) -> bool {
         self.missing_parts.load(Ordering::Relaxed) > 0
+    }
+
+    /// Returns whether the volume is full, or forecast to be full within days.
+    pub fn is_filling(&self) -> bool {
+        self.is_filling.load(Ordering::Relaxed)
     }
 
     /// Returns whether the volume needs an operator's attention.

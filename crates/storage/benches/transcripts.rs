@@ -55,18 +55,17 @@ fn transcript(call: u64, words: &[String]) -> RecordingTranscript {
 }
 
 fn evict_from_page_cache(root: &Path) -> io::Result<()> {
-    for day in fs::read_dir(root)? {
-        for file in fs::read_dir(day?.path())? {
-            fadvise(File::open(file?.path())?, 0, None, Advice::DontNeed)?;
-        }
+    if root.is_dir() {
+        return fs::read_dir(root)?.try_for_each(|entry| evict_from_page_cache(&entry?.path()));
     }
-    Ok(())
+    Ok(fadvise(File::open(root)?, 0, None, Advice::DontNeed)?)
 }
 
 fn main() -> io::Result<()> {
     let count = std::env::args().find_map(|argument| argument.parse().ok()).unwrap_or(100_000);
     let (dir, words) = (tempfile::tempdir()?, (0..VOCABULARY).map(word).collect::<Vec<_>>());
     let store = RecordingStore::open(dir.path())?;
+    store.allow_personal_data(true);
     for call in 0..count {
         let part = RecordingPart {
             contact: format!("pbx1-1797746878.{call}"),
@@ -77,6 +76,7 @@ fn main() -> io::Result<()> {
         };
         store.insert(part, store.create_audio()?, Some(transcript(call, &words)))?;
     }
+    store.checkpoint()?;
     drop(store);
     evict_from_page_cache(dir.path())?;
     let started = Instant::now();

@@ -1,6 +1,7 @@
-//! Metrics of the recording store. All are 0 on a node that is not a holder.
+//! Metrics of the recording store. All are 0 or absent on a node that is not a holder.
 
 use std::fmt;
+use std::sync::PoisonError;
 use std::sync::atomic::Ordering;
 
 use monitoring::MetricsWriter;
@@ -15,6 +16,18 @@ pub(super) fn write(page: &mut MetricsWriter<'_>, holder: Option<&HolderStatus>)
     )?;
     let empty = HolderStatus::default();
     let status = holder.unwrap_or(&empty);
+    page.write_gauge(
+        "quorumcall_recordings_indexing",
+        "1 while this node indexes recordings, so that its lists and searches are incomplete.",
+        Some(u64::from(status.is_indexing.load(Ordering::Relaxed))),
+    )?;
+    let days = *status.days_until_full.lock().unwrap_or_else(PoisonError::into_inner);
+    page.write_gauge(
+        "quorumcall_recordings_full_in_seconds",
+        "Forecast time until the recordings volume is full, rounded down to days; absent if over \
+         90 days or not yet known.",
+        days.map(|days| days * 86_400),
+    )?;
     let gauges = [
         ("quorumcall_recordings_parts", "Number of recording parts on this node.", &status.parts),
         (

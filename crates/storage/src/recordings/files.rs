@@ -1,19 +1,19 @@
 //! The files of recording parts: names, atomic writes and checksums.
 
-use std::collections::BTreeMap;
-use std::fs::{self, DirBuilder, File};
+use std::fs::{self, DirBuilder, File, ReadDir};
 use std::io::{self, ErrorKind, Write};
 use std::ops::Range;
-use std::os::unix::fs::{DirBuilderExt, FileExt};
+use std::os::unix::fs::{DirBuilderExt, FileExt, MetadataExt};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
 
 use bytes::Bytes;
 use prost::Message;
 use proto::stored::v1::RecordingMetadata;
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::PartName;
+use super::name::{DAY_MS, PartName};
 use crate::disk::DiskSpace;
 
 pub(super) const FORMAT_VERSION: u32 = 1;
@@ -24,6 +24,8 @@ const INCOMING_DIR: &str = "incoming";
 const AUDIO: &str = "wav";
 const METADATA: &str = "meta";
 const TEMPORARY: &str = "tmp";
+/// Exceeds the resolution of common file systems' timestamps.
+const BACKDATING: Duration = Duration::from_secs(3);
 
 /// A file that is deleted on drop, unless it was renamed.
 pub(super) struct TemporaryFile {
@@ -92,25 +94,45 @@ impl PartFiles {
 
     /// Returns the days that have a directory.
     pub fn days(&self) -> io::Result<Vec<u64>> {
-        let day_of = |path: &PathBuf| -> Option<u64> {
-            path.file_name()?.to_str()?.strip_prefix(DAY_PREFIX)?.parse().ok()
-        };
-        Ok(list(&self.root)?.iter().filter_map(day_of).collect())
+        list_days(&self.root, DAY_PREFIX)
     }
 
-    /// Returns a day's parts, each with whether its audio file exists.
-    pub fn list_day(&self, day: u64) -> io::Result<BTreeMap<PartName, bool>> {
-        let mut parts = BTreeMap::new();
-        for path in list(&self.day_dir(day))? {
-            let is_audio = has_extension(&path, AUDIO);
-            if let Some(name) = path.file_stem().and_then(|stem| PartName::parse(stem.to_str()?))
-                && name.day() == day
-                && (is_audio || has_extension(&path, METADATA))
-            {
-                *parts.entry(name).or_insert(false) |= is_audio;
-            }
+    /// Starts listing a day's directory, for [`part_of`](Self::part_of). Returns `None` if the day
+    /// has no directory.
+    pub fn list_day(&self, day: u64) -> io::Result<Option<ReadDir>> {
+        if_present(fs::read_dir(self.day_dir(day)))
+    }
+
+    /// Returns the part for which a listed file stands: its metadata, or audio without metadata.
+    pub fn part_of(day: u64, path: &Path) -> Option<PartName> {
+        let is_lone_audio =
+            || has_extension(path, AUDIO) && !path.with_extension(METADATA).exists();
+        let name = PartName::parse(path.file_stem()?.to_str()?)?;
+        (name.day() == day && (has_extension(path, METADATA) || is_lone_audio())).then_some(name)
+    }
+
+    /// Returns a hash of the timestamps of a day's directory, which change whenever a file is
+    /// added, replaced or removed. Returns `None` if the day has no directory.
+    pub fn day_stamp(&self, day: u64) -> io::Result<Option<u64>> {
+        Ok(if_present(fs::metadata(self.day_dir(day)))?.map(|dir| {
+            // Archivers restore the modification time, but cannot restore the change time.
+            let times = [dir.mtime(), dir.mtime_nsec(), dir.ctime(), dir.ctime_nsec()];
+            xxh3_64(times.map(i64::to_le_bytes).as_flattened())
+        }))
+    }
+
+    /// Makes a day's deletions durable, and returns its [stamp](Self::day_stamp).
+    pub fn seal_day(&self, day: u64) -> io::Result<Option<u64>> {
+        let Some(dir) = if_present(File::open(self.day_dir(day)))? else {
+            return File::open(&self.root)?.sync_all().map(|()| None);
+        };
+        // Backdating reveals even a change within the same clock tick. Only the directory's owner
+        // may do it; for other users, the stamp has the resolution of the file system's clock.
+        if let Some(earlier) = dir.metadata()?.modified()?.checked_sub(BACKDATING) {
+            let _ = dir.set_modified(earlier);
         }
-        Ok(parts)
+        dir.sync_all()?;
+        self.day_stamp(day)
     }
 
     fn day_dir(&self, day: u64) -> PathBuf {
@@ -143,12 +165,17 @@ impl PartFiles {
     }
 
     pub fn write_metadata(&self, name: PartName, metadata: &RecordingMetadata) -> io::Result<()> {
-        let (mut temporary, body) = (self.create_temporary()?, metadata.encode_to_vec());
-        temporary.file.write_all(&xxh3_64(&body).to_le_bytes())?;
-        temporary.file.write_all(&body)?;
-        temporary.file.sync_all()?;
-        fs::rename(&temporary.path, self.path(name, METADATA))?;
+        let body = metadata.encode_to_vec();
+        self.replace(&self.path(name, METADATA), &[&xxh3_64(&body).to_le_bytes(), &body])?;
         File::open(self.day_dir(name.day()))?.sync_all()
+    }
+
+    /// Replaces a file atomically. The caller syncs the directory.
+    pub fn replace(&self, path: &Path, pieces: &[&[u8]]) -> io::Result<()> {
+        let mut temporary = self.create_temporary()?;
+        pieces.iter().try_for_each(|piece| temporary.file.write_all(piece))?;
+        temporary.file.sync_all()?;
+        fs::rename(&temporary.path, path)
     }
 
     pub fn read_metadata(&self, name: PartName) -> io::Result<RecordingMetadata> {
@@ -212,11 +239,11 @@ fn read_metadata(path: &Path) -> io::Result<RecordingMetadata> {
     })
 }
 
-fn checksum_error(path: &Path) -> io::Error {
+pub(super) fn checksum_error(path: &Path) -> io::Error {
     io::Error::new(ErrorKind::InvalidData, format!("checksum mismatch in {}", path.display()))
 }
 
-fn create_private_dir(path: &Path) -> io::Result<()> {
+pub(super) fn create_private_dir(path: &Path) -> io::Result<()> {
     DirBuilder::new().recursive(true).mode(0o700).create(path)
 }
 
@@ -224,11 +251,24 @@ fn list(dir: &Path) -> io::Result<Vec<PathBuf>> {
     fs::read_dir(dir)?.map(|entry| Ok(entry?.path())).collect()
 }
 
-fn remove_if_present(path: &Path) -> io::Result<()> {
-    match fs::remove_file(path) {
-        Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
-        result => result,
+/// Returns the days for which `dir` has an entry that is named by `prefix` and the day's number.
+pub(super) fn list_days(dir: &Path, prefix: &str) -> io::Result<Vec<u64>> {
+    let day_of = |path: &PathBuf| -> Option<u64> {
+        path.file_name()?.to_str()?.strip_prefix(prefix)?.parse().ok()
+    };
+    Ok(list(dir)?.iter().filter_map(day_of).filter(|day| *day <= u64::MAX / DAY_MS).collect())
+}
+
+/// Turns `NotFound` into `None`.
+pub(super) fn if_present<T>(result: io::Result<T>) -> io::Result<Option<T>> {
+    match result {
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+        result => result.map(Some),
     }
+}
+
+fn remove_if_present(path: &Path) -> io::Result<()> {
+    if_present(fs::remove_file(path)).map(drop)
 }
 
 fn has_extension(path: &Path, extension: &str) -> bool {

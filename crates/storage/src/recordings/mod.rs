@@ -3,17 +3,22 @@
 //! ```text
 //! recordings directory
 //! ├ incoming/….tmp              files that are being written
+//! ├ index/                      derived from the metadata, and rebuilt if it is missing or outdated
 //! └ day-20816/                  days since 1970-01-01 (UTC)
 //!   ├ START-CONTACT_HASH.wav    the audio, as uploaded
 //!   └ START-CONTACT_HASH.meta   the part, its attribution and transcript, and the audio's checksums
 //! ```
 //!
-//! The index is in memory, and is rebuilt from the metadata files when the store is opened. The store
-//! deletes a part only on request, and quarantines damaged ones. Files with other names are never
-//! touched.
+//! The store deletes a part only on request, and quarantines damaged ones. Files with other names
+//! are never touched.
+//!
+//! The store runs no threads. Its owner calls [`RecordingStore::index_step`] until the index is
+//! complete, and [`RecordingStore::checkpoint`] and [`RecordingStore::recheck`] periodically.
 
+mod entry;
 mod files;
 mod index;
+mod indexer;
 mod name;
 mod phrase;
 mod quarantine;
@@ -21,57 +26,67 @@ mod search;
 mod word_filter;
 
 use std::io;
-use std::ops::Bound;
 use std::path::Path;
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use acd::ids::ContactId;
 use bytes::Bytes;
 use proto::stored::v1::{
     RecordingAttribution, RecordingMetadata, RecordingPart, RecordingTranscript,
 };
 
+pub use self::entry::{EntrySource, PartEntry, PartKey, reference_hash};
 pub use self::files::AudioWriter;
 use self::files::PartFiles;
 use self::index::PartIndex;
-pub use self::index::{EntrySource, PartEntry, PartKey, reference_hash};
-pub use self::name::{PartName, contact_hash};
+pub use self::index::{PartChange, PartGroup, PartTotals};
+use self::indexer::DayScan;
+pub use self::name::{HOUR_MS, HOURS_PER_DAY, PartName, contact_hash};
 pub use self::phrase::Phrase;
 pub use self::search::{SearchPage, TranscriptQuery};
 use self::word_filter::WordFilter;
 use crate::disk::DiskSpace;
 
-/// The number of entries that a scan copies each time it locks the index.
-const SCAN_BATCH: usize = 1_024;
-
-/// One holder's recordings. Methods that return [`io::Result`] block; the others use only memory.
+/// One holder's recordings. Methods may block, unless they say that they use only memory.
 pub struct RecordingStore {
     files: PartFiles,
-    index: Mutex<PartIndex>,
+    index: PartIndex,
     /// Serialises changes, so that a transcript cannot recreate a part that is being deleted.
     writing: Mutex<()>,
+    /// The day that is being indexed.
+    day_scan: Mutex<Option<DayScan>>,
+    /// Whether the index's files may contain word filters and customers' hashes.
+    allows_personal_data: AtomicBool,
     damage_count: AtomicU64,
+    /// The hour with which the next [`recheck`](Self::recheck) begins.
+    recheck_hour: AtomicU64,
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl RecordingStore {
-    /// Opens or creates the store, reading every metadata file. Fails only if `dir` itself is
-    /// inaccessible.
+    /// Opens or creates the store, without reading any part's files. Fails only if `dir` itself is
+    /// inaccessible, or the store is already open.
     pub fn open(dir: &Path) -> io::Result<Self> {
-        let (index, writing, damage_count) = Default::default();
-        let store = Self { files: PartFiles::open(dir)?, index, writing, damage_count };
-        let mut days = store.files.days()?;
-        days.sort_unstable();
-        days.into_iter().for_each(|day| store.load_day(day));
+        let store = Self {
+            files: PartFiles::open(dir)?,
+            index: PartIndex::open(dir)?,
+            writing: Mutex::default(),
+            day_scan: Mutex::default(),
+            allows_personal_data: AtomicBool::default(),
+            damage_count: AtomicU64::default(),
+            recheck_hour: AtomicU64::default(),
+        };
+        store.detect_changed_days()?;
         Ok(store)
     }
 
-    fn index(&self) -> MutexGuard<'_, PartIndex> {
-        self.index.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    fn lock_writing(&self) -> MutexGuard<'_, ()> {
-        self.writing.lock().unwrap_or_else(PoisonError::into_inner)
+    /// Sets whether the index's files may contain word filters and customers' hashes, which release
+    /// 0.1.5 would not erase after a rollback. Without them, searches read the metadata files.
+    pub fn allow_personal_data(&self, is_allowed: bool) {
+        self.allows_personal_data.store(is_allowed, Ordering::Relaxed);
     }
 
     /// Measures the store's file system.
@@ -79,40 +94,10 @@ impl RecordingStore {
         self.files.space()
     }
 
-    /// Returns the number of parts and the size of their audio in bytes.
-    pub fn usage(&self) -> (usize, u64) {
-        self.index().usage()
-    }
-
-    /// Returns how many parts were found [damaged](PartEntry::is_damaged) since the store opened.
+    /// Returns how many parts were found [damaged](PartEntry::is_damaged) by a read since the store
+    /// opened. Uses only memory.
     pub fn damage_count(&self) -> u64 {
         self.damage_count.load(Ordering::Relaxed)
-    }
-
-    pub fn get(&self, key: &PartKey) -> Option<Arc<PartEntry>> {
-        self.index().get(key)
-    }
-
-    /// Returns a contact's parts in order of time.
-    pub fn parts_of(&self, contact: &ContactId) -> Vec<Arc<PartEntry>> {
-        self.index().parts_of(contact)
-    }
-
-    /// Iterates over the parts before `before`, newest first, without keeping the index locked.
-    pub fn scan(&self, before: Option<PartKey>) -> impl Iterator<Item = Arc<PartEntry>> {
-        let mut end = before.map_or(Bound::Unbounded, Bound::Excluded);
-        let batches = std::iter::from_fn(move || {
-            let batch = self.index().newest(end.as_ref(), SCAN_BATCH);
-            end = Bound::Excluded(batch.last()?.key.clone());
-            Some(batch)
-        });
-        batches.flatten()
-    }
-
-    /// Returns up to `limit` parts whose latest change has a [sequence number](PartEntry::sequence)
-    /// above `sequence`, in the order of those changes.
-    pub fn changes_after(&self, sequence: u64, limit: usize) -> Vec<Arc<PartEntry>> {
-        self.index().changes_after(sequence, limit)
     }
 
     /// Starts writing the audio of a new part, for [`insert`](Self::insert).
@@ -141,9 +126,9 @@ impl RecordingStore {
     ) -> io::Result<()> {
         let (audio, checksums) = audio.finish(part.bytes)?;
         let key = PartEntry::new(&part).map_err(|why| io::Error::other(why.to_string()))?.key;
-        let _writing = self.lock_writing();
-        let existing = self.get(&key);
-        if existing.as_ref().is_some_and(|existing| !existing.is_damaged) {
+        let (_writing, name) = (lock(&self.writing), key.name());
+        self.detect_external_change(name.day());
+        if self.get(&key).is_some_and(|existing| !existing.is_damaged) {
             return Ok(());
         }
         let previous = self.read_own_metadata(&key).unwrap_or_default();
@@ -163,17 +148,17 @@ impl RecordingStore {
             is_damaged: false,
         };
         let entry = PartEntry::of_metadata(&metadata)?;
-        self.files.commit_audio(key.name(), audio)?;
-        let written = self.files.write_metadata(key.name(), &metadata);
+        self.change_files(name.day(), || self.files.commit_audio(name, audio))?;
+        let written = self.change_files(name.day(), || self.files.write_metadata(name, &metadata));
         // Retention and erasure must reach the audio even if its metadata was not written.
-        self.index().insert(PartEntry { is_damaged: written.is_err(), ..entry });
+        self.set_entry(name, Some(PartEntry { is_damaged: written.is_err(), ..entry }));
         written
     }
 
     /// Stores a part's transcript durably, unless the part has one.
     pub fn put_transcript(&self, key: &PartKey, transcript: RecordingTranscript) -> io::Result<()> {
         let word_filter = WordFilter::build(&transcript);
-        self.update_metadata(key, |metadata| {
+        self.update_metadata(key, |metadata, _| {
             if metadata.transcript.is_none() {
                 (metadata.transcript, metadata.word_filter) = (Some(transcript), word_filter);
             }
@@ -187,38 +172,43 @@ impl RecordingStore {
         key: &PartKey,
         attribution: RecordingAttribution,
     ) -> io::Result<()> {
-        self.update_metadata(key, |metadata| {
-            metadata.attribution = Some(attribution);
-            metadata.is_damaged = self.get(key).is_some_and(|entry| entry.is_damaged);
+        self.update_metadata(key, |metadata, is_damaged| {
+            (metadata.attribution, metadata.is_damaged) = (Some(attribution), is_damaged);
         })
     }
 
-    /// Replaces a part's metadata atomically, if `update` changes it.
+    /// Replaces a part's metadata atomically, if `update` changes it. `update` also receives
+    /// whether the part is quarantined.
     fn update_metadata(
         &self,
         key: &PartKey,
-        update: impl FnOnce(&mut RecordingMetadata),
+        update: impl FnOnce(&mut RecordingMetadata, bool),
     ) -> io::Result<()> {
-        let _writing = self.lock_writing();
-        let previous = self.metadata(key)?;
+        let (_writing, name) = (lock(&self.writing), key.name());
+        let previous = self.read_own_metadata(key).map_err(|error| self.quarantine(key, error))?;
+        let is_damaged = previous.is_damaged || self.get(key).is_some_and(|it| it.is_damaged);
         let mut metadata = previous.clone();
-        update(&mut metadata);
+        update(&mut metadata, is_damaged);
         if metadata != previous {
-            self.files.write_metadata(key.name(), &metadata)?;
-            let (entry, mut index) = (PartEntry::of_metadata(&metadata)?, self.index());
-            let is_damaged = index.damaged.contains(&key.name());
-            index.insert(PartEntry { is_damaged, ..entry });
+            let entry = PartEntry { is_damaged, ..PartEntry::of_metadata(&metadata)? };
+            self.change_files(name.day(), || self.files.write_metadata(name, &metadata))?;
+            self.set_entry(name, Some(entry));
         }
         Ok(())
     }
 
-    /// Deletes a part and its transcript. The deletion is not synced, since the caller repeats it
-    /// after a crash.
+    /// Deletes a part and its transcript. The next [`checkpoint`](Self::checkpoint) makes the
+    /// deletion durable, and removes the part from the index's files.
     pub fn remove(&self, key: &PartKey) -> io::Result<()> {
-        let _writing = self.lock_writing();
-        // The entry goes first, so that a concurrent read does not report missing files as damage.
-        let Some(entry) = self.index().remove(key) else { return Ok(()) };
-        self.files.remove(key.name()).inspect_err(|_| self.index().insert(PartEntry::clone(&entry)))
+        let _writing = lock(&self.writing);
+        self.remove_files(key.name())
+    }
+
+    /// Deletes a part. The caller holds the write lock.
+    fn remove_files(&self, name: PartName) -> io::Result<()> {
+        self.change_files(name.day(), || self.files.remove(name))?;
+        self.set_entry(name, None);
+        Ok(())
     }
 
     /// Reads a part's metadata and transcript.

@@ -7,10 +7,11 @@ use proto::api::v1::TranscriptHit;
 use proto::stored::v1::Speaker;
 
 use super::word_filter::filter_keys;
-use super::{PartEntry, PartKey, Phrase, RecordingStore};
+use super::{HOUR_MS, PartEntry, PartKey, Phrase, RecordingStore};
 
 const SEGMENTS_PER_HIT_MAX: usize = 3;
-/// The number of transcripts that a page reads even if it is overdue, so that paging progresses.
+/// The number of its first hour's transcripts that a page reads even if it is overdue, so that
+/// paging progresses.
 const READS_MIN: usize = 100;
 
 /// One page of a transcript search.
@@ -42,21 +43,34 @@ impl RecordingStore {
         is_overdue: impl Fn() -> bool,
     ) -> io::Result<SearchPage> {
         let keys = filter_keys(&query.phrase.0);
-        let candidates = self
-            .scan(query.before.clone())
-            .skip_while(|entry| entry.key.started_ms >= query.period_ms.end)
-            .take_while(|entry| entry.key.started_ms >= query.period_ms.start)
-            .filter(|entry| entry.words.as_ref().is_some_and(|words| words.may_contain(&keys)))
-            .filter(|entry| is_wanted(entry));
-        let (mut hits, mut next) = (Vec::new(), None);
-        for (reads, entry) in candidates.enumerate() {
-            let hit = self.find_in(&entry.key, query)?;
-            if (hit.is_some() && hits.len() == query.limit) || (reads >= READS_MIN && is_overdue())
-            {
+        let before_ms = query.before.as_ref().map_or(u64::MAX, |key| key.started_ms);
+        let hours = query.period_ms.start / HOUR_MS..=query.period_ms.end.min(before_ms) / HOUR_MS;
+        let (mut hits, mut next, mut reads) = (Vec::new(), None, 0);
+        for hour in self.hours().into_iter().rev().filter(|hour| hours.contains(hour)) {
+            if next.is_some() && is_overdue() {
                 return Ok(SearchPage { hits, next });
             }
-            hits.extend(hit);
-            next = Some(entry.key.clone());
+            if !self.groups(hour).iter().any(|group| group.has_transcript) {
+                continue;
+            }
+            let (mut entries, filters) = (self.entries(hour), self.word_filters(hour));
+            entries.retain(|entry| {
+                query.period_ms.contains(&entry.key.started_ms)
+                    && query.before.as_ref().is_none_or(|before| entry.key < *before)
+            });
+            for entry in entries.iter().rev().filter(|entry| entry.has_transcript) {
+                let filter = filters.get(&entry.key.name());
+                if filter.is_none_or(|filter| filter.may_contain(&keys)) && is_wanted(entry) {
+                    let hit = self.find_in(&entry.key, query)?;
+                    let is_full = hit.is_some() && hits.len() == query.limit;
+                    if is_full || (reads >= READS_MIN && is_overdue()) {
+                        return Ok(SearchPage { hits, next });
+                    }
+                    hits.extend(hit);
+                    reads += 1;
+                }
+                next = Some(entry.key.clone());
+            }
         }
         Ok(SearchPage { hits, next: None })
     }

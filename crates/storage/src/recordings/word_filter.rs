@@ -15,13 +15,9 @@ const PREFIX_LENGTHS: [usize; 3] = [3, 5, 7];
 const PROBES: u64 = 4;
 
 #[derive(Clone, Debug)]
-pub(super) struct WordFilter(Box<[u8]>);
+pub(super) struct WordFilter(pub Bytes);
 
 impl WordFilter {
-    pub fn new(bits: &[u8]) -> Self {
-        Self(bits.into())
-    }
-
     /// Returns the bits of a transcript's filter.
     pub fn build(transcript: &RecordingTranscript) -> Bytes {
         let sides =

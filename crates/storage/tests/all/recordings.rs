@@ -1,8 +1,9 @@
 //! The recording store on a real directory.
 
-use std::fs;
+use std::fs::{self, File};
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
+use std::time::{Duration, SystemTime};
 
 use proto::stored::v1::Speaker::{self, Agent, Customer, Unspecified};
 use proto::stored::v1::{
@@ -10,11 +11,27 @@ use proto::stored::v1::{
 };
 use storage::recordings::{PartEntry, PartKey, PartName, Phrase, RecordingStore, TranscriptQuery};
 
+/// Opens a store, and waits for its index.
+pub fn open(dir: &Path) -> RecordingStore {
+    let store = RecordingStore::open(dir).unwrap();
+    while store.index_step() {}
+    store
+}
+
+pub fn all_parts(store: &RecordingStore) -> Vec<PartEntry> {
+    let entries = store.hours().into_iter().flat_map(|hour| store.entries(hour));
+    entries.map(|entry| PartEntry::clone(&entry)).collect()
+}
+
+pub fn usage(store: &RecordingStore) -> (u64, u64) {
+    (store.totals().parts, store.totals().bytes)
+}
+
 fn audio() -> Vec<u8> {
     (0..150_000_u32).map(|at| (at % 251) as u8).collect()
 }
 
-fn transcript(lines: &[(Speaker, &str)]) -> RecordingTranscript {
+pub fn transcript(lines: &[(Speaker, &str)]) -> RecordingTranscript {
     let segment = |&(speaker, text): &(Speaker, &str)| TranscriptSegment {
         speaker: speaker.into(),
         text: text.into(),
@@ -43,21 +60,22 @@ fn insert(
     PartEntry::new(&part).unwrap().key
 }
 
-/// Returns the sorted paths of the files in the subdirectories of `root`.
+/// Returns the sorted paths of the files in the subdirectories of `root`, except the index.
 fn files(root: &Path) -> Vec<PathBuf> {
     let list = |dir: PathBuf| fs::read_dir(dir).unwrap().map(|entry| entry.unwrap().path());
-    let mut paths: Vec<_> = list(root.into()).flat_map(list).collect();
+    let mut paths: Vec<_> =
+        list(root.into()).filter(|dir| !dir.ends_with("index")).flat_map(list).collect();
     paths.sort();
     paths
 }
 
-fn flip_last_bit(path: &Path) {
+pub fn flip_last_bit(path: &Path) {
     let mut content = fs::read(path).unwrap();
     *content.last_mut().unwrap() ^= 1;
     fs::write(path, content).unwrap();
 }
 
-fn query(text: &str, speaker: Speaker) -> TranscriptQuery {
+pub fn query(text: &str, speaker: Speaker) -> TranscriptQuery {
     let phrase = Phrase::new(text).unwrap();
     TranscriptQuery { phrase, speaker, period_ms: 0..u64::MAX, before: None, limit: 200 }
 }
@@ -65,15 +83,16 @@ fn query(text: &str, speaker: Speaker) -> TranscriptQuery {
 #[test]
 fn first_audio_and_transcript_survive_reopening_until_removed() {
     let (dir, audio) = (tempfile::tempdir().unwrap(), audio());
-    let store = RecordingStore::open(dir.path()).unwrap();
+    let store = open(dir.path());
     let key = insert(&store, 1, &audio, None);
     insert(&store, 1, b"other", None);
     let text = transcript(&[(Agent, "Hello")]);
     store.put_transcript(&key, text.clone()).unwrap();
     store.put_transcript(&key, transcript(&[])).unwrap();
 
-    let store = RecordingStore::open(dir.path()).unwrap();
-    assert_eq!(store.usage(), (1, 150_000));
+    drop(store);
+    let store = open(dir.path());
+    assert_eq!(usage(&store), (1, 150_000));
     assert_eq!(store.metadata(&key).unwrap().transcript.as_ref(), Some(&text));
     for (offset, length, expected) in [
         (0, u64::MAX, 0..150_000),
@@ -87,13 +106,13 @@ fn first_audio_and_transcript_survive_reopening_until_removed() {
 
     store.remove(&key).unwrap();
     assert_eq!(store.put_transcript(&key, text).unwrap_err().kind(), ErrorKind::NotFound);
-    assert_eq!((store.usage(), files(dir.path())), ((0, 0), Vec::new()));
+    assert_eq!((usage(&store), files(dir.path())), ((0, 0), Vec::new()));
 }
 
 #[test]
 fn corrupt_audio_is_withheld_until_replaced() {
     let (dir, audio) = (tempfile::tempdir().unwrap(), audio());
-    let store = RecordingStore::open(dir.path()).unwrap();
+    let store = open(dir.path());
     let key = insert(&store, 1, &audio, None);
     flip_last_bit(&files(dir.path())[1]);
     assert_eq!(store.read_audio(&key, 140_000, 1).unwrap_err().kind(), ErrorKind::InvalidData);
@@ -106,7 +125,7 @@ fn corrupt_audio_is_withheld_until_replaced() {
 #[test]
 fn opening_quarantines_damaged_parts_until_repaired_or_removed() {
     let dir = tempfile::tempdir().unwrap();
-    let store = RecordingStore::open(dir.path()).unwrap();
+    let store = open(dir.path());
     let keys = [1, 2, 3, 4, 5, 6].map(|started_ms| insert(&store, started_ms, b"audio", None));
     let foreign = dir.path().join("day-0/greeting.wav");
     fs::write(&foreign, "").unwrap();
@@ -120,8 +139,8 @@ fn opening_quarantines_damaged_parts_until_repaired_or_removed() {
     let damaged = files(dir.path());
     let _interrupted = store.create_audio().unwrap();
 
-    let store = RecordingStore::open(dir.path()).unwrap();
-    store.scan(None).for_each(|entry| store.check_size(&entry));
+    drop(store);
+    let store = open(dir.path());
     store.recheck();
     assert_eq!((store.quarantined_count(), files(dir.path())), (5, damaged));
     assert_eq!(store.orphans(), [keys[0].name(), keys[3].name()]);
@@ -140,20 +159,27 @@ fn opening_quarantines_damaged_parts_until_repaired_or_removed() {
 #[test]
 fn no_flipped_bit_or_truncation_of_metadata_loses_the_audio() {
     let dir = tempfile::tempdir().unwrap();
-    let store = RecordingStore::open(dir.path()).unwrap();
+    let store = open(dir.path());
     let name = insert(&store, 1, b"audio", Some(transcript(&[(Agent, "Hello")]))).name();
     assert_eq!(PartName::parse(&name.to_string()), Some(name));
     assert_eq!(PartName::parse(&format!("+{name}")), None);
     let paths = files(dir.path());
     let intact = fs::read(&paths[0]).unwrap();
+    store.checkpoint().unwrap();
     let flipped = (0..8 * intact.len()).map(|bit| {
         let mut content = intact.clone();
         content[bit / 8] ^= 1 << (bit % 8);
         content
     });
-    for content in flipped.chain((0..intact.len()).map(|length| intact[..length].to_vec())) {
+    let truncated = (0..intact.len()).map(|length| intact[..length].to_vec());
+    for (content, number) in flipped.chain(truncated).zip(1..) {
         fs::write(&paths[0], content).unwrap();
-        assert_eq!(RecordingStore::open(dir.path()).unwrap().quarantined_count(), 1);
+        // The day is indexed again, as after a restore.
+        let time = SystemTime::UNIX_EPOCH + Duration::from_secs(number);
+        File::open(dir.path().join("day-0")).unwrap().set_modified(time).unwrap();
+        store.recheck();
+        assert!(store.index_step() && store.is_complete());
+        assert_eq!(store.quarantined_count(), 1);
         assert_eq!(files(dir.path()), paths);
     }
 }
@@ -161,15 +187,16 @@ fn no_flipped_bit_or_truncation_of_metadata_loses_the_audio() {
 #[test]
 fn io_error_affects_only_its_parts_and_only_while_it_lasts() {
     let dir = tempfile::tempdir().unwrap();
-    let store = RecordingStore::open(dir.path()).unwrap();
+    let store = open(dir.path());
     let keys = [1, 2, 86_400_000].map(|started_ms| insert(&store, started_ms, b"audio", None));
     let unreadable = [files(dir.path()).remove(0), dir.path().join("day-1")];
     for path in &unreadable {
         fs::rename(path, path.with_extension("aside")).unwrap();
         std::os::unix::fs::symlink(path, path).unwrap();
     }
-    let store = RecordingStore::open(dir.path()).unwrap();
-    let status = || (store.usage().0, store.quarantined_count(), store.has_unlisted_days());
+    drop(store);
+    let store = open(dir.path());
+    let status = || (usage(&store).0, store.quarantined_count(), store.is_unreadable());
     assert_eq!(status(), (1, 1, true));
 
     for path in &unreadable {
@@ -177,6 +204,7 @@ fn io_error_affects_only_its_parts_and_only_while_it_lasts() {
         fs::rename(path.with_extension("aside"), path).unwrap();
     }
     store.recheck();
+    while store.index_step() {}
     assert_eq!(status(), (3, 0, false));
     assert!(keys.iter().all(|key| store.read_audio(key, 0, 5).is_ok()));
 }
@@ -184,25 +212,27 @@ fn io_error_affects_only_its_parts_and_only_while_it_lasts() {
 #[test]
 fn quarantine_survives_reopening_and_repair_keeps_transcript_and_attribution() {
     let (dir, text) = (tempfile::tempdir().unwrap(), transcript(&[(Agent, "Hello")]));
-    let store = RecordingStore::open(dir.path()).unwrap();
+    let store = open(dir.path());
     let key = insert(&store, 1, b"audio", Some(text.clone()));
     flip_last_bit(&files(dir.path())[1]);
     store.read_audio(&key, 0, 5).unwrap_err();
     let attribution = RecordingAttribution { expires_ms: Some(9), customer: None };
     store.put_attribution(&key, attribution.clone()).unwrap();
 
-    let store = RecordingStore::open(dir.path()).unwrap();
+    drop(store);
+    let store = open(dir.path());
     assert_eq!(store.quarantined_count(), 1);
     insert(&store, 1, b"audio", None);
     let repaired = store.metadata(&key).unwrap();
     assert_eq!((repaired.transcript, repaired.attribution), (Some(text), Some(attribution)));
-    assert_eq!(RecordingStore::open(dir.path()).unwrap().quarantined_count(), 0);
+    drop(store);
+    assert_eq!(open(dir.path()).quarantined_count(), 0);
 }
 
 #[test]
 fn search_matches_beginnings_of_one_sides_consecutive_words() {
     let dir = tempfile::tempdir().unwrap();
-    let store = RecordingStore::open(dir.path()).unwrap();
+    let store = open(dir.path());
     let lines = [
         (Customer, "I'm cancelling"),
         (Agent, "Yes?"),
@@ -211,6 +241,8 @@ fn search_matches_beginnings_of_one_sides_consecutive_words() {
     ];
     insert(&store, 1, b"", Some(transcript(&lines)));
     insert(&store, 2, b"", Some(transcript(&[])));
+    store.allow_personal_data(true);
+    store.checkpoint().unwrap();
     for (text, speaker, line) in [
         ("Cancel my contr", Customer, Some(0)),
         ("contract today", Unspecified, Some(2)),
@@ -234,7 +266,7 @@ fn search_matches_beginnings_of_one_sides_consecutive_words() {
 #[test]
 fn overdue_search_continues_on_the_next_page() {
     let dir = tempfile::tempdir().unwrap();
-    let store = RecordingStore::open(dir.path()).unwrap();
+    let store = open(dir.path());
     for started_ms in 0..105 {
         insert(&store, started_ms, b"", Some(transcript(&[(Agent, "refund")])));
     }

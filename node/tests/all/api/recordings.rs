@@ -1,5 +1,6 @@
 //! The recording store: uploads, mirroring, access, retention, erasure and transcripts.
 
+mod index;
 mod lifecycle;
 
 use std::fs;

@@ -102,7 +102,11 @@ impl Printable for RecordingList {
                 describe_state(*state).to_owned(),
             ]);
         }
-        table.text("no recordings") + &unreachable_warning(&self.unreachable_sites)
+        let warning = unreachable_warning(&self.unreachable_sites);
+        if self.recordings.is_empty() && !warning.is_empty() {
+            return warning;
+        }
+        table.text("no recordings") + &warning
     }
 }
 
@@ -182,4 +186,18 @@ pub(super) fn download(
     let download =
         Download { file: file.display().to_string(), part: *part, parts: recordings.len() };
     Ok(keep_stdout_for_data(file, print(&download, options.output)?.into(), terminal))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn incomplete_list_does_not_claim_that_there_are_no_recordings() {
+        let text =
+            |unreachable_sites| RecordingList { recordings: Vec::new(), unreachable_sites }.table();
+        assert_eq!(text(Vec::new()), "no recordings\n");
+        let incomplete = text(vec!["kyiv".to_owned()]);
+        assert!(incomplete.starts_with("recordings may be missing"), "{incomplete}");
+    }
 }

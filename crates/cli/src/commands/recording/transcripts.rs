@@ -138,7 +138,8 @@ pub(super) struct TranscriptList {
 impl Printable for TranscriptList {
     fn table(&self) -> String {
         let notes = [
-            self.recordings.is_empty().then(|| tr!("recording-list-empty")),
+            (self.recordings.is_empty() && self.unreachable_sites.is_empty())
+                .then(|| tr!("recording-list-empty")),
             self.more.then(|| tr!("transcript-more-matches")),
         ];
         let notes = notes.into_iter().flatten().map(|note| format!("{note}\n"));

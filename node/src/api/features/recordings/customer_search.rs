@@ -33,13 +33,16 @@ impl<RT: AsyncRuntime> Holder<RT> {
         request: CustomerHashes,
     ) -> Result<FindRecordingsResponse, Status> {
         let wanted: BTreeSet<_> = request.hashes.iter().map(value_of).collect();
+        let mut keys: Vec<_> = request.hashes.iter().map(|hash| hash.low).collect();
+        keys.sort_unstable();
         self.with_store(move |_, store, rules| {
-            let mut found = store.scan(None).filter(|part| {
+            let hours = store.hours_with_keys(&keys).into_iter().rev();
+            let mut found = hours.flat_map(|hour| store.entries(hour)).filter(|part| {
                 let mut hashes = part.attribution.customer.iter().flat_map(|it| &it.hashes);
                 hashes.any(|hash| wanted.contains(&value_of(hash))) && rules.is_kept(part)
             });
             let parts = found.by_ref().take(PARTS_MAX).map(|part| part.outline()).collect();
-            let incomplete = found.next().is_some() || store.has_unlisted_days();
+            let incomplete = found.next().is_some() || !store.is_complete();
             Ok(FindRecordingsResponse { parts, incomplete })
         })
         .await

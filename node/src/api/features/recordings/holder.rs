@@ -42,7 +42,6 @@ const DISK_OPERATIONS_MAX: usize = 16;
 const SEARCHES_MAX: usize = 2;
 /// The time after which a search returns the page that it has so far.
 const SEARCH_BUDGET: Duration = Duration::from_millis(1_500);
-pub(super) const CHANGES_PER_PAGE: usize = 500;
 const LEASE_BASE: Millis = Millis::minutes(10);
 const REQUESTED_LEASE_MAX: Millis = Millis::hours(1);
 
@@ -57,10 +56,10 @@ pub(super) struct Holder<RT: AsyncRuntime> {
     pub store: OnceLock<RecordingStore>,
     /// Whether every part that can be attributed has been.
     pub is_migrated: AtomicBool,
-    /// Whether an erased customer's part has arrived since the last sweep.
+    /// Whether a part of an erased customer has arrived or been attributed since the last sweep.
     pub is_sweep_due: AtomicBool,
     /// Distinguishes this run's sequence numbers from those of earlier runs.
-    feed: u64,
+    pub feed: u64,
     backlog: Mutex<TranscriptionBacklog>,
     disk_permits: Arc<Semaphore>,
     search_permits: Semaphore,
@@ -100,7 +99,7 @@ impl<RT: AsyncRuntime> Holder<RT> {
         }
     }
 
-    fn opened_store(&self) -> Result<&RecordingStore, Status> {
+    pub fn opened_store(&self) -> Result<&RecordingStore, Status> {
         self.store.get().ok_or_else(|| errors::unavailable(error_text!("recording-store-not-open")))
     }
 
@@ -118,12 +117,21 @@ impl<RT: AsyncRuntime> Holder<RT> {
         let (holder, rules) = (self.clone(), self.rules.current().await?);
         let result = RT::spawn_blocking(move || {
             let _permit = permit;
-            operation(&holder, holder.opened_store()?, &rules)
+            let store = holder.opened_store()?;
+            store.allow_personal_data(rules.stores_attributions());
+            operation(&holder, store, &rules)
         });
         result.await.map_err(storage_status)?
     }
 
-    /// Brings a part's entry in the transcription backlog up to date.
+    /// Returns this node's site if its index lacks parts. Called after a query, which may have
+    /// found the index corrupt.
+    pub fn incomplete_sites(&self, store: &RecordingStore) -> Vec<String> {
+        let site = &self.node.directory().own_identity().site;
+        Vec::from_iter((!store.is_complete()).then(|| site.clone()))
+    }
+
+    /// Brings a part's entry in the transcription backlog up to date. Blocks.
     pub fn update_backlog(&self, store: &RecordingStore, rules: &PartRules, key: &PartKey) {
         let mut backlog = self.backlog();
         backlog.set(key, store.get(key).and_then(|entry| rules.transcription_reason(&entry)));
@@ -241,6 +249,7 @@ impl<RT: AsyncRuntime> Holder<RT> {
                 let sites = (!entry.is_damaged).then(|| site.clone()).into_iter().collect();
                 response.parts.push(api::ListedRecording { part, sites, transcript: state.into() });
             }
+            response.unreachable_sites = holder.incomplete_sites(store);
             Ok(response)
         })
         .await
@@ -274,19 +283,6 @@ impl<RT: AsyncRuntime> Holder<RT> {
         .await
     }
 
-    pub fn list_changes(&self, cursor: peer::ChangeCursor) -> Result<peer::PartChanges, Status> {
-        let after = if cursor.feed == self.feed { cursor.sequence } else { 0 };
-        let entries = self.opened_store()?.changes_after(after, CHANGES_PER_PAGE);
-        let sequence = entries.last().map_or(after, |entry| entry.sequence);
-        let changes = entries.iter().map(|entry| peer::part_changes::Change {
-            contact: entry.key.contact.to_string(),
-            started_ms: entry.key.started_ms,
-            has_transcript: entry.has_transcript(),
-        });
-        let next = Some(peer::ChangeCursor { feed: self.feed, sequence });
-        Ok(peer::PartChanges { changes: changes.collect(), next })
-    }
-
     pub async fn search(
         self: &Arc<Self>,
         request: peer::ScopedSearch,
@@ -294,12 +290,13 @@ impl<RT: AsyncRuntime> Holder<RT> {
         let search = ParsedSearch::new(&request)?;
         let deadline = RT::Instant::now() + SEARCH_BUDGET;
         let _permit = self.search_permits.acquire().await;
-        self.with_store(move |_, store, rules| {
+        self.with_store(move |holder, store, rules| {
             let is_overdue = || RT::Instant::now() >= deadline;
             let page = store.search(&search.query, |part| search.includes(rules, part), is_overdue);
             let page = page.map_err(storage_status)?;
             let next_page = page.next.as_ref().map(format_page).unwrap_or_default();
-            Ok(api::SearchTranscriptsResponse { hits: page.hits, next_page, ..Default::default() })
+            let unreachable_sites = holder.incomplete_sites(store);
+            Ok(api::SearchTranscriptsResponse { hits: page.hits, next_page, unreachable_sites })
         })
         .await
     }
@@ -317,7 +314,7 @@ impl<RT: AsyncRuntime> Holder<RT> {
             while let Some(key) = backlog.most_urgent(rules.now) {
                 let entry = kept_part(store, rules, &key).ok();
                 let entry = entry.filter(|entry| rules.transcription_reason(entry).is_some());
-                // The next sweep restores a part that is merely unreadable.
+                // A sweep restores an unreadable part once it is released from quarantine.
                 let part = store.metadata(&key).ok().and_then(|metadata| metadata.part);
                 let Some((entry, part)) = entry.zip(part) else {
                     backlog.set(&key, None);

@@ -6,7 +6,9 @@
 //!           authorises and audits            └─▶ peer_service ─▶ holder, on another node
 //!
 //! every holder:  replication  copies new parts and transcripts from the other holders
-//!                upkeep       deletes expired and erased parts, and derives the backlog
+//!                indexing     indexes the days whose files the index does not cover
+//!                upkeep       runs the sweep, which deletes expired and erased parts and derives the
+//!                             backlog, and forecasts when the volume is full
 //!                inspection   checks files, and stores each part's customer and expiry
 //!                scrub        verifies all audio, slowly
 //! ```
@@ -17,11 +19,14 @@
 
 mod attribution;
 mod backlog;
+mod changes;
 mod customer_hashes;
 mod customer_search;
 mod erasure;
+mod forecast;
 mod holder;
 mod holders;
+mod indexing;
 mod inspection;
 mod peer_service;
 mod problems;
@@ -30,6 +35,7 @@ mod rules;
 mod scrub;
 mod search;
 mod service;
+mod sweep;
 mod upkeep;
 mod upload;
 mod validation;
@@ -84,6 +90,8 @@ pub(super) const METHODS: &[Method] = &[
     Method::new("/quorumcall.peer.v1.RecordingHolder/ReadAudio", Nodes, Irrelevant),
     Method::new("/quorumcall.peer.v1.RecordingHolder/CopyAudio", Nodes, Irrelevant),
     Method::new("/quorumcall.peer.v1.RecordingHolder/ListChanges", Nodes, Irrelevant),
+    Method::new("/quorumcall.peer.v1.RecordingHolder/ListDigests", Nodes, Irrelevant),
+    Method::new("/quorumcall.peer.v1.RecordingHolder/ListParts", Nodes, Irrelevant),
     Method::new("/quorumcall.peer.v1.RecordingHolder/Search", Nodes, Irrelevant),
     Method::new("/quorumcall.peer.v1.RecordingHolder/Claim", Nodes, Irrelevant),
     Method::new("/quorumcall.peer.v1.RecordingHolder/PutTranscript", Nodes, Irrelevant),
@@ -99,6 +107,7 @@ pub(super) fn add_to<RT: AsyncRuntime>(routes: Routes, context: &ServiceContext<
     let status = node.own_vitals().holder.clone();
     let local = status.map(|status| Arc::new(Holder::new(node.clone(), rules.clone(), status)));
     if let Some(holder) = &local {
+        drop(RT::spawn(node.shutdown().cancel_on_shutdown::<RT>(indexing::run(holder.clone()))));
         drop(RT::spawn(node.shutdown().cancel_on_shutdown::<RT>(upkeep::run(holder.clone()))));
         drop(RT::spawn(node.shutdown().cancel_on_shutdown::<RT>(replication::run(holder.clone()))));
         drop(RT::spawn(node.shutdown().cancel_on_shutdown::<RT>(inspection::run(holder.clone()))));

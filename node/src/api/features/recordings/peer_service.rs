@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use acd::level;
 use futures::stream::BoxStream;
 use i18n::error_text;
 use openraft_rt::AsyncRuntime;
@@ -12,6 +13,7 @@ use proto::peer::v1::recording_holder_server::RecordingHolder;
 use proto::stored::v1::{AssetChunk, RecordingPart};
 use tonic::{Request, Response, Status, Streaming};
 
+use super::changes::digests;
 use super::holder::Holder;
 use super::upload::IncomingPart;
 use crate::assets;
@@ -48,6 +50,26 @@ impl<RT: AsyncRuntime> HolderService<RT> {
             .ok_or_else(|| errors::permission_denied(error_text!("peer-caller-not-member")))?;
         Ok(self.node.peers().pacer(caller, &member))
     }
+
+    /// Fails if a response is incomplete and the caller may run release 0.1.5, which ignores a
+    /// holder's `incomplete_sites`.
+    fn check_complete(&self, incomplete_sites: &[String]) -> Result<(), Status> {
+        let is_finalised =
+            self.node.state().view().centre().version() >= level::RECORDING_ATTRIBUTION;
+        match is_finalised || incomplete_sites.is_empty() {
+            true => Ok(()),
+            false => Err(errors::unavailable(error_text!("recording-store-not-open"))),
+        }
+    }
+}
+
+/// Responds with a listing, which yields to Raft's traffic if it is large.
+async fn paced<RT: AsyncRuntime, T: Message>(pacer: Pacer<RT>, listing: T) -> Reply<T> {
+    // Throttling an idle poll would widen the pacer's window without testing the link.
+    if listing.encoded_len() > pacer.chunk_bytes() {
+        pacer.throttle(listing.encoded_len()).await;
+    }
+    Ok(Response::new(listing))
 }
 
 #[service_macro::grpc_service]
@@ -71,7 +93,8 @@ impl<RT: AsyncRuntime> RecordingHolder for HolderService<RT> {
         &self,
         request: Request<api::ListRecordingsRequest>,
     ) -> Reply<api::ListRecordingsResponse> {
-        self.holder_for(&request)?.list(request.into_inner()).await.map(Response::new)
+        let list = self.holder_for(&request)?.list(request.into_inner()).await?;
+        self.check_complete(&list.unreachable_sites).map(|()| Response::new(list))
     }
 
     async fn get_part(&self, request: Request<peer::GetPartRequest>) -> Reply<peer::HeldPart> {
@@ -96,19 +119,34 @@ impl<RT: AsyncRuntime> RecordingHolder for HolderService<RT> {
 
     async fn list_changes(&self, request: Request<peer::ChangeCursor>) -> Reply<peer::PartChanges> {
         let pacer = self.pacer_for(&request)?;
-        let page = self.holder_for(&request)?.list_changes(request.into_inner())?;
-        // Throttling an idle poll would widen the pacer's window without testing the link.
-        if page.encoded_len() > pacer.chunk_bytes() {
-            pacer.throttle(page.encoded_len()).await;
-        }
-        Ok(Response::new(page))
+        let page = self.holder_for(&request)?.list_changes(request.into_inner()).await?;
+        paced(pacer, page).await
+    }
+
+    async fn list_digests(
+        &self,
+        request: Request<peer::ListDigestsRequest>,
+    ) -> Reply<peer::PartDigests> {
+        let pacer = self.pacer_for(&request)?;
+        let periods = digests(self.holder_for(&request)?.opened_store()?, request.get_ref().day);
+        paced(pacer, peer::PartDigests { periods }).await
+    }
+
+    async fn list_parts(
+        &self,
+        request: Request<peer::ListPartsRequest>,
+    ) -> Reply<peer::PartChanges> {
+        let pacer = self.pacer_for(&request)?;
+        let page = self.holder_for(&request)?.list_parts(request.into_inner()).await?;
+        paced(pacer, page).await
     }
 
     async fn search(
         &self,
         request: Request<peer::ScopedSearch>,
     ) -> Reply<api::SearchTranscriptsResponse> {
-        self.holder_for(&request)?.search(request.into_inner()).await.map(Response::new)
+        let page = self.holder_for(&request)?.search(request.into_inner()).await?;
+        self.check_complete(&page.unreachable_sites).map(|()| Response::new(page))
     }
 
     async fn find_by_customer(

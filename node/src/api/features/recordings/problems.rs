@@ -13,7 +13,7 @@ use proto::api::v1::{
     ListRecordingProblemsRequest, ListRecordingProblemsResponse, RecordingProblem,
     RecordingProblemKind,
 };
-use storage::recordings::{PartEntry, PartName};
+use storage::recordings::{PartEntry, PartGroup, PartName};
 use tonic::Status;
 
 use super::holder::Holder;
@@ -41,6 +41,11 @@ impl ProblemFilter {
             before: Some(&request.before).filter(|id| !id.is_empty()).map(parse).transpose()?,
             names: request.ids.iter().map(parse).collect::<Result<_, _>>()?,
         })
+    }
+
+    fn includes_hour(&self, hour: u64) -> bool {
+        self.before.is_none_or(|before| hour <= before.hour())
+            && (self.names.is_empty() || self.names.iter().any(|name| name.hour() == hour))
     }
 
     fn includes(&self, name: PartName) -> bool {
@@ -81,7 +86,13 @@ impl<RT: AsyncRuntime> Holder<RT> {
                 ..RecordingProblem::default()
             };
             let mut problems = Vec::<RecordingProblem>::new();
-            for part in store.scan(None).filter(|part| filter.includes(part.key.name())) {
+            let has_problem = |group: &PartGroup| {
+                group.is_damaged || (is_migrated && rules.is_unattributed(group))
+            };
+            let hours = store.hours().into_iter().rev().filter(|hour| filter.includes_hour(*hour));
+            let hours = hours.filter(|hour| store.groups(*hour).iter().any(has_problem));
+            let parts = hours.flat_map(|hour| store.entries(hour).into_iter().rev());
+            for part in parts.filter(|part| filter.includes(part.key.name())) {
                 // Parts with the same start are not scanned in the order of their names.
                 if problems
                     .get(PARTS_PER_PAGE)
@@ -107,12 +118,11 @@ impl<RT: AsyncRuntime> Holder<RT> {
             let orphans = orphans.map(|name| problem(name, RecordingProblemKind::Damaged));
             problems.extend(orphans.take(PARTS_PER_PAGE + 1));
             let site = &holder.node.directory().own_identity().site;
-            let site_if = |condition: bool| Vec::from_iter(condition.then(|| site.clone()));
             Ok(ListRecordingProblemsResponse {
                 problems,
                 next: String::new(),
-                unreachable_sites: site_if(store.has_unlisted_days()),
-                migrating_sites: site_if(!is_migrated),
+                unreachable_sites: holder.incomplete_sites(store),
+                migrating_sites: Vec::from_iter((!is_migrated).then(|| site.clone())),
             })
         })
         .await

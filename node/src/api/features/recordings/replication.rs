@@ -1,8 +1,10 @@
 //! Copies parts and transcripts from the other holders.
 //!
-//! A holder polls each peer's changes. After either has restarted, the changes begin with all of
-//! the peer's parts, so one mechanism covers new uploads, downtime and new holders. Parts are copied
-//! one at a time and newest first, so a backfill does not delay today's calls.
+//! A holder polls each peer's changes. After either has restarted, it compares the digests of
+//! their days, then of a differing day's hours, and lists only the differing hours. This covers
+//! downtime, damage and new holders. A peer that runs release 0.1.5 has no digests, and lists all of
+//! its parts as changes instead. Parts are copied one at a time and newest first, so a backfill
+//! does not delay today's calls.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -12,13 +14,17 @@ use std::time::Duration;
 use futures::{StreamExt, stream};
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::api::v1::{PutTranscriptRequest, ReadRecordingRequest, UploadOutcome};
+use proto::peer::v1::part_changes::Change;
 use proto::peer::v1::recording_holder_client::RecordingHolderClient;
-use proto::peer::v1::{ChangeCursor, GetPartRequest, HeldPart};
+use proto::peer::v1::{
+    ChangeCursor, GetPartRequest, HeldPart, ListDigestsRequest, ListPartsRequest,
+};
 use proto::stored::v1::RecordingPart;
-use storage::recordings::{PartKey, RecordingStore};
+use storage::recordings::{HOUR_MS, PartKey, RecordingStore};
 use tonic::{Code, Status};
 
-use super::holder::{AudioStream, CHANGES_PER_PAGE, Holder};
+use super::changes::{CHANGES_PER_PAGE, differing_periods, digests};
+use super::holder::{AudioStream, Holder};
 use super::holders::{HolderTransport, Holders, within};
 use super::validation::{RANGE_BYTES_MAX, parse_key, part_not_found};
 use crate::assets;
@@ -30,6 +36,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 const CALL_TIMEOUT: Duration = Duration::from_secs(20);
 /// The most polls between retries, since a part that is damaged on every holder never succeeds.
 const RETRY_POLLS_MAX: u64 = 64;
+/// The most parts that are remembered for a retry. A comparison finds any further ones again.
+const FAILED_PARTS_MAX: usize = 20_000;
 const WARNING_INTERVAL: Duration = Duration::from_secs(60);
 
 type HolderClient<RT> = RecordingHolderClient<Channel<RT>>;
@@ -43,20 +51,29 @@ struct PeerProgress {
     failed: BTreeMap<PartKey, bool>,
     /// The number of consecutive polls that found only failed parts.
     failed_polls: u64,
+    /// Whether the peer has digests.
+    has_digests: bool,
+    needs_comparison: bool,
+    /// The days that differ, each with the number of parts that the peer has in excess.
+    days: Vec<(u64, u64)>,
+    /// The same for the hours of the day that is being copied.
+    hours: Vec<(u64, u64)>,
+    /// The start from which the listing of the last of `hours` continues, or 0.
+    listed_ms: u64,
 }
 
 pub(super) async fn run<RT: AsyncRuntime>(holder: Arc<Holder<RT>>) {
     let peers = Holders { node: holder.node.clone(), local: None };
     let mut progress = BTreeMap::<NodeId, PeerProgress>::new();
-    let (mut damage_count, mut next_warning, mut is_busy) = (0, RT::Instant::now(), false);
+    let (mut version, mut next_warning, mut is_busy) = ((0, 0), RT::Instant::now(), false);
     loop {
         if !std::mem::take(&mut is_busy) {
             RT::sleep(POLL_INTERVAL).await;
         }
         let Some(store) = holder.store.get() else { continue };
-        // Listing everything again finds a replacement for a damaged part.
-        if damage_count != store.damage_count() {
-            damage_count = store.damage_count();
+        // A new comparison finds a replacement for a damaged or lost part.
+        let current = (store.damage_count(), store.generation());
+        if std::mem::replace(&mut version, current) != current {
             progress.clear();
         }
         let mut links = peers.nearest_first();
@@ -76,38 +93,115 @@ pub(super) async fn run<RT: AsyncRuntime>(holder: Arc<Holder<RT>>) {
             }
         }
         // Peers mostly offer the same parts, so a sum would count them repeatedly.
-        let missing = progress.values().map(|peer| peer.missing.len() + peer.failed.len()).max();
-        holder.status.missing_parts.store(missing.unwrap_or(0) as u64, Ordering::Relaxed);
+        let missing = progress.values().map(PeerProgress::missing_count).max();
+        holder.status.missing_parts.store(missing.unwrap_or(0), Ordering::Relaxed);
     }
 }
 
-fn is_missing(store: &RecordingStore, key: &PartKey, has_transcript: bool) -> bool {
-    store.get(key).is_none_or(|own| own.is_damaged || (has_transcript && !own.has_transcript()))
+/// Returns those of a peer's `parts` that this holder lacks, or has only in quarantine or without
+/// the peer's transcript.
+async fn select_missing<RT: AsyncRuntime>(
+    holder: &Arc<Holder<RT>>,
+    mut parts: Vec<(PartKey, bool)>,
+) -> Result<Vec<(PartKey, bool)>, Status> {
+    if parts.is_empty() {
+        return Ok(parts);
+    }
+    let selected = holder.with_store(move |_, store, _| {
+        let own = store.get_all(parts.iter().map(|(key, _)| key));
+        parts.retain(|(key, has_transcript)| {
+            own.get(key)
+                .is_none_or(|own| own.is_damaged || (*has_transcript && !own.has_transcript))
+        });
+        Ok(parts)
+    });
+    selected.await
 }
 
 impl PeerProgress {
-    /// Reads a page of the peer's changes or, after the last page, copies parts for one turn.
-    /// Returns whether more work is ready.
+    /// Returns the number of parts to copy. For periods that are not listed yet, it is a minimum.
+    fn missing_count(&self) -> u64 {
+        let unlisted = self.days.iter().chain(&self.hours).map(|(_, excess)| *excess);
+        unlisted.fold((self.missing.len() + self.failed.len()) as u64, u64::saturating_add)
+    }
+
+    /// Notes the listed parts that are missing, and returns their number.
+    async fn note_missing<RT: AsyncRuntime>(
+        &mut self,
+        holder: &Arc<Holder<RT>>,
+        listed: &[Change],
+    ) -> Result<u64, Status> {
+        let mut parts = Vec::new();
+        for change in listed {
+            parts.push((parse_key(&change.contact, change.started_ms)?, change.has_transcript));
+        }
+        let missing = select_missing(holder, parts).await?;
+        let count = missing.len() as u64;
+        for (key, has_transcript) in missing {
+            self.failed.remove(&key);
+            self.missing.insert(key, has_transcript);
+        }
+        Ok(count)
+    }
+
+    /// Takes the next step of a comparison. Returns `false` if there is none.
+    async fn compare<RT: AsyncRuntime>(
+        &mut self,
+        holder: &Arc<Holder<RT>>,
+        store: &RecordingStore,
+        mut client: HolderClient<RT>,
+    ) -> Result<bool, Status> {
+        if self.needs_comparison {
+            self.days = compare_digests(store, client, None).await?;
+            (self.needs_comparison, self.hours, self.listed_ms) = (false, Vec::new(), 0);
+        } else if let Some(&(hour, excess)) = self.hours.last() {
+            let start_ms = hour.saturating_mul(HOUR_MS);
+            let (from_ms, to_ms) =
+                (start_ms.max(self.listed_ms), start_ms.saturating_add(HOUR_MS - 1));
+            let page = client.list_parts(ListPartsRequest { from_ms, to_ms });
+            let listed = within::<RT, _>(CALL_TIMEOUT, page).await?.into_inner().changes;
+            let count = self.note_missing(holder, &listed).await?;
+            self.hours.pop();
+            self.listed_ms = 0;
+            if let Some(last) = listed.last().filter(|_| listed.len() >= CHANGES_PER_PAGE) {
+                self.hours.push((hour, excess.saturating_sub(count)));
+                self.listed_ms = last.started_ms.saturating_add(1);
+            }
+        } else if let Some(&(day, _)) = self.days.last() {
+            self.hours = compare_digests(store, client, Some(day)).await?;
+            self.days.pop();
+        } else {
+            return Ok(false);
+        }
+        Ok(true)
+    }
+
+    /// Reads a page of the peer's changes. After the last page, copies parts for one turn or
+    /// continues a comparison. Returns whether more work is ready.
     async fn advance<RT: AsyncRuntime>(
         &mut self,
         holder: &Arc<Holder<RT>>,
         store: &RecordingStore,
         client: &HolderClient<RT>,
     ) -> Result<bool, Status> {
-        let page = within::<RT, _>(CALL_TIMEOUT, client.clone().list_changes(self.cursor)).await?;
-        let page = page.into_inner();
-        for change in &page.changes {
-            let key = parse_key(&change.contact, change.started_ms)?;
-            if is_missing(store, &key, change.has_transcript) {
-                self.failed.remove(&key);
-                self.missing.insert(key, change.has_transcript);
-            }
+        if self.has_digests && self.failed.len() >= FAILED_PARTS_MAX {
+            *self = Self::default();
         }
+        let cursor = ChangeCursor { compares_digests: true, ..self.cursor };
+        let page = within::<RT, _>(CALL_TIMEOUT, client.clone().list_changes(cursor)).await?;
+        let page = page.into_inner();
+        self.note_missing(holder, &page.changes).await?;
+        self.has_digests |= page.needs_comparison;
+        self.needs_comparison |= page.needs_comparison;
         self.cursor = page.next.unwrap_or_default();
         if page.changes.len() >= CHANGES_PER_PAGE {
             return Ok(true);
         }
         if self.missing.is_empty() {
+            // An incomplete index would differ everywhere.
+            if !store.is_indexing() && self.compare(holder, store, client.clone()).await? {
+                return Ok(true);
+            }
             self.failed_polls = if self.failed.is_empty() { 0 } else { self.failed_polls + 1 };
             let polls = self.failed_polls;
             if polls.is_power_of_two() || polls.is_multiple_of(RETRY_POLLS_MAX) {
@@ -119,16 +213,27 @@ impl PeerProgress {
             && let Some((key, has_transcript)) = self.missing.pop_last()
         {
             // `NotFound` means that the peer has deleted the part.
-            if is_missing(store, &key, has_transcript)
-                && let Err(status) = copy(holder, client.clone(), &key).await
+            if let Err(status) = copy(holder, client.clone(), &key, has_transcript).await
                 && status.code() != Code::NotFound
             {
                 self.failed.insert(key, has_transcript);
                 return Err(status);
             }
         }
-        Ok(!self.missing.is_empty())
+        let is_comparing = !store.is_indexing() && self.days.len() + self.hours.len() > 0;
+        Ok(is_comparing || !self.missing.is_empty())
     }
+}
+
+/// Returns the days, or the hours of `day`, in which the peer may have parts that are missing.
+async fn compare_digests<RT: AsyncRuntime>(
+    store: &RecordingStore,
+    mut client: HolderClient<RT>,
+    day: Option<u64>,
+) -> Result<Vec<(u64, u64)>, Status> {
+    let theirs = within::<RT, _>(CALL_TIMEOUT, client.list_digests(ListDigestsRequest { day }));
+    let theirs = theirs.await?.into_inner().periods;
+    Ok(differing_periods(&digests(store, day), &theirs))
 }
 
 /// Copies whatever this holder lacks of a part, unless its own rules discard the part.
@@ -136,7 +241,12 @@ async fn copy<RT: AsyncRuntime>(
     holder: &Arc<Holder<RT>>,
     mut client: HolderClient<RT>,
     key: &PartKey,
+    has_transcript: bool,
 ) -> Result<(), Status> {
+    // Another peer may have supplied the part.
+    if select_missing(holder, vec![(key.clone(), has_transcript)]).await?.is_empty() {
+        return Ok(());
+    }
     let (contact, started_ms) = (key.contact.to_string(), key.started_ms);
     let held = client.get_part(GetPartRequest { contact: contact.clone(), started_ms });
     let HeldPart { part, transcript, attribution, .. } =

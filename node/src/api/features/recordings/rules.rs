@@ -9,9 +9,10 @@ use acd::scope::Scope;
 use acd::time::{LogTime, Millis};
 use acd::{Centre, level};
 use openraft_rt::AsyncRuntime;
-use storage::recordings::{EntrySource, PartEntry, PartName, contact_hash, reference_hash};
+use storage::recordings::{
+    EntrySource, PartEntry, PartGroup, PartName, contact_hash, reference_hash,
+};
 use tonic::Status;
-use xxhash_rust::xxh3::xxh3_64;
 
 use super::customer_hashes::{EpochErasures, key_id};
 use crate::api::common::catch_up::ensure_erasures_applied;
@@ -19,15 +20,43 @@ use crate::node::Node;
 use crate::replica::ReplicaState;
 
 /// How long an open review keeps a recording beyond its retention period.
-const REVIEW_HOLD: Millis = Millis::days(30);
+pub(super) const REVIEW_HOLD: Millis = Millis::days(30);
 
 /// What the erasures list, in the forms in which the store knows it.
 #[derive(Default)]
-struct ErasedItems {
+pub(super) struct ErasedItems {
     references: BTreeSet<u128>,
     /// The parts that an operator has erased. Their names are listed among the references.
     parts: BTreeSet<PartName>,
     key_id: Option<u64>,
+    /// The [erasure key](storage::recordings::RecordingStore::hours_with_keys) of each listed
+    /// item, with the log index of its erasure. Sorted.
+    keys: Vec<(u64, u64)>,
+}
+
+impl ErasedItems {
+    fn of(erasures: &Erasures) -> Self {
+        let mut items = Self { key_id: erasures.key().map(key_id), ..Self::default() };
+        for erasure in erasures.iter() {
+            let mut add_key = |hash: u128| items.keys.push((hash as u64, erasure.index));
+            add_key(erasure.customer);
+            erasure.contacts.iter().for_each(|contact| add_key(contact_hash(contact.as_str())));
+            for recording in &erasure.recordings {
+                let (hash, name) = (reference_hash(recording), PartName::parse(recording.as_str()));
+                add_key(name.map_or(hash, |name| name.contact_hash));
+                items.references.insert(hash);
+                items.parts.extend(name);
+            }
+        }
+        items.keys.sort_unstable();
+        items
+    }
+
+    /// Returns the sorted erasure keys of the items that were erased since `earlier`.
+    pub fn keys_since(&self, earlier: &Self) -> Vec<u64> {
+        let new = self.keys.iter().filter(|key| earlier.keys.binary_search(key).is_err());
+        new.map(|(key, _)| *key).collect()
+    }
 }
 
 /// Each queue's last known `recording.keep`.
@@ -73,13 +102,7 @@ impl<RT: AsyncRuntime> RulesSource<RT> {
         };
         let mut cache = self.erased.lock().unwrap_or_else(PoisonError::into_inner);
         if cache.0.as_ptr() != Arc::as_ptr(&erasures) {
-            let references = || erasures.iter().flat_map(|erasure| &erasure.recordings);
-            let items = ErasedItems {
-                references: references().map(reference_hash).collect(),
-                parts: references().filter_map(|it| PartName::parse(it.as_str())).collect(),
-                key_id: erasures.key().map(key_id),
-            };
-            *cache = (Arc::downgrade(&erasures), Arc::new(items));
+            *cache = (Arc::downgrade(&erasures), Arc::new(ErasedItems::of(&erasures)));
         }
         let periods = self.periods.lock().unwrap_or_else(PoisonError::into_inner).clone();
         Ok(PartRules { state, erased: cache.1.clone(), periods, now, is_retention_suspended })
@@ -111,11 +134,11 @@ pub(super) fn erasures_of(centre: &Centre) -> EpochErasures<'_> {
 /// The rules for one request or sweep. Each method takes a brief view of the state.
 pub(super) struct PartRules {
     state: ReplicaState,
-    erased: Arc<ErasedItems>,
+    pub erased: Arc<ErasedItems>,
     pub periods: RetentionPeriods,
     /// Stops without a quorum, since the retention period may have been extended elsewhere.
     pub now: LogTime,
-    is_retention_suspended: bool,
+    pub is_retention_suspended: bool,
 }
 
 impl PartRules {
@@ -143,10 +166,40 @@ impl PartRules {
         self.has_customer(part) && part.attribution.customer.iter().all(|it| !it.is_provisional)
     }
 
+    /// Returns a queue's current or last known retention period.
+    fn keep(&self, centre: &Centre, queue: &QueueId) -> Option<Millis> {
+        let rules = centre.queue(queue).and_then(|queue| queue.recording);
+        rules.map(|rules| rules.keep).or_else(|| self.periods.get(queue).copied())
+    }
+
+    /// Returns the retention period of a group's parts, like [`expiry`](Self::expiry).
+    pub fn group_keep(&self, group: &PartGroup) -> Option<Millis> {
+        let (view, queue) = (self.state.view(), QueueId::new(&group.queue).ok());
+        let keep = queue.and_then(|queue| self.keep(view.centre(), &queue));
+        keep.or(group.stored_keep_ms.map(Millis))
+    }
+
+    fn has_customers(&self, group: &PartGroup) -> bool {
+        group.key_id.is_some() && group.key_id == self.erased.key_id
+    }
+
+    /// Returns whether a group's parts lack a customer or an expiry.
+    pub fn is_unattributed(&self, group: &PartGroup) -> bool {
+        !self.has_customers(group) || self.group_keep(group).is_none()
+    }
+
+    /// Returns whether an inspection cannot change the attributions of a group's parts.
+    pub fn is_settled(&self, group: &PartGroup) -> bool {
+        let epoch = self.state.view().centre().epoch();
+        self.has_customers(group)
+            && !group.is_provisional
+            && group.epoch.is_none_or(|own| own == epoch)
+            && self.group_keep(group) == group.stored_keep_ms.map(Millis)
+    }
+
     /// Returns a part's expiry under its queue's current or last known retention period.
     pub fn expiry(&self, centre: &Centre, part: &PartEntry) -> Option<LogTime> {
-        let rules = centre.queue(&part.queue).and_then(|queue| queue.recording);
-        let keep = rules.map(|rules| rules.keep).or_else(|| self.periods.get(&part.queue).copied());
+        let keep = self.keep(centre, &part.queue);
         let expiry = keep.map(|keep| LogTime(part.key.started_ms).plus(keep));
         let expiry = expiry.or(part.attribution.expires_ms.map(LogTime));
         expiry.filter(|_| part.source != EntrySource::ContactRecord)
@@ -212,13 +265,20 @@ impl PartRules {
     pub fn transcription_reason(&self, part: &PartEntry) -> Option<TranscriptionReason> {
         let (view, contact) = (self.state.view(), part.key.contact.as_str());
         let share = view.centre().quality_policy(part.queue.as_str())?.transcript_share;
-        if share == 0 || part.has_transcript() {
+        if share == 0 || part.has_transcript {
             return None;
         }
         if view.centre().has_open_review(contact) {
             return Some(TranscriptionReason::Review);
         }
-        (xxh3_64(contact.as_bytes()) % 100 < u64::from(share)).then_some(TranscriptionReason::Share)
+        (part.share_rank() < share).then_some(TranscriptionReason::Share)
+    }
+
+    /// Returns whether the share of a group's queue selects a part that has no transcript.
+    pub fn awaits_transcription(&self, group: &PartGroup) -> bool {
+        let view = self.state.view();
+        let policy = view.centre().quality_policy(&group.queue);
+        !group.has_transcript && policy.is_some_and(|it| group.share_rank < it.transcript_share)
     }
 
     pub fn language(&self, queue: &QueueId) -> Option<String> {
@@ -234,27 +294,51 @@ impl PartRules {
             || agent.is_some_and(|agent| scope.manages(agent))
     }
 
+    /// Returns the contacts that have an open review.
+    pub fn reviewed_contacts(&self) -> BTreeSet<ContactId> {
+        let view = self.state.view();
+        let reviews = view.centre().open_reviews();
+        reviews.filter_map(|review| ContactId::new(&review.target().contact).ok()).collect()
+    }
+
     pub fn version(&self) -> RulesVersion {
         let view = self.state.view();
         let centre = view.centre();
-        let retention = centre.tables().queues().map(|it| it.recording.map_or(0, |it| it.keep.0));
-        let policies = centre.quality_policies().map(|policy| policy.revision);
-        let reviews = centre.open_reviews().map(|review| review.id);
-        let suspension = [u64::from(self.is_retention_suspended)];
-        let inputs = retention.chain(policies).chain(reviews).chain(suspension).collect();
-        RulesVersion { erased: self.erased.clone(), inputs }
+        let queues = centre.tables().queues();
+        let queues = queues.filter_map(|it| Some((it.config.id.clone(), it.recording?.keep)));
+        let settings = RuleSettings {
+            periods: queues.collect(),
+            policies: centre.quality_policies().map(|policy| policy.revision).collect(),
+            key_id: self.erased.key_id,
+            is_retention_suspended: self.is_retention_suspended,
+        };
+        let reviews = centre.open_reviews().map(|review| review.id).collect();
+        RulesVersion { erased: self.erased.clone(), reviews, settings }
     }
+}
+
+/// The rules that affect parts of any age.
+#[derive(Clone, PartialEq)]
+pub(super) struct RuleSettings {
+    periods: Vec<(QueueId, Millis)>,
+    /// The revisions of the quality policies.
+    policies: Vec<u64>,
+    key_id: Option<u64>,
+    is_retention_suspended: bool,
 }
 
 /// Changes whenever the rules may decide differently, except through the passage of time.
 pub(super) struct RulesVersion {
     erased: Arc<ErasedItems>,
-    inputs: Vec<u64>,
+    reviews: Vec<u64>,
+    pub settings: RuleSettings,
 }
 
 impl PartialEq for RulesVersion {
     fn eq(&self, other: &Self) -> bool {
         // The set is rebuilt after every erasure, even one that lists only contacts.
-        Arc::ptr_eq(&self.erased, &other.erased) && self.inputs == other.inputs
+        Arc::ptr_eq(&self.erased, &other.erased)
+            && self.reviews == other.reviews
+            && self.settings == other.settings
     }
 }

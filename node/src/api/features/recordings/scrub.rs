@@ -4,7 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use openraft_rt::AsyncRuntime;
-use storage::recordings::{PartEntry, PartKey};
+use rand::RngExt;
+use storage::recordings::PartKey;
 
 use super::holder::Holder;
 
@@ -14,39 +15,48 @@ const READ_INTERVAL: Duration = Duration::from_millis(250);
 const PASS_PAUSE: Duration = Duration::from_secs(600);
 
 pub(super) async fn run<RT: AsyncRuntime>(holder: Arc<Holder<RT>>) {
-    // Progress is not stored. Starting at an arbitrary part keeps restarts from starving old parts.
-    let start = loop {
-        let chosen = holder.with_store(|_, store, rules| {
-            let at = rules.now.0 as usize % store.usage().0.max(1);
-            Ok(store.scan(None).nth(at).map(|part| part.key.clone()))
-        });
-        match chosen.await {
-            Ok(start) => break start,
-            // The store is not open yet, or the replica is behind.
-            Err(_) => RT::sleep(READ_INTERVAL).await,
-        }
-    };
-    verify_parts(&holder, start).await;
+    // Progress is not stored. Starting at an arbitrary hour keeps restarts from starving old parts.
+    let mut skipped = RT::thread_rng().random::<u32>() as usize;
     loop {
-        verify_parts(&holder, None).await;
+        let Some(store) = holder.store.get().filter(|store| !store.is_indexing()) else {
+            RT::sleep(READ_INTERVAL).await;
+            continue;
+        };
+        let mut hours = store.hours();
+        let count = std::mem::take(&mut skipped) % hours.len().max(1);
+        hours.rotate_right(count);
+        for hour in hours.into_iter().rev() {
+            for (key, bytes) in intact_parts(&holder, hour).await {
+                verify_part(&holder, &key, bytes).await;
+            }
+        }
         RT::sleep(PASS_PAUSE).await;
     }
 }
 
-/// Verifies the parts before `before`, newest first.
-async fn verify_parts<RT: AsyncRuntime>(holder: &Arc<Holder<RT>>, mut before: Option<PartKey>) {
-    let next = |before| holder.store.get()?.scan(before).find(|part| !part.is_damaged);
-    while let Some(part) = next(before) {
-        verify_part(holder, &part).await;
-        before = Some(part.key.clone());
+/// Returns the key and the size of each of an hour's parts that is not quarantined.
+async fn intact_parts<RT: AsyncRuntime>(
+    holder: &Arc<Holder<RT>>,
+    hour: u64,
+) -> Vec<(PartKey, u64)> {
+    loop {
+        RT::sleep(READ_INTERVAL).await;
+        let parts = holder.with_store(move |_, store, _| {
+            let intact = store.entries(hour).into_iter().rev().filter(|part| !part.is_damaged);
+            Ok(intact.map(|part| (part.key.clone(), part.bytes)).collect())
+        });
+        // The read fails only while the replica is behind.
+        if let Ok(parts) = parts.await {
+            return parts;
+        }
     }
 }
 
-async fn verify_part<RT: AsyncRuntime>(holder: &Arc<Holder<RT>>, part: &PartEntry) {
+async fn verify_part<RT: AsyncRuntime>(holder: &Arc<Holder<RT>>, key: &PartKey, bytes: u64) {
     let mut offset = 0;
-    while offset < part.bytes {
+    while offset < bytes {
         RT::sleep(READ_INTERVAL).await;
-        let key = part.key.clone();
+        let key = key.clone();
         let is_intact = holder
             .with_store(move |_, store, _| Ok(store.read_audio(&key, offset, READ_BYTES).is_ok()));
         match is_intact.await {

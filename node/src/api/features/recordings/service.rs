@@ -1,6 +1,6 @@
 //! The `Recordings` service: authorises and audits clients' requests, and passes them to holders.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use acd::command::AccessKind;
@@ -107,6 +107,15 @@ impl<RT: AsyncRuntime> RecordingService<RT> {
     }
 }
 
+/// Returns the sites of the holders that `failed`, or that called their own response `incomplete`.
+fn merge_sites<'a>(
+    failed: Vec<String>,
+    incomplete: impl Iterator<Item = &'a Vec<String>>,
+) -> Vec<String> {
+    let sites: BTreeSet<_> = incomplete.flatten().cloned().chain(failed).collect();
+    sites.into_iter().collect()
+}
+
 /// Merges the holders' lists of one contact's parts.
 fn merge_lists(lists: Vec<api::ListRecordingsResponse>) -> Vec<api::ListedRecording> {
     let mut parts = BTreeMap::new();
@@ -151,8 +160,9 @@ impl<RT: AsyncRuntime> Recordings for RecordingService<RT> {
         let (caller, request) = (authenticated_caller(&message)?, message.into_inner());
         ContactId::new(&request.contact).map_err(malformed)?;
         let rules = self.rules.current().await?;
-        let (lists, unreachable_sites) =
+        let (lists, failed) =
             call_all(self.holders.nearest_first(), |link| link.list(request.clone())).await;
+        let unreachable_sites = merge_sites(failed, lists.iter().map(|it| &it.unreachable_sites));
         let mut parts = Vec::new();
         for listed in merge_lists(lists) {
             if self.can_listen(&caller, &rules, &parse_part(listed.part.as_ref())?).await? {
@@ -213,8 +223,9 @@ impl<RT: AsyncRuntime> Recordings for RecordingService<RT> {
             scope.map_err(|why| why.action_status(&error_text!("permission-action-listening")))?;
         let scoped = scoped_search(request.clone(), &scope);
         let search = ParsedSearch::new(&scoped)?;
-        let (pages, unreachable_sites) =
+        let (pages, failed) =
             call_all(self.holders.nearest_first(), |link| link.search(scoped.clone())).await;
+        let unreachable_sites = merge_sites(failed, pages.iter().map(|it| &it.unreachable_sites));
         let page = search.merge(&rules, pages, unreachable_sites)?;
         audit_transcript_search(&self.context.node, &caller, request, page.hits.len()).await?;
         Ok(Response::new(page))

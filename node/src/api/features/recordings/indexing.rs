@@ -1,0 +1,51 @@
+//! Opens a holder's store, and indexes the days whose files its index does not cover.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use openraft_rt::AsyncRuntime;
+use storage::recordings::RecordingStore;
+
+use super::holder::Holder;
+
+const OPEN_RETRY_DELAY: Duration = Duration::from_secs(30);
+/// Limits indexing to about 5,000 parts a second, which leaves the disk and the CPU to routing.
+const STEP_PAUSE: Duration = Duration::from_millis(50);
+const IDLE_PAUSE: Duration = Duration::from_secs(1);
+
+pub(super) async fn run<RT: AsyncRuntime>(holder: Arc<Holder<RT>>) {
+    let (store, mut was_indexing) = (open(&holder).await, false);
+    loop {
+        let is_indexing = store.is_indexing();
+        holder.status.is_indexing.store(is_indexing, Ordering::Relaxed);
+        match (std::mem::replace(&mut was_indexing, is_indexing), is_indexing) {
+            (false, true) => {
+                tracing::info!("indexing recordings; lists and searches are incomplete")
+            }
+            (true, false) => tracing::info!(parts = store.totals().parts, "indexed the recordings"),
+            _ => {}
+        }
+        // The step fails only while the replica is behind, and the feature level is thus unknown.
+        let step = holder.with_store(|_, store, _| Ok(store.index_step())).await;
+        RT::sleep(if step.unwrap_or(is_indexing) { STEP_PAUSE } else { IDLE_PAUSE }).await;
+    }
+}
+
+async fn open<RT: AsyncRuntime>(holder: &Holder<RT>) -> &RecordingStore {
+    loop {
+        let dir = holder.status.dir.clone();
+        match RT::spawn_blocking(move || RecordingStore::open(&dir)).await {
+            Ok(Ok(store)) => {
+                tracing::info!(parts = store.totals().parts, "opened the recordings directory");
+                return holder.store.get_or_init(|| store);
+            }
+            Ok(Err(error)) | Err(error) => {
+                holder.status.is_unreadable.store(true, Ordering::Relaxed);
+                let dir = holder.status.dir.display();
+                tracing::error!(%error, %dir, "cannot open the recordings directory; will retry");
+            }
+        }
+        RT::sleep(OPEN_RETRY_DELAY).await;
+    }
+}
