@@ -2283,12 +2283,38 @@ pub struct SaveBackupRequest {
         super::super::stored::v1::BackupSegment,
     >,
 }
+/// A request for an incremental backup.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SaveIncrementalBackupRequest {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub backup: ::core::option::Option<SaveBackupRequest>,
+    /// Required.
+    #[prost(message, optional, tag = "2")]
+    pub stored: ::core::option::Option<StoredBackupObjects>,
+}
+/// The objects that a client has from earlier incremental backups.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StoredBackupObjects {
+    /// The secret key of the hash that names objects: 16 bytes.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub name_key: ::prost::bytes::Bytes,
+    /// The concatenated names, of 16 bytes each. At most 1,000,000.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub names: ::prost::bytes::Bytes,
+}
 /// The next bytes of a backup.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SaveBackupResponse {
     /// A chunk of at most slightly over 1 MiB.
     #[prost(bytes = "bytes", tag = "1")]
     pub bytes: ::prost::bytes::Bytes,
+    /// SaveIncremental only: the name of the object whose `segment` or `asset` item is in `bytes`.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub object_name: ::prost::bytes::Bytes,
+    /// SaveIncremental only: the next bytes of the last named object. The other fields are then empty.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub object_data: ::prost::bytes::Bytes,
 }
 /// Generated client implementations.
 pub mod backups_client {
@@ -2374,9 +2400,8 @@ pub mod backups_client {
         /// Streams a backup file (stored/v1/backup.proto) in chunks. The backup contains the state and the
         /// records, including everything acknowledged before the call. Any node can serve it, but only
         /// voters hold the CA key. On `Unavailable`, retry later or on another node. A node streams at
-        /// most two backups at a time, each for at most an hour, and aborts if the client does not read a
-        /// chunk within a minute. From feature level 2, the backup is audited before the first chunk is
-        /// sent.
+        /// most two backups at a time, and aborts if the client does not read a chunk within a minute.
+        /// From feature level 2, the backup is audited before the first chunk is sent.
         pub async fn save(
             &mut self,
             request: impl tonic::IntoRequest<super::SaveBackupRequest>,
@@ -2399,6 +2424,33 @@ pub mod backups_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("quorumcall.api.v1.Backups", "Save"));
+            self.inner.server_streaming(req, path, codec).await
+        }
+        /// Like Save, but the backup file has no `records` or `asset_data` items. Each record file and
+        /// asset is an object with a name, and its content is sent only if the client lacks that name.
+        /// Since feature level 6.
+        pub async fn save_incremental(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SaveIncrementalBackupRequest>,
+        ) -> std::result::Result<
+            tonic::Response<tonic::codec::Streaming<super::SaveBackupResponse>>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::rpc::WireCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/quorumcall.api.v1.Backups/SaveIncremental",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("quorumcall.api.v1.Backups", "SaveIncremental"));
             self.inner.server_streaming(req, path, codec).await
         }
     }
@@ -2425,13 +2477,28 @@ pub mod backups_server {
         /// Streams a backup file (stored/v1/backup.proto) in chunks. The backup contains the state and the
         /// records, including everything acknowledged before the call. Any node can serve it, but only
         /// voters hold the CA key. On `Unavailable`, retry later or on another node. A node streams at
-        /// most two backups at a time, each for at most an hour, and aborts if the client does not read a
-        /// chunk within a minute. From feature level 2, the backup is audited before the first chunk is
-        /// sent.
+        /// most two backups at a time, and aborts if the client does not read a chunk within a minute.
+        /// From feature level 2, the backup is audited before the first chunk is sent.
         async fn save(
             &self,
             request: tonic::Request<super::SaveBackupRequest>,
         ) -> std::result::Result<tonic::Response<Self::SaveStream>, tonic::Status>;
+        /// Server streaming response type for the SaveIncremental method.
+        type SaveIncrementalStream: tonic::codegen::tokio_stream::Stream<
+                Item = std::result::Result<super::SaveBackupResponse, tonic::Status>,
+            >
+            + std::marker::Send
+            + 'static;
+        /// Like Save, but the backup file has no `records` or `asset_data` items. Each record file and
+        /// asset is an object with a name, and its content is sent only if the client lacks that name.
+        /// Since feature level 6.
+        async fn save_incremental(
+            &self,
+            request: tonic::Request<super::SaveIncrementalBackupRequest>,
+        ) -> std::result::Result<
+            tonic::Response<Self::SaveIncrementalStream>,
+            tonic::Status,
+        >;
     }
     /// Takes backups.
     #[derive(Debug)]
@@ -2556,6 +2623,53 @@ pub mod backups_server {
                     };
                     Box::pin(fut)
                 }
+                "/quorumcall.api.v1.Backups/SaveIncremental" => {
+                    #[allow(non_camel_case_types)]
+                    struct SaveIncrementalSvc<T: Backups>(pub Arc<T>);
+                    impl<
+                        T: Backups,
+                    > tonic::server::ServerStreamingService<
+                        super::SaveIncrementalBackupRequest,
+                    > for SaveIncrementalSvc<T> {
+                        type Response = super::SaveBackupResponse;
+                        type ResponseStream = T::SaveIncrementalStream;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::ResponseStream>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SaveIncrementalBackupRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as Backups>::save_incremental(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SaveIncrementalSvc(inner);
+                        let codec = crate::rpc::WireCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.server_streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -2630,6 +2744,9 @@ pub struct GetResilienceResponse {
     /// Whether this node lacks records that another node may have.
     #[prost(bool, tag = "7")]
     pub incomplete: bool,
+    /// The gateways that count as working although their heartbeats at this node are overdue, as `PRINCIPAL@SITE`.
+    #[prost(string, repeated, tag = "8")]
+    pub overdue_gateways: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// A failure that is assessed.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2804,7 +2921,7 @@ pub mod failure_assessment {
     }
 }
 /// A consequence of a failure, with its remedy.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Weakness {
     /// Required.
     #[prost(enumeration = "weakness::Kind", tag = "1")]
@@ -2918,7 +3035,7 @@ pub mod weakness {
     }
 }
 /// The smallest change that removes a weakness.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Remedy {
     /// Required.
     #[prost(enumeration = "remedy::Kind", tag = "1")]
@@ -2932,6 +3049,9 @@ pub struct Remedy {
     /// The number that the kind names. Otherwise 0.
     #[prost(uint32, tag = "4")]
     pub count: u32,
+    /// For `KIND_REPAIR_CLUSTER`, the current failures of nodes and links that must be repaired. Otherwise empty.
+    #[prost(message, repeated, tag = "5")]
+    pub repairs: ::prost::alloc::vec::Vec<FailureScenario>,
 }
 /// Nested message and enum types in `Remedy`.
 pub mod remedy {
@@ -2953,7 +3073,7 @@ pub mod remedy {
         Unspecified = 0,
         /// Add `count` sites with a voter or witness each.
         AddSites = 1,
-        /// Repair the voters and links that are down.
+        /// Repair the voters and links in `repairs`.
         RepairCluster = 2,
         /// Move voters, so that the remaining sites have a majority.
         SpreadVoters = 3,
@@ -3035,7 +3155,7 @@ pub struct DrillMeasurement {
     pub service_level: ::core::option::Option<f64>,
 }
 /// A single point of failure that a change creates.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct NewWeakness {
     /// The site whose loss, with its agents, would leave a queue or skill without agents.
     #[prost(string, tag = "1")]
@@ -3857,18 +3977,26 @@ pub struct GetReportRequest {
     /// `earlier`.
     #[prost(uint32, optional, tag = "7")]
     pub earlier_days: ::core::option::Option<u32>,
-    /// Adds repeat contacts within this many days (1-31). Only for queue reports. Scans every contact
-    /// closed in the period or within this many days of it.
+    /// Adds repeat contacts within this many days (1-31). Only for queue reports. Windows of 3 and 7
+    /// days are precomputed; other windows, and `channel`, scan the period's index.
     #[prost(uint32, optional, tag = "8")]
     pub repeat_days: ::core::option::Option<u32>,
     /// Adds the handled contacts that closed in the period, by disposition, regardless of
-    /// `interval_ms` and `channel`. Scans the period's records; limited to 500,000 contacts.
+    /// `interval_ms` and `channel`. Limited to 500,000 combinations of id and disposition.
     #[prost(bool, tag = "9")]
     pub dispositions: bool,
-    /// Adds the survey results of the handled contacts that closed in the period. Scans the period's
-    /// records; limited to 500,000 contacts.
+    /// Adds the survey results of the handled contacts that closed in the period.
     #[prost(bool, tag = "10")]
     pub surveys: bool,
+    /// The approximate number of rows per page, at most 100,000. A page has whole intervals, at least
+    /// one, and may be short or empty. If 0, the response has the whole report, up to 100,000 rows.
+    /// With `dispositions` or `surveys`, a page has no `rows`. Nodes before release 0.1.6 ignore this
+    /// field and the next, and return the whole report.
+    #[prost(uint32, tag = "11")]
+    pub page_size: u32,
+    /// The previous page's `next_from_ms`. Ignored without `page_size`.
+    #[prost(uint64, optional, tag = "12")]
+    pub page_from_ms: ::core::option::Option<u64>,
 }
 /// A report.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -3890,6 +4018,9 @@ pub struct GetReportResponse {
     /// Whether the caller has a scope, outside which rows are omitted. Since release 0.1.6.
     #[prost(bool, tag = "6")]
     pub scoped: bool,
+    /// The start of the next page's first interval. Absent on the last page.
+    #[prost(uint64, optional, tag = "7")]
+    pub next_from_ms: ::core::option::Option<u64>,
 }
 /// Survey results.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -4183,7 +4314,7 @@ pub struct ListErasuresRequest {
     #[prost(uint64, optional, tag = "2")]
     pub after: ::core::option::Option<u64>,
 }
-/// At most 1,000 customers who were erased.
+/// At most 10,000 customers who were erased.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListErasuresResponse {
     #[prost(message, optional, tag = "1")]
@@ -4191,7 +4322,8 @@ pub struct ListErasuresResponse {
     /// The 16-byte hash key. Absent if no customer was erased or the caller is not an administrator.
     #[prost(bytes = "bytes", optional, tag = "2")]
     pub key: ::core::option::Option<::prost::bytes::Bytes>,
-    /// The erasures. Their order is stable unless another customer is erased.
+    /// The erasures. Their order is stable unless another customer is erased. Callers other than
+    /// administrators receive only recordings and, from feature level 6, only erasures that list some.
     #[prost(message, repeated, tag = "3")]
     pub customers: ::prost::alloc::vec::Vec<super::super::stored::v1::Erasure>,
     /// The cursor for the next page. Absent if this is the last page.
@@ -4201,6 +4333,10 @@ pub struct ListErasuresResponse {
     /// administrator.
     #[prost(uint64, tag = "5")]
     pub epoch: u64,
+    /// The number of erasures on all pages. Absent if the caller is not an administrator, or the node
+    /// runs an earlier release.
+    #[prost(uint64, optional, tag = "6")]
+    pub total: ::core::option::Option<u64>,
 }
 /// A request to list webhooks.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -8738,6 +8874,324 @@ pub mod do_not_call_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "quorumcall.api.v1.DoNotCall";
     impl<T> tonic::server::NamedService for DoNotCallServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+/// A request for the digests of all days.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListDayDigestsRequest {
+    /// The IANA time zone whose midnights separate the days.
+    #[prost(string, tag = "1")]
+    pub time_zone: ::prost::alloc::string::String,
+}
+/// The digests of all days. While `pending_segments` or `awaits_erasure` is set, `days` is empty: repeat the request.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListDayDigestsResponse {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub freshness: ::core::option::Option<Freshness>,
+    /// The days on which contacts closed, oldest first.
+    #[prost(message, repeated, tag = "2")]
+    pub days: ::prost::alloc::vec::Vec<DayDigest>,
+    /// The number of segments that this node has yet to read. Each request reads some more.
+    #[prost(uint64, tag = "3")]
+    pub pending_segments: u64,
+    /// Whether this node is still deleting the records of an erased customer.
+    #[prost(bool, tag = "4")]
+    pub awaits_erasure: bool,
+    /// The cluster's epoch, which changes with every restore and recovery.
+    #[prost(uint64, tag = "5")]
+    pub epoch: u64,
+    /// The log index of the latest erasure, which the digests reflect. 0 if there was none.
+    #[prost(uint64, tag = "6")]
+    pub erasure_index: u64,
+    /// Contacts that closed before this time may have expired.
+    #[prost(uint64, tag = "7")]
+    pub expired_before_ms: u64,
+    /// Records up to this time are missing or damaged on this node. Absent if none are.
+    #[prost(uint64, optional, tag = "8")]
+    pub missing_until_ms: ::core::option::Option<u64>,
+    /// Contacts that closed from this time on may still arrive from a partitioned site or ingress. Absent if none can.
+    #[prost(uint64, optional, tag = "9")]
+    pub incomplete_since_ms: ::core::option::Option<u64>,
+    /// Whether either of these times affects a day that has ended and has not expired.
+    #[prost(bool, tag = "10")]
+    pub incomplete: bool,
+}
+/// The contacts that closed on one day, without consultations.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DayDigest {
+    /// The date, such as 2026-12-21.
+    #[prost(string, tag = "1")]
+    pub date: ::prost::alloc::string::String,
+    /// The number of contacts.
+    #[prost(uint64, tag = "2")]
+    pub contacts: u64,
+    /// Changes when a contact is added, amended or erased. Equal on all nodes that have the same records.
+    #[prost(fixed64, tag = "3")]
+    pub digest: u64,
+}
+/// A report that an export is complete and up to date.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReportExportSuccessRequest {}
+/// The acknowledgement of the report.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReportExportSuccessResponse {}
+/// Generated client implementations.
+pub mod exports_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Lets a client keep a copy of the closed contacts, day by day, without reading unchanged days again. Read the digests
+    /// first, then each changed day with a linearizable `Reads.ListRecords`. Scoped callers are denied.
+    #[derive(Debug, Clone)]
+    pub struct ExportsClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl<T> ExportsClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> ExportsClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            ExportsClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Returns a digest of each day's contacts. Always linearizable. Fails with FAILED_PRECONDITION below feature level 6.
+        pub async fn list_day_digests(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListDayDigestsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListDayDigestsResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.Exports/ListDayDigests";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Sets this node's metric `quorumcall_export_last_timestamp_seconds` to the current time.
+        pub async fn report_success(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReportExportSuccessRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ReportExportSuccessResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.Exports/ReportSuccess";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+    }
+}
+/// Generated server implementations.
+pub mod exports_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with ExportsServer.
+    #[async_trait]
+    pub trait Exports: std::marker::Send + std::marker::Sync + 'static {
+        /// Returns a digest of each day's contacts. Always linearizable. Fails with FAILED_PRECONDITION below feature level 6.
+        async fn list_day_digests(
+            &self,
+            request: tonic::Request<super::ListDayDigestsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListDayDigestsResponse>,
+            tonic::Status,
+        >;
+        /// Sets this node's metric `quorumcall_export_last_timestamp_seconds` to the current time.
+        async fn report_success(
+            &self,
+            request: tonic::Request<super::ReportExportSuccessRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ReportExportSuccessResponse>,
+            tonic::Status,
+        >;
+    }
+    /// Lets a client keep a copy of the closed contacts, day by day, without reading unchanged days again. Read the digests
+    /// first, then each changed day with a linearizable `Reads.ListRecords`. Scoped callers are denied.
+    #[derive(Debug)]
+    pub struct ExportsServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> ExportsServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for ExportsServer<T>
+    where
+        T: Exports,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/quorumcall.api.v1.Exports/ListDayDigests" => crate::rpc::dispatch!(self, <T as Exports>::list_day_digests, req),
+                "/quorumcall.api.v1.Exports/ReportSuccess" => crate::rpc::dispatch!(self, <T as Exports>::report_success, req),
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for ExportsServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "quorumcall.api.v1.Exports";
+    impl<T> tonic::server::NamedService for ExportsServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
@@ -14417,7 +14871,7 @@ pub struct ListRecordingsResponse {
     /// In order of time.
     #[prost(message, repeated, tag = "1")]
     pub parts: ::prost::alloc::vec::Vec<ListedRecording>,
-    /// The sites of the holders that did not respond. If there are any, parts may be missing.
+    /// The sites of the holders that did not respond or are still indexing. If there are any, parts may be missing.
     #[prost(string, repeated, tag = "2")]
     pub unreachable_sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
@@ -14507,7 +14961,7 @@ pub struct SearchTranscriptsResponse {
     /// Continues the search. Empty on the last page. A slow search returns short or even empty pages before that.
     #[prost(string, tag = "2")]
     pub next_page: ::prost::alloc::string::String,
-    /// The sites of the holders that did not respond. If there are any, hits may be missing.
+    /// The sites of the holders that did not respond or are still indexing. If there are any, hits may be missing.
     #[prost(string, repeated, tag = "3")]
     pub unreachable_sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
@@ -14572,7 +15026,7 @@ pub struct FindRecordingsResponse {
     /// In order of time. They have no duration, channels or pauses, and their reference is only the site.
     #[prost(message, repeated, tag = "1")]
     pub parts: ::prost::alloc::vec::Vec<super::super::stored::v1::RecordingPart>,
-    /// Whether parts may be missing: a holder did not respond, or has more than 5,000.
+    /// Whether parts may be missing: a holder did not respond, is still indexing, or has more than 5,000.
     #[prost(bool, tag = "2")]
     pub incomplete: bool,
 }
@@ -14595,7 +15049,7 @@ pub struct ListRecordingProblemsResponse {
     /// The `before` of the next page. Empty on the last page.
     #[prost(string, tag = "2")]
     pub next: ::prost::alloc::string::String,
-    /// The sites of the holders that did not respond, or that cannot list one of their directories.
+    /// The sites of the holders that did not respond, are still indexing, or cannot list one of their directories.
     #[prost(string, repeated, tag = "3")]
     pub unreachable_sites: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// The sites of the holders that report only damage, because they have yet to attribute their parts.
@@ -15264,7 +15718,7 @@ pub mod recordings_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
-/// A request for the safeguards, or for one of their assets.
+/// A request for the safeguards, for one of their assets, or for more of their erasure times.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ExportSafeguardsRequest {
     /// Whether to perform a linearizable read.
@@ -15273,6 +15727,9 @@ pub struct ExportSafeguardsRequest {
     /// One of an earlier response's `assets`. The safeguards then have only its content.
     #[prost(message, optional, tag = "2")]
     pub asset: ::core::option::Option<super::super::stored::v1::Asset>,
+    /// An earlier response's `next_erasure_time`. The safeguards then have only erasure times.
+    #[prost(bytes = "bytes", optional, tag = "3")]
+    pub erasure_times_from: ::core::option::Option<::prost::bytes::Bytes>,
 }
 /// The safeguards.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -15285,6 +15742,9 @@ pub struct ExportSafeguardsResponse {
     /// The assets whose contents complete the safeguards.
     #[prost(message, repeated, tag = "3")]
     pub assets: ::prost::alloc::vec::Vec<super::super::stored::v1::Asset>,
+    /// The cursor for the erasure times that complete the safeguards. Absent if there are no more.
+    #[prost(bytes = "bytes", optional, tag = "4")]
+    pub next_erasure_time: ::core::option::Option<::prost::bytes::Bytes>,
 }
 /// A request to list held work.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -16193,8 +16653,8 @@ pub struct FoundContacts {
     /// The contacts, the latest first: at most 50.
     #[prost(message, repeated, tag = "1")]
     pub contacts: ::prost::alloc::vec::Vec<found_contacts::Contact>,
-    /// Whether older contacts may match too. A name or a part of a number is looked for only in the
-    /// latest records.
+    /// Whether older contacts may match too. Set after 50 contacts, or if a search by name or part of a
+    /// number did not reach the oldest record within 7 s.
     #[prost(bool, tag = "2")]
     pub more: bool,
     /// Whether this node's records are incomplete, so that contacts may be missing.

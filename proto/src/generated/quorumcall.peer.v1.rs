@@ -172,6 +172,9 @@ pub struct FetchRecordsRequest {
     /// others. The caller keeps them and requests the rest separately.
     #[prost(bool, tag = "3")]
     pub latest: bool,
+    /// Whether the caller reads `RecordsChunk.compressed`. Releases up to 0.1.5 ignore it.
+    #[prost(bool, tag = "4")]
+    pub accepts_compression: bool,
 }
 /// Records in the order of the log.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -188,6 +191,9 @@ pub struct RecordsChunk {
     /// Set by releases up to 0.1.5 if the node lacks the files of these and all older entries, and `latest` was requested.
     #[prost(bool, tag = "4")]
     pub deleted: bool,
+    /// Replaces `records`: a RecordsChunk with only that field, of at most 32 MiB, compressed with DEFLATE.
+    #[prost(bytes = "bytes", tag = "5")]
+    pub compressed: ::prost::bytes::Bytes,
 }
 /// A record and the log position that produced it.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -217,6 +223,9 @@ pub struct FetchEventsRequest {
     /// The earliest time of interest: ms since 1970-01-01T00:00:00Z.
     #[prost(uint64, tag = "3")]
     pub since_ms: u64,
+    /// Whether the caller reads compressed blocks. Releases up to 0.1.5 ignore it.
+    #[prost(bool, tag = "4")]
+    pub accepts_compression: bool,
 }
 /// A piece of a block of events.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -227,6 +236,9 @@ pub struct EventsChunk {
     /// Stored KeptEntry messages, each prefixed with its length (4 bytes).
     #[prost(bytes = "bytes", tag = "2")]
     pub data: ::prost::bytes::Bytes,
+    /// Whether the block's concatenated `data` is compressed with DEFLATE.
+    #[prost(bool, tag = "3")]
+    pub is_compressed: bool,
 }
 /// A request for the dashboard snapshots of given hours.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -370,6 +382,9 @@ pub struct ProbeResponse {
     /// Whether the node has quarantined recordings, or cannot read their directory.
     #[prost(bool, tag = "45")]
     pub has_damaged_recordings: bool,
+    /// Whether the node's recordings volume is full, or forecast to be full within days.
+    #[prost(bool, tag = "62")]
+    pub has_filling_recordings_volume: bool,
     /// Whether the node detected a disk rollback at a start within the last few minutes.
     #[prost(bool, tag = "16")]
     pub went_back: bool,
@@ -1547,12 +1562,15 @@ pub struct HeldPart {
 /// A position in a holder's changes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ChangeCursor {
-    /// A random number that the holder draws at each start. With any other number, all parts are listed again.
+    /// Chosen by the holder. With a number that the holder does not know, all parts are listed again.
     #[prost(fixed64, tag = "1")]
     pub feed: u64,
-    /// The sequence number of the last change received.
+    /// The position in that feed.
     #[prost(uint64, tag = "2")]
     pub sequence: u64,
+    /// Requests `PartChanges.needs_comparison` instead of a list of all parts. Release 0.1.5 ignores it.
+    #[prost(bool, tag = "3")]
+    pub compares_digests: bool,
 }
 /// A page of a holder's changes.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -1563,6 +1581,9 @@ pub struct PartChanges {
     /// Required.
     #[prost(message, optional, tag = "2")]
     pub next: ::core::option::Option<ChangeCursor>,
+    /// Whether the changes before `next` were skipped, so that the caller must compare digests.
+    #[prost(bool, tag = "3")]
+    pub needs_comparison: bool,
 }
 /// Nested message and enum types in `PartChanges`.
 pub mod part_changes {
@@ -1579,6 +1600,46 @@ pub mod part_changes {
         #[prost(bool, tag = "3")]
         pub has_transcript: bool,
     }
+}
+/// A request for a holder's digests.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListDigestsRequest {
+    /// The day whose hours to list, counted from 1970-01-01 (UTC). Absent to list the days.
+    #[prost(uint64, optional, tag = "1")]
+    pub day: ::core::option::Option<u64>,
+}
+/// Digests of a holder's intact parts.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PartDigests {
+    /// The days or hours that have parts, in order.
+    #[prost(message, repeated, tag = "1")]
+    pub periods: ::prost::alloc::vec::Vec<part_digests::Period>,
+}
+/// Nested message and enum types in `PartDigests`.
+pub mod part_digests {
+    /// A day or an hour.
+    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Period {
+        /// Counted from 1970-01-01T00:00:00Z.
+        #[prost(uint64, tag = "1")]
+        pub number: u64,
+        /// The number of parts.
+        #[prost(uint64, tag = "2")]
+        pub parts: u64,
+        /// Equal on two holders if they have the same parts, and transcripts of the same parts.
+        #[prost(fixed64, tag = "3")]
+        pub digest: u64,
+    }
+}
+/// A request for the parts that started in a period.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListPartsRequest {
+    /// The earliest start.
+    #[prost(uint64, tag = "1")]
+    pub from_ms: u64,
+    /// The latest start.
+    #[prost(uint64, tag = "2")]
+    pub to_ms: u64,
 }
 /// A search within a listener's scope. Without teams, queues and sites, the scope is the whole centre.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1796,6 +1857,24 @@ pub mod recording_holder_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
+        /// Lists the digests of all days, or of one day's hours. Called only after `PartChanges.needs_comparison`.
+        pub async fn list_digests(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListDigestsRequest>,
+        ) -> std::result::Result<tonic::Response<super::PartDigests>, tonic::Status> {
+            let path = "/quorumcall.peer.v1.RecordingHolder/ListDigests";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Lists the first page of a period's intact parts, oldest first, without `next`. Parts with the same start share a page.
+        pub async fn list_parts(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListPartsRequest>,
+        ) -> std::result::Result<tonic::Response<super::PartChanges>, tonic::Status> {
+            let path = "/quorumcall.peer.v1.RecordingHolder/ListParts";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
         /// Searches transcripts.
         pub async fn search(
             &mut self,
@@ -1934,6 +2013,16 @@ pub mod recording_holder_server {
         async fn list_changes(
             &self,
             request: tonic::Request<super::ChangeCursor>,
+        ) -> std::result::Result<tonic::Response<super::PartChanges>, tonic::Status>;
+        /// Lists the digests of all days, or of one day's hours. Called only after `PartChanges.needs_comparison`.
+        async fn list_digests(
+            &self,
+            request: tonic::Request<super::ListDigestsRequest>,
+        ) -> std::result::Result<tonic::Response<super::PartDigests>, tonic::Status>;
+        /// Lists the first page of a period's intact parts, oldest first, without `next`. Parts with the same start share a page.
+        async fn list_parts(
+            &self,
+            request: tonic::Request<super::ListPartsRequest>,
         ) -> std::result::Result<tonic::Response<super::PartChanges>, tonic::Status>;
         /// Searches transcripts.
         async fn search(
@@ -2162,6 +2251,8 @@ pub mod recording_holder_server {
                     Box::pin(fut)
                 }
                 "/quorumcall.peer.v1.RecordingHolder/ListChanges" => crate::rpc::dispatch!(self, <T as RecordingHolder>::list_changes, req),
+                "/quorumcall.peer.v1.RecordingHolder/ListDigests" => crate::rpc::dispatch!(self, <T as RecordingHolder>::list_digests, req),
+                "/quorumcall.peer.v1.RecordingHolder/ListParts" => crate::rpc::dispatch!(self, <T as RecordingHolder>::list_parts, req),
                 "/quorumcall.peer.v1.RecordingHolder/Search" => crate::rpc::dispatch!(self, <T as RecordingHolder>::search, req),
                 "/quorumcall.peer.v1.RecordingHolder/Claim" => crate::rpc::dispatch!(self, <T as RecordingHolder>::claim, req),
                 "/quorumcall.peer.v1.RecordingHolder/PutTranscript" => crate::rpc::dispatch!(self, <T as RecordingHolder>::put_transcript, req),

@@ -13447,6 +13447,42 @@ pub struct BackupEnd {
     #[prost(bytes = "bytes", tag = "3")]
     pub checksum: ::prost::bytes::Bytes,
 }
+/// An incremental backup in a bucket (docs/backup-format.md).
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct BackupManifest {
+    /// The AES-256-GCM key of the objects: 32 bytes.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub object_key: ::prost::bytes::Bytes,
+    /// One object for each `segment` and `asset` item of the skeleton, in the same order.
+    #[prost(message, repeated, tag = "2")]
+    pub objects: ::prost::alloc::vec::Vec<BackupObject>,
+    /// A backup file without `records` and `asset_data` items.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub skeleton: ::prost::bytes::Bytes,
+}
+/// One upload of a record file or an asset.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BackupObject {
+    /// A keyed hash that identifies the content: 16 bytes.
+    #[prost(bytes = "bytes", tag = "1")]
+    pub name: ::prost::bytes::Bytes,
+    /// The time of the backup that uploaded the object: ms since 1970.
+    #[prost(uint64, tag = "2")]
+    pub upload_ms: u64,
+    /// The encrypted size in bytes.
+    #[prost(uint64, tag = "3")]
+    pub bytes: u64,
+}
+/// The unencrypted list of a backup's objects, which protects them from pruning.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct BackupReferences {
+    /// Sorted by name.
+    #[prost(message, repeated, tag = "1")]
+    pub objects: ::prost::alloc::vec::Vec<BackupObject>,
+    /// The endpoint of the node that sent the backup, encrypted like an object whose name is zero.
+    #[prost(bytes = "bytes", tag = "2")]
+    pub source: ::prost::bytes::Bytes,
+}
 /// One agent's stretch of a recorded call. `contact` and `started_ms` identify it.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct RecordingPart {
