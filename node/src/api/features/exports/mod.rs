@@ -1,4 +1,4 @@
-//! The `Exports` service, which tells an incremental export which days have changed.
+//! The `Exports` service: change detection for incremental exports.
 
 mod digests;
 
