@@ -12,6 +12,8 @@ use super::holder::Holder;
 const OPEN_RETRY_DELAY: Duration = Duration::from_secs(30);
 /// Limits indexing to about 5,000 parts a second, which leaves the disk and the CPU to routing.
 const STEP_PAUSE: Duration = Duration::from_millis(50);
+/// The steps that precede the first request, so that a small store never answers incompletely.
+const OPENING_STEPS: usize = 16;
 const IDLE_PAUSE: Duration = Duration::from_secs(1);
 
 pub(super) async fn run<RT: AsyncRuntime>(holder: Arc<Holder<RT>>) {
@@ -35,7 +37,14 @@ pub(super) async fn run<RT: AsyncRuntime>(holder: Arc<Holder<RT>>) {
 async fn open<RT: AsyncRuntime>(holder: &Holder<RT>) -> &RecordingStore {
     loop {
         let dir = holder.status.dir.clone();
-        match RT::spawn_blocking(move || RecordingStore::open(&dir)).await {
+        let opened = RT::spawn_blocking(move || {
+            RecordingStore::open(&dir).inspect(|store| {
+                for _ in 0..OPENING_STEPS {
+                    store.index_step();
+                }
+            })
+        });
+        match opened.await {
             Ok(Ok(store)) => {
                 tracing::info!(parts = store.totals().parts, "opened the recordings directory");
                 return holder.store.get_or_init(|| store);
