@@ -51,6 +51,8 @@ fn data_opens_with_same_state_and_output() {
         assert_eq!(cluster.run_ok("config export"), facts["texts"]["config export"]);
         check_audio(&cluster, &facts["audio_sha256"]);
         check_audit_export(&cluster);
+        let export = cluster.run_in(&cluster.dir, "report export contacts");
+        assert!(String::from_utf8_lossy(&export.stderr).contains("needs-upgrade"), "{export:?}");
         check_api_key(&cluster, facts["key"].as_str().expect("an API key"));
     });
 }

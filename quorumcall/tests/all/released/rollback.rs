@@ -107,6 +107,7 @@ fn release_reads_and_erases_everything_written_before_finalisation() {
         assert_only_erased_data_is_gone(&cluster);
 
         cluster.finalise_upgrade();
+        cluster.run_ok("report export contacts --allow-incomplete");
         [KEPT, LATE].iter().for_each(|customer| customer.wait_until_attributed(&cluster));
         cluster.take_snapshots();
         wait_for(Duration::from_secs(60), || {
