@@ -2285,6 +2285,7 @@ pub struct SaveBackupRequest {
 }
 /// A request for an incremental backup.
 #[derive(Clone, PartialEq, ::prost::Message)]
+#[prost(skip_debug)]
 pub struct SaveIncrementalBackupRequest {
     /// Required.
     #[prost(message, optional, tag = "1")]
@@ -2295,6 +2296,7 @@ pub struct SaveIncrementalBackupRequest {
 }
 /// The objects that a client has from earlier incremental backups.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[prost(skip_debug)]
 pub struct StoredBackupObjects {
     /// The secret key of the hash that names objects: 16 bytes.
     #[prost(bytes = "bytes", tag = "1")]

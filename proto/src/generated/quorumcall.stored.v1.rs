@@ -13449,6 +13449,7 @@ pub struct BackupEnd {
 }
 /// An incremental backup in a bucket (docs/backup-format.md).
 #[derive(Clone, PartialEq, ::prost::Message)]
+#[prost(skip_debug)]
 pub struct BackupManifest {
     /// The AES-256-GCM key of the objects: 32 bytes.
     #[prost(bytes = "bytes", tag = "1")]
