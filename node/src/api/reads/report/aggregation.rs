@@ -13,7 +13,7 @@ use std::sync::Arc;
 use acd::ids::AgentId;
 use acd::record::Record;
 use acd::report::{AgentTime, IntervalStats, LATE_AFTER, Report, ReportSpec, Subject};
-use acd::time::{LogTime, Millis};
+use acd::time::LogTime;
 use hours::Zone;
 use storage::StorageError;
 use storage::records::{LoggedRecord, RecordQuery, RecordStore, SearchKey};

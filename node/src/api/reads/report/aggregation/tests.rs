@@ -5,6 +5,7 @@ use acd::limits::INTERVAL;
 use acd::record::{AgentRecord, AgentState, ContactRecord};
 use acd::report::{RepeatCounters, Row};
 use acd::text::Attributes;
+use acd::time::Millis;
 use storage::records::{ErasedCustomers, MemoryIndex, segment_file};
 use storage::testing::{contact, declined_history, history_chunk};
 

@@ -38,6 +38,8 @@ pub const CODE: &str = "refund-given";
 pub const FREE_TEXT: &str = "Mrs Quetzalcoatl";
 /// The common prefix of the customers' numbers.
 pub const NUMBER_PREFIX: &str = "+38044123456";
+const TARGET: ServiceTarget =
+    ServiceTarget { percent: 80, within: Millis::minutes(20), short_abandon: Millis::minutes(5) };
 const AGENTS: [&str; 3] = ["anna", "borys", "olena"];
 
 pub struct History {
@@ -150,7 +152,7 @@ impl History {
         for _ in 0..self.rng.random_range(2..7) {
             records.push(if self.rng.random_ratio(3, 5) {
                 let closed = self.closed_contact();
-                stats.add_contact(&closed, |_| ServiceTarget::NONE);
+                stats.add_contact(&closed, |_| TARGET);
                 Record::Contact(Box::new(closed))
             } else {
                 Record::Amendment(Box::new(self.amendment()))
