@@ -147,7 +147,7 @@ impl Client {
             }
             last.clear();
             are_all_too_early = true;
-            for (endpoint, channel) in nodes.iter().copied() {
+            for &(endpoint, channel) in &nodes {
                 // Use a new request per node, so that each node's backup gets its own audit entry.
                 let rpc_request = api::SaveBackupRequest {
                     passphrase: passphrase.map(str::to_owned),

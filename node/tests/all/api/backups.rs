@@ -1,4 +1,4 @@
-//! Backups of a cluster that has lost records on every node.
+//! Backups of a cluster that has lost records on every node, or has not finalised its upgrade.
 
 use std::fs;
 
@@ -45,4 +45,22 @@ async fn lost_records_are_omitted_only_on_request() {
 
     let rejected = save(Vec::new()).await.map(drop).unwrap_err();
     assert!(rejected.message().contains("--without-records 0-1`"), "{rejected}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn incremental_backup_needs_the_upgrade() {
+    let feature_level = acd::level::INCREMENTAL_BACKUPS - 1;
+    let options = ClusterOptions { sites: &["kyiv"], feature_level, ..ClusterOptions::default() };
+    let cluster = Cluster::bootstrap_with_options(options).await;
+    let mut client =
+        BackupsClient::with_origin(cluster.channel(1, &cluster.identity(ADMIN)), origin());
+    let message = || api::SaveBackupRequest { request: Some(request()), ..Default::default() };
+    drop(with_retry(async || client.clone().save(message()).await).await);
+
+    let stored = api::StoredBackupObjects { name_key: vec![1; 16].into(), ..Default::default() };
+    let message =
+        api::SaveIncrementalBackupRequest { backup: Some(message()), stored: Some(stored) };
+    let rejected = client.save_incremental(message).await.map(drop).unwrap_err();
+    let error = proto::error_text::ErrorText::from_status(&rejected).unwrap();
+    assert_eq!(error.id, "rejection-needs-upgrade");
 }
