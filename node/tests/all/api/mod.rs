@@ -5,6 +5,7 @@ mod centre;
 mod commands;
 mod customer_spellings;
 mod dashboards;
+mod erasure_lists;
 mod grpc;
 mod history;
 mod impact;

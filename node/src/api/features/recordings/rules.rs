@@ -32,14 +32,16 @@ pub(super) struct ErasedItems {
     /// The [erasure key](storage::recordings::RecordingStore::hours_with_keys) of each listed
     /// item, with the log index of its erasure. Sorted.
     keys: Vec<(u64, u64)>,
+    /// The customers are too many to copy. This clone shares them with the state.
+    erasures: Erasures,
 }
 
 impl ErasedItems {
     fn of(erasures: &Erasures) -> Self {
-        let mut items = Self { key_id: erasures.key().map(key_id), ..Self::default() };
-        for erasure in erasures.iter() {
+        let key_id = erasures.key().map(key_id);
+        let mut items = Self { key_id, erasures: erasures.clone(), ..Self::default() };
+        for erasure in erasures.with_lists() {
             let mut add_key = |hash: u128| items.keys.push((hash as u64, erasure.index));
-            add_key(erasure.customer);
             erasure.contacts.iter().for_each(|contact| add_key(contact_hash(contact.as_str())));
             for recording in &erasure.recordings {
                 let (hash, name) = (reference_hash(recording), PartName::parse(recording.as_str()));
@@ -55,7 +57,12 @@ impl ErasedItems {
     /// Returns the sorted erasure keys of the items that were erased since `earlier`.
     pub fn keys_since(&self, earlier: &Self) -> Vec<u64> {
         let new = self.keys.iter().filter(|key| earlier.keys.binary_search(key).is_err());
-        new.map(|(key, _)| *key).collect()
+        let since = if earlier.key_id == self.key_id { earlier.erasures.latest_index() } else { 0 };
+        let customers = self.erasures.iter().filter(|erasure| erasure.index > since);
+        let customers = customers.map(|erasure| erasure.customer as u64);
+        let mut keys: Vec<_> = new.map(|(key, _)| *key).chain(customers).collect();
+        keys.sort_unstable();
+        keys
     }
 }
 
@@ -250,7 +257,7 @@ impl PartRules {
             centre.open_reviews().map(|review| contact_hash(&review.target().contact)).collect();
         let erasures = centre.erasures().clone();
         drop(view);
-        let erased = erasures.iter().flat_map(|erasure| &erasure.contacts);
+        let erased = erasures.with_lists().flat_map(|erasure| &erasure.contacts);
         let erased: BTreeSet<_> = erased.map(|contact| contact_hash(contact.as_str())).collect();
         move |name| {
             let expiry = keep.map(|keep| LogTime(name.started_ms.saturating_add(keep.0)));
