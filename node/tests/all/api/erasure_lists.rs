@@ -10,6 +10,7 @@ use proto::api::v1 as api;
 use proto::api::v1::reads_client::ReadsClient;
 use proto::api::v1::restores_client::RestoresClient;
 
+use crate::common::joining::bootstrap;
 use crate::common::*;
 
 const COUNT: usize = 21_000;
