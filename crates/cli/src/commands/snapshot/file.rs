@@ -33,7 +33,7 @@ use crate::terminal::Terminal;
 pub(super) struct BackupSummary {
     pub file: String,
     pub bytes: u64,
-    /// The bytes that an incremental backup added to the bucket. Only `save` knows them.
+    /// The size of an incremental backup's manifest and new objects. Only `save` knows it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub uploaded_bytes: Option<u64>,
     name: String,
