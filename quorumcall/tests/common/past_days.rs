@@ -81,7 +81,10 @@ impl PastDays {
     /// Applies the configuration, with these further lines under `[settings]`.
     pub fn configure(&self, settings: &str) {
         let file = self.path("centre.toml").display().to_string();
-        let centre = format!("[settings]\ntime_zone = \"Europe/Kyiv\"\n{settings}\n{CENTRE}");
+        let mut centre = format!("[settings]\ntime_zone = \"Europe/Kyiv\"\n{settings}\n{CENTRE}");
+        for site in self.cluster.nodes().filter_map(|node| self.cluster.site(node)) {
+            centre += &format!("[[site]]\nid = \"{site}\"\nname = \"{site}\"\n");
+        }
         std::fs::write(&file, centre).expect("a file");
         self.operator.run_ok(&["apply", "-f", &file, "--yes", "--reason", "test"]);
     }
