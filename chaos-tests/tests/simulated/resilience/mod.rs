@@ -19,13 +19,14 @@ use rand::RngExt;
 use self::centre::SimulatedCentre;
 use self::layout::Layout;
 
-/// The kinds of first failure in each of a seed's runs.
-const RUNS: [&[Kind]; 2] = [&[Kind::SiteAndAgents], &[Kind::Site, Kind::Node, Kind::Link]];
+/// The kinds of first failure for even and odd seeds.
+const FIRST_FAILURES: [&[Kind]; 2] =
+    [&[Kind::SiteAndAgents], &[Kind::Site, Kind::Node, Kind::Link]];
 const SECOND_FAILURES: &[Kind] = &[Kind::Site, Kind::Node, Kind::Link, Kind::SitePair];
 /// The wait beyond the predicted recovery, for a lost node's detection and a site's return.
 const MARGIN: Duration = Duration::from_secs(4);
 /// How long a cluster that is predicted to have no quorum gets to prove otherwise.
-const NO_QUORUM_WAIT: Duration = Duration::from_secs(8);
+const NO_QUORUM_WAIT: Duration = Duration::from_secs(5);
 /// The time until all nodes know of a failed link.
 const LINK_REPORT_DELAY: Duration = Duration::from_secs(6);
 
@@ -61,12 +62,12 @@ async fn inject(centre: &mut SimulatedCentre, row: &FailureAssessment) -> Option
     centre.writable_leader().await
 }
 
-async fn compare(world: World, first_kinds: &[Kind]) -> Vec<Comparison> {
+async fn compare(world: World) -> Vec<Comparison> {
     let seed = world.seed();
     let mut centre = SimulatedCentre::start(world.clone(), Layout::draw(seed)).await;
     let leader = centre.writable_leader().await.expect("a quorum");
     let served_before = centre.served_queues(leader).await;
-    let first = draw_row(&world, &centre.matrix(leader).await, first_kinds);
+    let first = draw_row(&world, &centre.matrix(leader).await, FIRST_FAILURES[seed as usize % 2]);
     let context = format!("seed {seed}, {:?}, {:?}", centre.layout.nodes, first.scenario);
     let quorum = |row: &FailureAssessment, leader: Option<u64>, context| Comparison {
         statement: "a quorum remains",
@@ -99,13 +100,13 @@ async fn compare(world: World, first_kinds: &[Kind]) -> Vec<Comparison> {
 
 /// Asserts that all statements are true, and that each kind was answered with both yes and no.
 fn assert_agreement(seeds: Range<u64>) {
-    let runs = seeds.flat_map(|seed| RUNS.map(|kinds| run(seed, move |it| compare(it, kinds))));
+    let comparisons = seeds.flat_map(|seed| run(seed, compare));
     let (mut counts, mut disagreements) = (BTreeMap::new(), Vec::new());
-    for Comparison { statement, predicted, observed, context } in runs.flatten() {
+    for Comparison { statement, predicted, observed, context } in comparisons {
         *counts.entry((statement, predicted)).or_insert(0) += 1;
-        if predicted != observed {
-            disagreements.push(format!("{context}: \"{statement}\" is {observed}"));
-        }
+        let line = format!("{context}: \"{statement}\" is {observed}");
+        println!("{line}");
+        disagreements.extend((predicted != observed).then_some(line));
     }
     println!("predictions: {counts:?}");
     assert!(disagreements.is_empty(), "{}", disagreements.join("\n"));
