@@ -117,7 +117,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard
     if View::MAIN.first().is_some_and(is_hidden) {
         canvas.symbol(0, 0, '‹', Tone::Dim);
     }
-    if View::MAIN.last().is_some_and(is_hidden) {
+    let is_truncated = View::MAIN.last().is_some_and(is_hidden);
+    if is_truncated {
         let counts =
             if is_hidden(&View::Alarms) { alarm_counts(dashboard) } else { RichText::default() };
         let end = tabs.last().map_or(0, |tab| tab.columns.end);
@@ -128,7 +129,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard
         if view == *active_view(model) {
             canvas.region(columns.start, 0, columns.len() as u16, 1).paint(Ground::ActiveTab);
         }
-        end = columns.end;
+        end = columns.end + u16::from(is_truncated);
     }
     // Roles are ordered by privilege, so show the highest.
     let role = dashboard.viewer.roles().max();
