@@ -122,7 +122,7 @@ pub(crate) fn listing<'a>(model: &'a Model, list_state: &ListState) -> Listing<'
         ]
     });
     let (columns, width) = (&mut listing.columns, model.size.0);
-    columns[0] = columns[0].fitted(resilience.rows().map(name), (width / 3).max(22));
+    columns[0] = columns[0].fitted(resilience.rows().map(name), (width / 3 + 2).max(22));
     columns[1] = columns[1].fitted(resilience.rows().map(verdict_text), 14);
     columns[7] = columns[7].fitted(resilience.rows().map(|row| drill_text(row, now_ms)), 24);
     listing
