@@ -130,7 +130,12 @@ impl RecordStore {
 
     /// Returns whether all records of erased customers have been deleted on this node.
     pub fn is_erasure_complete(&self, erased: &ErasedCustomers) -> bool {
-        self.erasure().progress.done_up_to >= erased.latest_index()
+        self.erased_up_to() >= erased.latest_index()
+    }
+
+    /// Returns the log index up to which all erasures have been completed on this node.
+    pub fn erased_up_to(&self) -> u64 {
+        self.erasure().progress.done_up_to
     }
 
     /// Makes the index hash customers with the cluster's erasure key. Once the existing segments
