@@ -25,9 +25,6 @@ fn partitions_follow_amendments_and_erasures_and_outlive_retention() {
     let _turn = ClusterPermit::acquire_idle();
     let days = PastDays::start("partitions", &SITES);
     let export = |node| days.export("analytics", node, &[]);
-    let erase = |customer| {
-        days.operator.run_ok(&["customer", "erase", customer, "--yes", "--reason", "test"])
-    };
     let file = |day: &str| days.path(&format!("contacts/day={day}/contacts.parquet"));
     assert_fails(&days.export("scoped", 1, &[]), "E-NOT-PERMITTED");
 
@@ -35,7 +32,7 @@ fn partitions_follow_amendments_and_erasures_and_outlive_retention() {
     assert_eq!(written(export(2)), json!([[], 0]));
     days.rate_last_contact(75);
     assert_eq!(written(export(3)), json!([["2026-12-02"], 1]));
-    erase(OTHER);
+    days.erase(OTHER, "2026-12-03T00:05+02");
     assert_eq!(written(export(1)), json!([["2026-12-01"], 1]));
     fs::remove_file(file("2026-12-02")).expect("a file");
     assert_eq!(written(export(2)), json!([["2026-12-02"], 1]));
@@ -50,7 +47,7 @@ fn partitions_follow_amendments_and_erasures_and_outlive_retention() {
     days.configure(r#"keep = { contacts = "2d" }"#);
     days.advance_to("2026-12-10T12:00Z");
     assert_eq!(written(export(3)), json!([[], 0]));
-    erase(REGULAR);
+    days.erase(REGULAR, "2026-12-10T12:05Z");
     let unerased = export(1);
     assert_fails(&unerased, "E-EXPORT-ERASURE");
     let summary = json(text(&unerased.stdout));

@@ -97,6 +97,13 @@ impl PastDays {
         );
     }
 
+    /// Erases `customer`, and advances the clock to `time`. Nodes delete the records once a minute
+    /// has passed.
+    pub fn erase(&self, customer: &str, time: &str) {
+        self.operator.run_ok(&["customer", "erase", customer, "--yes", "--reason", "test"]);
+        self.advance_to(time);
+    }
+
     /// Records the customer's rating of `c-3`, which closed on the previous day.
     pub fn rate_last_contact(&self, score: u8) {
         let contact = ContactId::new("c-3").expect("a valid id");

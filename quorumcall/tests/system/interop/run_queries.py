@@ -8,5 +8,4 @@ from pathlib import Path
 import duckdb
 
 for block in re.findall(r"```sql\n(.*?)```", Path(sys.argv[1]).read_text(), re.DOTALL):
-    result = duckdb.sql(block)
-    print(json.dumps(None if result is None else result.fetchall(), default=str))
+    print(json.dumps(duckdb.execute(block).fetchall(), default=str))

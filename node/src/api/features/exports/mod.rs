@@ -72,34 +72,31 @@ impl<RT: AsyncRuntime> ExportsService<RT> {
         // Checked before the records are read, so that a merge in between cannot hide a gap.
         let incomplete_since =
             reads.incomplete_since().into_iter().chain(reads.hang_ups_awaited_since()).min();
-        let erased = ErasedCustomers::by(node.state().view().centre());
         let (records, recent) = (node.records().clone(), node.state().recent_records());
         let scan = RT::spawn_blocking(move || {
-            let missing_until = records.incomplete_until();
-            let progress = match records.is_erasure_complete(&erased) {
-                true => Some(cache.update(&records, &recent, RECORDS_PER_REQUEST)?),
-                false => None,
-            };
+            let (erased_up_to, missing_until) =
+                (records.erased_up_to(), records.incomplete_until());
+            let progress = cache.update(&records, &recent, RECORDS_PER_REQUEST)?;
             let missing_until = missing_until.max(records.incomplete_until());
-            Ok::<_, StorageError>((progress, missing_until, erased.latest_index()))
+            Ok::<_, StorageError>((progress, missing_until, erased_up_to))
         });
         let scan = scan.await.map_err(errors::internal)?;
-        let (progress, missing_until, erasure_index) =
+        let (progress, missing_until, erased_up_to) =
             scan.map_err(|error| unreadable_error(&error))?;
 
         // Read after the records, to cover whatever was deleted during the scan.
-        let (freshness, (erased, expiry, epoch)) =
+        let (freshness, (latest_erasure, expiry, epoch)) =
             reads.read_current_state(Viewer::Unscoped, |centre, _| {
                 let expiry = Expiry::at(centre.now(), centre.retention());
-                Ok((ErasedCustomers::by(centre), expiry, centre.epoch()))
+                Ok((ErasedCustomers::by(centre).latest_index(), expiry, centre.epoch()))
             })?;
-        let progress = progress.filter(|_| erased.latest_index() == erasure_index);
         let expired_before = expiry.contacts.max(node.records().contacts_deleted_before());
         let today = day_start(&zone, LogTime(freshness.now_ms)).map_err(errors::internal)?;
         let mut response = api::ListDayDigestsResponse {
             freshness: Some(freshness),
             epoch,
-            erasure_index,
+            erasure_index: erased_up_to.min(latest_erasure),
+            awaits_erasure: erased_up_to < latest_erasure,
             expired_before_ms: expired_before.0,
             missing_until_ms: missing_until.map(|until| until.0),
             incomplete_since_ms: incomplete_since.map(|since| since.0),
@@ -108,9 +105,8 @@ impl<RT: AsyncRuntime> ExportsService<RT> {
             ..api::ListDayDigestsResponse::default()
         };
         match progress {
-            None => response.awaits_erasure = true,
-            Some(DigestProgress::Pending { segments }) => response.pending_segments = segments,
-            Some(DigestProgress::Done(digests)) => {
+            DigestProgress::Pending { segments } => response.pending_segments = segments,
+            DigestProgress::Done(digests) => {
                 response.days = by_day(&digests, &zone).map_err(errors::internal)?;
             }
         }

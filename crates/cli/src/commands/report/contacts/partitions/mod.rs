@@ -73,7 +73,7 @@ struct ExportSummary {
     postponed: Vec<Day>,
     /// The archived days that may contain erased customers.
     unerased: Vec<Day>,
-    /// The log index of the cluster's latest erasure.
+    /// The log index of the latest erasure that the run has applied.
     erasure_index: u64,
 }
 
@@ -191,23 +191,27 @@ fn load_manifest(
     Ok(manifest)
 }
 
-/// Requests the digests of all days until a node has them.
+/// Requests the digests of all days until a node has them, and they reflect the erasures committed
+/// before this run. Waiting for later erasures too might never end in a large centre.
 fn read_digests(
     connection: &ClusterConnection,
     zone: &Zone,
     terminal: &mut dyn Terminal,
 ) -> Result<api::ListDayDigestsResponse, Failure> {
     let (started, mut bar, mut segments) = (Instant::now(), ProgressBar::new(terminal), 0);
+    let mut first_index = None;
     while started.elapsed() < DIGESTS_TIMEOUT {
         let response =
             connection.read(api::ListDayDigestsRequest { time_zone: zone.to_string() })?;
         let pending = response.pending_segments;
-        if response.awaits_erasure {
-            bar.update(0, 1, tr!("export-progress-erasure"));
-            sleep(ERASURE_POLL_INTERVAL);
-        } else if pending > 0 {
+        let applied = response.freshness.as_ref().map_or(0, |freshness| freshness.applied);
+        let first_index = *first_index.get_or_insert(applied);
+        if pending > 0 {
             segments = pending.max(segments);
             bar.update(segments - pending, segments, tr!("export-progress-digests"));
+        } else if response.awaits_erasure && response.erasure_index < first_index {
+            bar.update(0, 1, tr!("export-progress-erasure"));
+            sleep(ERASURE_POLL_INTERVAL);
         } else {
             return Ok(response);
         }

@@ -78,7 +78,10 @@ pub(super) fn plan(
             Some(_) if is_expired => Action::ArchiveExpired,
             Some(exported) if exported.is_archived => Action::ArchiveLost,
             _ if is_incomplete && !allow_incomplete => Action::Postpone,
-            Some(exported) if has_lost_contacts(exported, &current, is_incomplete) => {
+            Some(exported)
+                if contacts < exported.contacts
+                    && (is_incomplete || !may_have_erased(cluster, exported)) =>
+            {
                 Action::ArchiveLost
             }
             _ => Action::Write,
@@ -88,13 +91,11 @@ pub(super) fn plan(
     Ok(planned)
 }
 
-/// Returns whether a day has fewer contacts than its file, for what may be another reason than an
-/// erasure. The file is then the only copy of those contacts.
-fn has_lost_contacts(exported: &ExportedDay, current: &ExportedDay, is_incomplete: bool) -> bool {
-    let is_erasure = exported.erasure_index != current.erasure_index
-        && exported.epoch == current.epoch
-        && !is_incomplete;
-    current.contacts < exported.contacts && !is_erasure
+/// Returns whether an erasure can explain why `cluster` has fewer contacts than a file. Otherwise
+/// the file is the only copy of those contacts.
+fn may_have_erased(cluster: &api::ListDayDigestsResponse, exported: &ExportedDay) -> bool {
+    exported.epoch == Some(cluster.epoch)
+        && (exported.erasure_index != cluster.erasure_index || cluster.awaits_erasure)
 }
 
 fn range_of(Day(date): Day, zone: &Zone) -> Result<Range<u64>, TimeOutOfRange> {

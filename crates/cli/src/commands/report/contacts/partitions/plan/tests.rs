@@ -69,6 +69,12 @@ fn only_changed_days_are_written() {
 }
 
 #[test]
+fn unfinished_erasure_is_not_a_loss() {
+    let erasing = api::ListDayDigestsResponse { awaits_erasure: true, ..shrunk(cluster()) };
+    assert_eq!(run(&mut exported(), &erasing), [Write, Keep, Keep]);
+}
+
+#[test]
 fn interrupted_rewrite_is_repeated() {
     let erased = with_erasure(7, shrunk(cluster()));
     // The file may have either content, whichever the cluster has at the next run.
