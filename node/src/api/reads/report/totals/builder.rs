@@ -3,11 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{ControlFlow, Range};
 
+use acd::metrics::interval_start;
 use acd::record::Record;
 use acd::report::{IntervalStats, Report, ReportSpec, Subject};
 use acd::text::Label;
 use acd::time::{LogTime, Millis};
-use storage::records::{ErasedCustomers, RecordStore};
+use storage::records::{ErasedCustomers, RecordQuery, RecordStore, SearchKey};
 use storage::{StorageError, yield_cpu};
 
 use super::super::AggregationError;
@@ -36,7 +37,7 @@ pub(super) struct BuiltTotal {
 }
 
 impl BuiltTotal {
-    /// Returns the main total of a day without records.
+    /// Returns a total of any kind for a day without records.
     pub fn empty(day: &Range<LogTime>) -> Self {
         Self {
             parts: vec![Vec::new(); TotalPart::MAIN_COUNT],
@@ -251,5 +252,10 @@ pub(super) fn build_repeats(
         // The report itself will name the limit.
         Err(_) => Vec::new(),
     };
-    Ok(BuiltTotal { parts, since: day.start, idle_until: day.end })
+    let (by, from, to) = (SearchKey::Time, day.end, LogTime(u64::MAX));
+    let (next, _) =
+        records.find_skipping_corrupt(&RecordQuery { by, from, to, limit: 1, after: None })?;
+    // Repeat contacts count at the start of their quarter hour.
+    let idle_until = next.records.first().map_or(day.end, |next| interval_start(next.timestamp));
+    Ok(BuiltTotal { parts, since: day.start, idle_until })
 }

@@ -158,7 +158,10 @@ impl Refresh {
             stamp.map_or(Ok(()), |stamp| records.totals().put(key, stamp, &total.parts))
         };
         put(key, total)?;
-        while self.stale.front().is_some_and(|it| it.kind == MAIN && it.day.end <= total.idle_until)
+        while self
+            .stale
+            .front()
+            .is_some_and(|it| it.kind == key.kind && it.day.end <= total.idle_until)
             && let Some(idle) = self.stale.pop_front()
         {
             put(&idle, &BuiltTotal::empty(&idle.day))?;

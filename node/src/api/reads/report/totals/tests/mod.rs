@@ -84,9 +84,10 @@ fn check(history: &mut History, after: &str) {
     }
 }
 
+/// Set `SEEDS` to try more histories.
 #[test]
 fn reports_from_totals_equal_reports_from_records() {
-    for seed in 0..2 {
+    for seed in 0..std::env::var("SEEDS").map_or(1, |count| count.parse().unwrap()) {
         println!("seed {seed}");
         let mut history = History::new(seed);
         history.advance(6);
@@ -143,6 +144,20 @@ fn long_report_reads_only_the_latest_records() {
         assert!(found.surveys.unwrap().rows.iter().any(|row| row.csat_responses > 0));
         assert!(found.rows.iter().any(|row| row.contacts.is_some()) && !found.incomplete);
     }
+}
+
+#[test]
+fn days_without_records_take_no_steps() {
+    let mut history = History::new(11);
+    history.append_entry();
+    history.now = history.now.plus(Millis::days(100));
+    history.append_entry();
+    let (range, records) = history.take_segment();
+    history.records.write_segment(range, records).unwrap();
+    history.refresh(0);
+    assert!(history.records.totals().pending() > Some(250));
+    history.refresh(1 + REPEAT_WINDOWS.len());
+    assert_eq!(history.records.totals().pending(), Some(0));
 }
 
 #[test]
