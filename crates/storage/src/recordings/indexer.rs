@@ -3,8 +3,8 @@
 //! The store stays writable meanwhile. A part that changes during its day's scan keeps the entry
 //! that the change gave it.
 
-use std::collections::BTreeMap;
 use std::fs::ReadDir;
+use std::ops::Range;
 use std::sync::Arc;
 use std::{io, mem};
 
@@ -19,11 +19,13 @@ const PARTS_READ_PER_STEP: usize = 256;
 /// The progress of indexing one day.
 pub(super) struct DayScan {
     day: u64,
-    /// Present until the directory has been listed.
+    is_listed: bool,
     listing: Option<ReadDir>,
-    /// The parts that have yet to be read, for each hour that has yet to be indexed.
-    unread: BTreeMap<u64, Vec<PartName>>,
-    /// The parts of the newest of those hours that have been read.
+    /// The hours that have yet to be indexed.
+    hours: Range<u64>,
+    /// The parts that have yet to be read; sorted once the directory has been listed.
+    unread: Vec<PartName>,
+    /// The parts of the last of `hours` that have been read.
     entries: HourEntries,
     orphans: Vec<PartName>,
 }
@@ -38,7 +40,7 @@ impl RecordingStore {
             return self.complete_redacted_hour();
         };
         match self.advance(&mut scan) {
-            Ok(()) if scan.unread.is_empty() => self.finish_scan(&scan, DayStatus::Indexed),
+            Ok(()) if scan.hours.is_empty() => self.finish_scan(&scan, DayStatus::Indexed),
             Ok(()) => *held = Some(scan),
             Err(error) => {
                 tracing::error!(%error, day = scan.day, "cannot list a day's recordings; will retry");
@@ -64,63 +66,63 @@ impl RecordingStore {
         let day_state = state.day(day);
         (day_state.status, day_state.stamp) = (DayStatus::Indexing, stamp);
         let (unread, entries, orphans) = Default::default();
-        Some(DayScan { day, listing: None, unread, entries, orphans })
+        let hours = hours_of(day);
+        Some(DayScan { day, is_listed: false, listing: None, hours, unread, entries, orphans })
     }
 
     fn advance(&self, scan: &mut DayScan) -> io::Result<()> {
-        if scan.unread.is_empty() {
-            scan.unread = hours_of(scan.day).map(|hour| (hour, Vec::new())).collect();
-            scan.listing = self.files.list_day(scan.day)?;
-        }
-        if let Some(listing) = &mut scan.listing {
-            let mut listed = 0;
-            for file in listing.take(FILES_LISTED_PER_STEP) {
-                if let Some(name) = PartFiles::part_of(scan.day, &file?.path()) {
-                    scan.unread.entry(name.hour()).or_default().push(name);
-                }
-                listed += 1;
-            }
-            if listed == FILES_LISTED_PER_STEP {
-                return Ok(());
-            }
-            scan.listing = None;
+        if !scan.is_listed {
+            self.list_files(scan)?;
         }
         let mut budget = PARTS_READ_PER_STEP;
-        while budget > 0
-            && let Some(mut hour) = scan.unread.last_entry()
-        {
-            if let Some(name) = hour.get_mut().pop() {
+        while scan.is_listed && budget > 0 && !scan.hours.is_empty() {
+            let hour = scan.hours.end - 1;
+            if let Some(name) = scan.unread.pop_if(|name| name.hour() == hour) {
                 match self.read_for_index(name) {
                     Some(entry) => scan.entries.extend([(name, Arc::new(entry))]),
                     None => scan.orphans.push(name),
                 }
                 budget -= 1;
             } else {
-                let (hour, _) = hour.remove_entry();
+                scan.hours.end = hour;
                 self.finish_hour(hour, mem::take(&mut scan.entries), mem::take(&mut scan.orphans));
             }
         }
         Ok(())
     }
 
+    /// Lists the next files of the day's directory.
+    fn list_files(&self, scan: &mut DayScan) -> io::Result<()> {
+        if scan.listing.is_none() {
+            scan.listing = self.files.list_day(scan.day)?;
+        }
+        let mut listed = 0;
+        for file in scan.listing.iter_mut().flatten().take(FILES_LISTED_PER_STEP) {
+            scan.unread.extend(PartFiles::part_of(scan.day, &file?.path()));
+            listed += 1;
+        }
+        if listed < FILES_LISTED_PER_STEP {
+            (scan.is_listed, scan.listing) = (true, None);
+            scan.unread.sort_unstable();
+            self.add_listed_parts(scan.day, &scan.unread);
+        }
+        Ok(())
+    }
+
     /// Returns `None` for an orphan.
     fn read_for_index(&self, name: PartName) -> Option<PartEntry> {
-        match self.read_entry(name) {
-            Ok(entry) => {
-                if entry.is_damaged {
-                    tracing::error!(%name, "quarantined a recording with missing or damaged audio");
-                }
-                Some(entry)
-            }
-            Err(error) => {
-                tracing::error!(%error, %name, "quarantined a recording with unreadable metadata");
-                self.salvage(name)
-            }
-        }
+        self.read_entry(name).map(Some).unwrap_or_else(|error| {
+            tracing::error!(%error, %name, "quarantined a recording with unreadable metadata");
+            self.salvage(name)
+        })
     }
 
     /// Replaces an hour of the index with the parts that were read.
     fn finish_hour(&self, hour: u64, mut entries: HourEntries, mut orphans: Vec<PartName>) {
+        let count = entries.values().filter(|entry| entry.is_damaged).count();
+        if count > 0 {
+            tracing::error!(count, hour, "quarantined damaged recordings; see `recording check`");
+        }
         let _writing = lock(&self.writing);
         let mut changed = self.index.state().changed_while_indexing.clone();
         changed.retain(|name| name.hour() == hour);

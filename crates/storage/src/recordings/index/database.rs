@@ -118,6 +118,25 @@ fn decode_part(day: u64, part: [u8; 8]) -> (u32, u64) {
     ((part >> 32) as u32, day.saturating_mul(DAY_MS).saturating_add(part & 0xffff_ffff))
 }
 
+/// Returns the key and the new value of a bucket, unless it stays the same. `parts` are added, and
+/// replace those of `replaced_hour`.
+fn merge_bucket(
+    db: &sled::Db,
+    bucket: u16,
+    day: u64,
+    mut parts: Vec<[u8; 8]>,
+    replaced_hour: Option<u64>,
+) -> sled::Result<Option<(Vec<u8>, Vec<u8>)>> {
+    let key = [bucket_prefix(bucket), day.to_be_bytes().to_vec()].concat();
+    let value = db.get(&key)?.unwrap_or_default();
+    let previous = value.as_chunks::<8>().0;
+    let is_kept = |part: &[u8; 8]| Some(decode_part(day, *part).1 / HOUR_MS) != replaced_hour;
+    parts.extend(previous.iter().copied().filter(is_kept));
+    parts.sort_unstable();
+    parts.dedup();
+    Ok((parts != previous).then(|| (key, parts.into_flattened())))
+}
+
 /// Converts `sled`'s errors and panics.
 fn contain<T>(work: impl FnOnce() -> sled::Result<T>) -> io::Result<T> {
     contain_panic(work).map_err(|_| io::Error::other("sled panicked"))?.map_err(io::Error::other)
@@ -217,7 +236,8 @@ impl IndexDatabase {
         })
     }
 
-    /// Returns the starts of a contact's saved parts. Rarely, another contact's are among them.
+    /// Returns the starts of a contact's saved parts. Rarely, a start belongs to another contact or
+    /// to a deleted part.
     pub fn starts_of(&self, contact_hash: u128) -> io::Result<Vec<u64>> {
         self.with_connection(|Connection { db, .. }| {
             let mut starts = Vec::new();
@@ -243,15 +263,33 @@ impl IndexDatabase {
         })
     }
 
+    /// Adds parts of `day` to the contact look-up. Doing so before their hours are saved writes each
+    /// value once, instead of once for each hour.
+    pub fn add_parts(&self, day: u64, names: &[PartName]) -> io::Result<()> {
+        let mut buckets = BTreeMap::<u16, Vec<[u8; 8]>>::new();
+        for name in names {
+            buckets.entry(bucket_of(name.contact_hash)).or_default().push(encode_part(*name));
+        }
+        self.with_connection(|Connection { db, written_bytes }| {
+            for (bucket, parts) in buckets {
+                if let Some((key, value)) = merge_bucket(db, bucket, day, parts, None)? {
+                    *written_bytes += key.len() + value.len();
+                    db.insert(key, value)?;
+                }
+            }
+            Ok(())
+        })
+    }
+
     /// Replaces an hour atomically and durably, and removes its day's stamp.
     pub fn put_hour(&self, update: HourUpdate) -> io::Result<()> {
         let HourUpdate { hour, header, groups, names, changed_buckets } = update;
         let day = hour / HOURS_PER_DAY;
-        let mut buckets: BTreeMap<u16, Vec<u8>> =
+        let mut buckets: BTreeMap<u16, Vec<[u8; 8]>> =
             changed_buckets.into_iter().map(|bucket| (bucket, Vec::new())).collect();
         for name in names {
-            if let Some(value) = buckets.get_mut(&bucket_of(name.contact_hash)) {
-                value.extend(encode_part(name));
+            if let Some(parts) = buckets.get_mut(&bucket_of(name.contact_hash)) {
+                parts.push(encode_part(name));
             }
         }
         let mut values = vec![
@@ -260,16 +298,8 @@ impl IndexDatabase {
             (key(GROUPS, hour), GroupList { groups }.encode_to_vec()),
         ];
         self.with_connection(|Connection { db, written_bytes }| {
-            for (bucket, mut value) in buckets {
-                let key = [bucket_prefix(bucket), day.to_be_bytes().to_vec()].concat();
-                let previous = db.get(&key)?.unwrap_or_default();
-                let parts = previous.as_chunks::<8>().0.iter();
-                value.extend(
-                    parts.filter(|it| decode_part(day, **it).1 / HOUR_MS != hour).flatten(),
-                );
-                if previous[..] != value[..] {
-                    values.push((key, value));
-                }
+            for (bucket, parts) in buckets {
+                values.extend(merge_bucket(db, bucket, day, parts, Some(hour))?);
             }
             let mut batch = sled::Batch::default();
             for (key, value) in values {
@@ -302,6 +332,6 @@ mod tests {
             database.put_hour(HourUpdate { hour, header, groups, names, changed_buckets }).unwrap();
             assert_eq!(lock(&database.connection).as_ref().unwrap().written_bytes, 0);
         }
-        assert_eq!(database.starts_of(0).unwrap(), [4, 3, 2, 1, 0].map(|hour| hour * HOUR_MS));
+        assert_eq!(database.starts_of(0).unwrap(), [0, 1, 2, 3, 4].map(|hour| hour * HOUR_MS));
     }
 }

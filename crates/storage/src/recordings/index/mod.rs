@@ -148,6 +148,12 @@ impl RecordingStore {
         result
     }
 
+    /// Lets contact look-ups find the listed parts of a day that is being indexed. Needs no lock.
+    pub(super) fn add_listed_parts(&self, day: u64, names: &[PartName]) {
+        // The database logs a failure, after which the hours stay in memory.
+        let _ = self.index.database.add_parts(day, names);
+    }
+
     /// Adds, replaces or removes a part's entry.
     pub(super) fn set_entry(&self, name: PartName, entry: Option<PartEntry>) {
         self.load_hour(name.hour());
@@ -285,11 +291,13 @@ impl RecordingStore {
         previous: Option<HourHeader>,
         names: &[PartName],
     ) -> BTreeSet<u16> {
-        let saved = previous.map(|header| self.index.tables.read_parts(hour, header.checksum));
+        let name_of = |entry: PartEntry| entry.key.name();
+        let saved = previous.map(|it| self.index.tables.read_parts(hour, it.checksum, name_of));
         let Ok(saved) = saved.transpose() else { return (0..BUCKETS).collect() };
-        let before: BTreeSet<_> = saved.into_iter().flatten().map(|it| it.key.name()).collect();
-        let after: BTreeSet<_> = names.iter().copied().collect();
-        before.symmetric_difference(&after).map(|name| bucket_of(name.contact_hash)).collect()
+        let mut all = [saved.unwrap_or_default().as_slice(), names].concat();
+        all.sort_unstable();
+        let changed = all.chunk_by(|one, other| one == other).filter(|copies| copies.len() == 1);
+        changed.map(|copies| bucket_of(copies[0].contact_hash)).collect()
     }
 
     /// Returns the word filters of `entries`, from the saved table or else from their metadata.

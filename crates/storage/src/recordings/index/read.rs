@@ -105,7 +105,7 @@ impl RecordingStore {
                 Some(HourState { saved: Some(header), .. }) => *header,
                 _ => return Vec::new(),
             };
-            let error = match self.index.tables.read_parts(hour, header.checksum) {
+            let error = match self.index.tables.read_parts(hour, header.checksum, Arc::new) {
                 Ok(entries) if header.lacks_customers => return self.with_customers(entries),
                 Ok(entries) => return entries,
                 Err(error) => error,

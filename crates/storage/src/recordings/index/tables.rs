@@ -212,7 +212,13 @@ impl HourTables {
         Ok(())
     }
 
-    pub fn read_parts(&self, hour: u64, checksum: u64) -> io::Result<Vec<Arc<PartEntry>>> {
+    /// Reads an hour's entries, and converts each with `convert`.
+    pub fn read_parts<T>(
+        &self,
+        hour: u64,
+        checksum: u64,
+        convert: impl Fn(PartEntry) -> T,
+    ) -> io::Result<Vec<T>> {
         let path = self.path(hour, PARTS);
         let content = fs::read(&path)?;
         if xxh3_64(&content) != checksum {
@@ -221,7 +227,7 @@ impl HourTables {
         let (mut rest, mut entries) = (&content[..], Vec::new());
         while !rest.is_empty() {
             let row = PartRow::decode_length_delimited(&mut rest).map_err(io::Error::other)?;
-            entries.push(Arc::new(row.into_entry().ok_or(io::ErrorKind::InvalidData)?));
+            entries.push(convert(row.into_entry().ok_or(io::ErrorKind::InvalidData)?));
         }
         Ok(entries)
     }
