@@ -941,7 +941,6 @@ report-repeats-queues-only = repeat contacts are reported for queues only
     .released = customers come again to queues
 report-time-zone-unreadable = cannot load the reporting time zone: { $error }
     .released = the time zone of the reporting days cannot be read: { $error }
-report-too-many-contacts = the period covers more than { $max } handled contacts: request fewer days
 report-too-many-customers = the period covers more than { $rows } customers: request fewer days
     .released = more than { $rows } customers came within so many days: ask for fewer days
 report-too-many-rows = the report would have more than { $rows } rows: use a longer interval

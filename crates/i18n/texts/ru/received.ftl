@@ -543,7 +543,6 @@ report-repeat-window-range = повторным считают обращени�
 report-repeats-beyond-retention = записи обращений хранятся { $days } дн., а повторы видны только из них: выберите более позднее время
 report-repeats-queues-only = повторные обращения считают только по очередям
 report-time-zone-unreadable = не удаётся прочитать часовой пояс отчётных дней: { $error }
-report-too-many-contacts = обработанных обращений за этот период больше { $max }: выберите меньше дней
 report-too-many-customers = за столько дней было больше { $rows } клиентов: выберите меньше дней
 report-too-many-rows = получится больше { $rows } строк: выберите более длинные промежутки
 request-no-response-within = нет ответа уже { $within }

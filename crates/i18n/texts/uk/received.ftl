@@ -543,7 +543,6 @@ report-repeat-window-range = повторним вважають звернен�
 report-repeats-beyond-retention = записи звернень зберігаються { $days } дн., а повтори видно лише з них: виберіть пізніший час
 report-repeats-queues-only = повторні звернення рахують лише за чергами
 report-time-zone-unreadable = не вдається прочитати часовий пояс звітних днів: { $error }
-report-too-many-contacts = оброблених звернень за цей період більше ніж { $max }: виберіть менше днів
 report-too-many-customers = за стільки днів було понад { $rows } клієнтів: виберіть менше днів
 report-too-many-rows = вийде понад { $rows } рядків: виберіть довші проміжки
 request-no-response-within = немає відповіді вже { $within }
