@@ -70,7 +70,13 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let reads_columns = !is_drill_down
             && match &text {
                 Some(_) => request.customer.is_none(),
-                None => by == SearchKey::Time && repeats.is_none() && !request.unreached,
+                None => {
+                    by == SearchKey::Time
+                        && repeats.is_none()
+                        && !request.unreached
+                        // A scan skips a corrupt segment, whereas a list must fail at its records.
+                        && !self.records.may_be_incomplete(&time)
+                }
             };
         let pool = match reads_columns && text.is_some() {
             true => ScanPool::Searches,
