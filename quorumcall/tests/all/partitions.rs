@@ -6,7 +6,7 @@ use std::process::Output;
 use serde_json::{Value, json};
 use test_support::ClusterPermit;
 
-use crate::past_days::{OTHER, PastDays, REGULAR};
+use crate::past_days::{PastDays, REGULAR};
 use crate::sites::{SITES, text};
 use crate::world::{expect_success, json};
 
@@ -32,31 +32,30 @@ fn partitions_follow_amendments_and_erasures_and_outlive_retention() {
     assert_eq!(written(export(2)), json!([[], 0]));
     days.rate_last_contact(75);
     assert_eq!(written(export(3)), json!([["2026-12-02"], 1]));
-    days.erase(OTHER, "2026-12-03T00:05+02");
-    assert_eq!(written(export(1)), json!([["2026-12-01"], 1]));
     fs::remove_file(file("2026-12-02")).expect("a file");
     assert_eq!(written(export(2)), json!([["2026-12-02"], 1]));
     assert!(days.cluster.data_dir(2).join("last-export").exists(), "the success is recorded");
     days.operator.watch_until(&["audit", "list", "--principal", "analytics"], |audit| {
         let entries = audit["acts"].as_array().into_iter().flatten();
-        entries.filter(|entry| entry["command"] == "contact export").count() == 5
+        entries.filter(|entry| entry["command"] == "contact export").count() == 4
     });
 
-    let contents = || ["2026-12-01", "2026-12-02"].map(|day| fs::read(file(day)).expect(day));
-    let before = contents();
+    // Only the first day expires. The erased customer has a contact on both days.
+    let expired = fs::read(file("2026-12-01")).expect("a file");
     days.configure(r#"keep = { contacts = "2d" }"#);
-    days.advance_to("2026-12-10T12:00Z");
+    days.advance_to("2026-12-03T12:00Z");
     assert_eq!(written(export(3)), json!([[], 0]));
-    days.erase(REGULAR, "2026-12-10T12:05Z");
-    let unerased = export(1);
+    days.erase(REGULAR, "2026-12-03T12:05Z");
+    let unerased = export(2);
     assert_fails(&unerased, "E-EXPORT-ERASURE");
     let summary = json(text(&unerased.stdout));
-    assert_eq!(summary["unerased"], json!(["2026-12-01", "2026-12-02"]));
+    assert_eq!((&summary["written"], &summary["contacts"]), (&json!(["2026-12-02"]), &json!(0)));
+    assert_eq!(summary["unerased"], json!(["2026-12-01"]));
     assert_fails(&days.export("analytics", 2, &["--confirm-erasures", "1"]), "E-EXPORT-ERASURE");
     let index = summary["erasure_index"].to_string();
     expect_success(days.export("analytics", 2, &["--confirm-erasures", &index]));
-    assert_eq!(written(export(3)), json!([[], 0]));
-    assert_eq!(contents(), before);
+    assert_eq!(written(export(2)), json!([[], 0]));
+    assert_eq!(fs::read(file("2026-12-01")).expect("a file"), expired);
 
     let running = fs::File::open(days.path("contacts")).expect("a directory");
     running.lock().expect("no other lock");
