@@ -35,11 +35,6 @@ fn centre(agents: usize, homes: &[&str]) -> String {
         name = "Sales"
         offer_timeout = "10m"
         target = { percent = 80, within = "2s", short_abandon = "1s" }
-        [[queue]]
-        id = "billing"
-        name = "Billing"
-        offer_timeout = "10m"
-        site_policy = { local-first = { spill_after = "1s" } }
         [[principal]]
         id = "desk"
         roles = ["gateway"]
@@ -50,8 +45,15 @@ fn centre(agents: usize, homes: &[&str]) -> String {
         id = "edge"
         roles = ["ingress"]
         site = "lviv"
+        [[queue]]
+        id = "billing"
+        name = "Billing"
     "#
     .to_owned();
+    if homes.len() > 1 {
+        // With a site policy, the failure matrix must also simulate agents who change their site.
+        centre += "offer_timeout = '10m'\nsite_policy = { local-first = { spill_after = '1s' } }\n";
+    }
     for site in homes {
         writeln!(centre, "[[site]]\nid = \"{site}\"\nname = \"{site}\"\nhourly_rate = 12.5")
             .unwrap();
