@@ -36,6 +36,9 @@ use crate::api::reads::report::targets;
 use crate::api::reads::service::pagination::{self, PageRequest};
 use crate::api::reads::service::{ReadsService, ScanPool, Viewer, page_rows};
 
+/// The shortest page of an unfiltered list that reads column files, as exports do.
+const COLUMN_LIST_ROWS_MIN: usize = 500;
+
 /// Returns the retention cutoff if contacts since `from` have been deleted. Returns `None` if all
 /// are retained or the query has no start time.
 fn deleted_before(from: LogTime, now: LogTime, retention: Retention) -> Option<LogTime> {
@@ -65,13 +68,15 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let SearchPlan { mut filter, by, time, is_drill_down, repeats } =
             SearchPlan::parse(&request)?;
         let text = TextQuery::parse(&request)?;
-        // The index is faster for a customer, and for a filter without text, which it answers
-        // exactly. Drill-downs also need its history chunks.
+        let limit = page_rows(request.page_size)?;
+        // The index is faster for a customer, for a short page, and for a filter without text,
+        // which it answers exactly. Drill-downs also need its history chunks.
         let reads_columns = !is_drill_down
             && match &text {
                 Some(_) => request.customer.is_none(),
                 None => {
                     by == SearchKey::Time
+                        && limit >= COLUMN_LIST_ROWS_MIN
                         && repeats.is_none()
                         && !request.unreached
                         // A scan skips a corrupt segment, whereas a list must fail at its records.
@@ -87,7 +92,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             by,
             from: time.start,
             to: time.end,
-            limit: page_rows(request.page_size)?,
+            limit,
             after: request.after,
             newest_first: request.newest_first,
         };
