@@ -14,7 +14,7 @@ impl Fixture {
 
     /// Returns the URLs of the objects that the backups share.
     fn objects(&self) -> BTreeSet<String> {
-        let listing = text(&self.storage.request("GET", "", "").unwrap());
+        let listing = String::from_utf8(self.storage.request("GET", "", "").unwrap()).unwrap();
         let keys = listing.split("<Key>").skip(1).filter_map(|rest| rest.split('<').next());
         let keys = keys.filter(|key| key.contains(".objects/") && !key.ends_with('/'));
         keys.map(|key| format!("s3://backups/{key}")).collect()
