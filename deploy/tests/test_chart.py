@@ -45,7 +45,13 @@ EVERYTHING: Json = REQUIRED | {
         "extraSecrets": ["oidc"],
         **POD_OPTIONS,
     },
-    "backup": {"enabled": True, "incremental": True, "url": "s3://backups/daily", "endpoint": "https://s3.example", **POD_OPTIONS},
+    "backup": {
+        "enabled": True,
+        "incremental": True,
+        "url": "s3://backups/daily",
+        "endpoint": "https://s3.example",
+        **POD_OPTIONS,
+    },
     "export": {"enabled": True, "url": "s3://lake/contacts", "endpoint": "https://s3.example", **POD_OPTIONS},
     "restore": {"url": "s3://backups/daily", "args": ["--new-authority"]},
 }
