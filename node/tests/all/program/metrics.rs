@@ -235,7 +235,11 @@ async fn documented_table_matches_scrape() {
                 let names = scrape.samples.iter().map(|(name, _, _)| scrape.family(name));
                 let with: BTreeSet<_> = names.collect();
                 let mut families = scrape.types.keys().map(String::as_str);
-                families.all(|name| with.contains(name) || name.starts_with("process_"))
+                // Only a holder forecasts its volume.
+                let is_optional = |name: &str| {
+                    name.starts_with("process_") || name == "quorumcall_recordings_full_in_seconds"
+                };
+                families.all(|name| with.contains(name) || is_optional(name))
             })
         })
         .await;
