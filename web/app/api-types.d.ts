@@ -2918,6 +2918,10 @@ export type Remedy = {
   count: number | null
   /** `add-sites`, `repair-cluster`, `spread-voters`, `enable-island`, `assign-agents`, `give-skill`, `give-capacity`, `allow-site`, `bring-on-duty`, `duplicate` or `staff`. Null if unknown. */
   kind: string | null
+  /** For `repair-cluster`, the links to repair, each as its two sites. */
+  links: string[][]
+  /** For `repair-cluster`, the nodes to repair. */
+  nodes: number[]
   /** The site at which to make the change. */
   site: string | null
   /** The queue or skill to change. */
@@ -2945,6 +2949,8 @@ export type Report = {
   as_of: string | null
   /** Whether the responding node may lack records for the period, so that counts may be too low. */
   incomplete: boolean
+  /** The `cursor` of the next page; null on the last page. A short or empty page may have one. */
+  next_cursor: string | null
   period: ReportPeriod
   /** The window of repeat contacts and first-contact resolution, in days; null unless requested. */
   repeat_days: number | null
@@ -3016,6 +3022,8 @@ export type ResilienceReport = {
   incomplete: boolean
   /** Pass this to `/v1/events` as `since` to receive all later changes. Null if the data comes from a site in island mode. */
   last_event_id?: string | null
+  /** The gateways that count as working although their heartbeats are overdue, as `PRINCIPAL@SITE`. */
+  overdue_gateways: string[]
   /** The start of the next 24 hours' busiest half-hour, in ms since 1970. Null without a forecast. */
   peak_from_ms: number | null
   /** The service level in that half-hour without a failure. */
