@@ -7,7 +7,7 @@ use i18n::{localise_static, tr};
 
 use crate::components::canvas::Canvas;
 use crate::components::layout::is_compact;
-use crate::components::rich_text::{RichText, cells, rich};
+use crate::components::rich_text::{RichText, rich};
 use crate::components::theme::{Ground, Tone};
 use crate::data::dashboard::Dashboard;
 use crate::data::views::View;
@@ -18,8 +18,8 @@ use crate::view::heading::{position, title};
 
 /// The screen row of the tab bar.
 pub(crate) const TAB_BAR_ROW: u16 = 1;
-/// The terminal width from which the source node takes precedence over the last tabs.
-const SOURCE_NODE_WIDTH_MIN: u16 = 121;
+/// The number of tabs with a digit key. The session label takes precedence over the others.
+const NUMBERED_TABS: usize = 10;
 
 /// Returns the key that opens tab `at`.
 fn tab_key(at: usize) -> String {
@@ -38,16 +38,23 @@ fn active_view(model: &Model) -> &View {
     &model.breadcrumbs()[0]
 }
 
-/// Names the node that sent the snapshot, as in `via kyiv-1`.
-fn source_node(dashboard: &Dashboard) -> String {
+/// Returns the longest session label that fits after column `start`: the user's role and the node
+/// that sent the snapshot, as in `viewer · via kyiv-1`, or only the node.
+fn session_label(dashboard: &Dashboard, start: u16, width: u16) -> Option<RichText> {
+    // Roles are ordered by privilege, so show the highest.
+    let role = dashboard.viewer.roles().max();
+    let role = role.map_or(tr!("console-no-role"), |role| localise_static(labels::role(role)));
     let freshness = &dashboard.freshness;
-    tr!("console-status-via", node = format!("{}-{}", freshness.site, freshness.node))
+    let via = tr!("console-status-via", node = format!("{}-{}", freshness.site, freshness.node));
+    let forms = [format!("{role} · {via}"), via].map(|text| rich(text, Tone::Dim));
+    forms.into_iter().find(|form| start + form.width() + 2 <= width)
 }
 
 /// Lays out the tabs that fit. On a narrow terminal, they scroll to keep the active one visible.
 fn tabs(model: &Model, dashboard: &Dashboard) -> Vec<Tab> {
-    let is_wide = model.size.0 >= SOURCE_NODE_WIDTH_MIN;
-    let reserved = if is_wide { cells(&source_node(dashboard)) + 2 } else { 0 };
+    let numbered_end = lay_out(model, dashboard, 0, false)[NUMBERED_TABS - 1].columns.end;
+    let label = session_label(dashboard, numbered_end, model.size.0);
+    let reserved = label.map_or(0, |label| label.width() + 2);
     let (width, active) = (model.size.0.saturating_sub(reserved), active_view(model));
     let fits = |tabs: &Vec<Tab>| tabs.iter().all(|tab| tab.columns.end <= width);
     let whole = [false, true].map(|is_short| lay_out(model, dashboard, 0, is_short));
@@ -131,12 +138,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, dashboard: &Dashboard
         }
         end = columns.end + u16::from(is_truncated);
     }
-    // Roles are ordered by privilege, so show the highest.
-    let role = dashboard.viewer.roles().max();
-    let role = role.map_or(tr!("console-no-role"), |role| localise_static(labels::role(role)));
-    let via = source_node(dashboard);
-    let forms = [format!("{role} · {via}"), via].map(|text| rich(text, Tone::Dim));
-    if let Some(source) = forms.iter().find(|form| end + form.width() + 2 <= width) {
-        canvas.put_right(width - 1, 0, source);
+    if let Some(label) = session_label(dashboard, end, width) {
+        canvas.put_right(width - 1, 0, &label);
     }
 }
