@@ -69,6 +69,7 @@ const READS: &[(&str, Expected)] = &[
     ("campaign export spring DIR/results.csv", Advice),
     ("dnc check +380441234567", Advice),
     ("diff -f DIR/centre.toml", Advice),
+    ("report export DIR/partitions", Advice),
     ("queue list", Success),
     ("queue list --linearizable", Advice),
     ("node remove 2 --dry-run", Advice),
