@@ -8886,7 +8886,7 @@ pub struct ListDayDigestsRequest {
     #[prost(string, tag = "1")]
     pub time_zone: ::prost::alloc::string::String,
 }
-/// The digests of all days. While `pending_segments` or `awaits_erasure` is set, `days` is empty: repeat the request.
+/// The digests of all days. While `pending_segments` is not 0, `days` is empty: repeat the request.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListDayDigestsResponse {
     /// Required.
@@ -8898,13 +8898,13 @@ pub struct ListDayDigestsResponse {
     /// The number of segments that this node has yet to read. Each request reads some more.
     #[prost(uint64, tag = "3")]
     pub pending_segments: u64,
-    /// Whether this node is still deleting the records of an erased customer.
+    /// Whether this node has yet to finish a later erasure than `erasure_index`. The digests may reflect a part of it.
     #[prost(bool, tag = "4")]
     pub awaits_erasure: bool,
     /// The cluster's epoch, which changes with every restore and recovery.
     #[prost(uint64, tag = "5")]
     pub epoch: u64,
-    /// The log index of the latest erasure, which the digests reflect. 0 if there was none.
+    /// The log index of the latest erasure that the digests fully reflect. 0 if there was none.
     #[prost(uint64, tag = "6")]
     pub erasure_index: u64,
     /// Contacts that closed before this time may have expired.
