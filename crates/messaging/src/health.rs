@@ -17,7 +17,7 @@ const STALLED_AFTER: Duration = Duration::from_secs(30);
 /// The time between checks of a failing provider that has no work.
 const PROBE_INTERVAL: Duration = Duration::from_secs(30);
 
-/// One direction of an inbox. Only the lease holder lists the service.
+/// One direction of an inbox. Only the lease holder reports its state.
 pub(crate) struct InboxService {
     registry: ServiceRegistry,
     kind: ServiceKind,
@@ -43,6 +43,12 @@ impl InboxService {
 
     pub fn unregister(&self) {
         *self.handle() = None;
+    }
+
+    /// Lists the service as unknown, so that the failure matrix knows that this gateway can take over.
+    pub fn stand_by(&self) {
+        self.handle().take_if(|handle| handle.last_outcome().is_some());
+        self.register();
     }
 
     pub fn is_failing(&self) -> bool {
@@ -123,6 +129,7 @@ impl InboxService {
 #[cfg(test)]
 mod tests {
     use client::ClientError;
+    use upstream::service_health::ServiceState;
 
     use super::*;
 
@@ -152,6 +159,15 @@ mod tests {
             service.report_error(&error);
             assert_eq!(service.is_failing(), is_failure, "{error:?}");
         }
+    }
+
+    #[test]
+    fn standby_is_listed_without_its_earlier_state() {
+        let service = sending();
+        service.report_success();
+        service.stand_by();
+        let states: Vec<_> = service.registry.snapshot().iter().map(|it| it.state).collect();
+        assert_eq!(states, [ServiceState::Unknown]);
     }
 
     #[tokio::test(start_paused = true)]

@@ -60,10 +60,13 @@ async fn acquire(inbox: &str, sink: &InboxSink) -> Instant {
         let requested = Instant::now();
         let Err(error) = sink.lease().await else { return requested };
         let is_standby = is_held_elsewhere(&error);
-        for service in [&sink.receiving, &sink.sending] {
-            if is_standby && (!service.is_failing() || began.elapsed() >= HANDOVER_DURATION) {
-                service.unregister();
-            }
+        let is_handed_over =
+            |is_failing: bool| is_standby && (!is_failing || began.elapsed() >= HANDOVER_DURATION);
+        if is_handed_over(sink.receiving.is_failing()) {
+            sink.receiving.stand_by();
+        }
+        if is_handed_over(sink.sending.is_failing()) {
+            sink.sending.unregister();
         }
         if was_standby.replace(is_standby) != Some(is_standby) {
             match is_standby {
