@@ -1,6 +1,6 @@
 //! Compares a fault's row of the failure matrix with the customers' and agents' experience.
 //!
-//! A short fault may end before a queue or channel has served anybody, and a busy machine delays
+//! A short fault may end before a queue or channel serves a customer, and a busy machine delays
 //! answers. Both leave a statement unconfirmed, which only the release check rejects.
 
 use serde_json::{Value, json};

@@ -118,7 +118,7 @@ impl SegmentIdentity {
     }
 }
 
-/// What a segment's header says about its records.
+/// A summary of a segment's records, from its header.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct SegmentSummary {
     pub identity: SegmentIdentity,

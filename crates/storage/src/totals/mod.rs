@@ -36,7 +36,7 @@ const CACHE_BYTES: u64 = 4 << 20;
 const CHUNK_BYTES: usize = 2 << 10;
 /// The first byte of the key of a total's manifest.
 const MANIFEST: u8 = 0;
-/// The checksum that stands for an empty part, which has no chunks.
+/// The checksum of an empty part, which has no chunks.
 const EMPTY: u64 = 0;
 
 /// Identifies a daily total.
@@ -215,7 +215,7 @@ impl TotalsStore {
     }
 
     /// Runs `work` on the database, if there is one. A failure is logged and leaves no totals, so
-    /// `None` correctly stands for both cases.
+    /// `None` is correct in both cases.
     fn with_existing_db<T>(&self, work: impl FnOnce(&sled::Db) -> sled::Result<T>) -> Option<T> {
         if !self.dir.as_ref()?.exists() {
             return None;

@@ -19,7 +19,7 @@ use super::{AggregationError, COUNTS_MAX, Sources};
 /// disposition.
 pub(super) type DispositionCounts = Counts<2>;
 
-/// Assigns numbers from 1 to dispositions. 0 stands for contacts without one.
+/// Assigns numbers from 1 to dispositions. 0 means no disposition.
 #[derive(Default)]
 pub(super) struct LabelNumbers(BTreeMap<Label, u32>);
 

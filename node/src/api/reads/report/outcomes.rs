@@ -28,7 +28,7 @@ pub(super) const AMENDMENT_WINDOW: Millis = Millis::days(7);
 /// one window ago from an earlier contact with the same id. That contact may be another window
 /// older, and so may the answer that then counts for it.
 pub(super) const LOOKBACK: Millis = Millis(3 * AMENDMENT_WINDOW.0);
-/// The number of events that are joined at once, which take about 40 MB.
+/// The number of events in one batch of the join, which takes about 40 MB.
 const EVENTS_PER_BATCH: usize = if cfg!(test) { 16 } else { 200_000 };
 
 /// A disposition, and the record that set it.

@@ -94,7 +94,7 @@ fn save_does_not_reuse_objects_that_a_concurrent_job_may_delete() {
     let it = Fixture::new();
     it.save(1, &[object(1, 1)]);
     it.save(2, &[object(2, 2)]);
-    // The lock stands for a prune that has selected the object, but not yet deleted it.
+    // The lock simulates a prune that has selected the object, but not yet deleted it.
     it.expire(2, &[it.archive.object_key(CLUSTER, object(1, 1))]).unwrap();
     assert_eq!(it.archive.reusable_objects(CLUSTER).unwrap(), [object(2, 2)].into());
     assert_eq!(it.upload(3, &[object(1, 1)]).unwrap_err().code, ErrorCode::S3);

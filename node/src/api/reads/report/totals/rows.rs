@@ -18,7 +18,7 @@ use acd::time::LogTime;
 use super::codec::{Decoder, Encoder, MalformedTotal, select_sections};
 use super::counts::update;
 
-/// Stands for the channel in figures that count under every channel filter, such as state times.
+/// The wildcard channel, for figures that every channel filter includes, such as state times.
 const ANY_CHANNEL: u64 = 0;
 
 fn channel_number(channel: Option<Channel>) -> u64 {
