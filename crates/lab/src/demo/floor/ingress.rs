@@ -7,7 +7,6 @@ mod site_loss;
 use std::collections::BTreeMap;
 use std::iter::Peekable;
 use std::mem;
-use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -28,7 +27,6 @@ use super::enqueue::{CUSTOMERS, enqueue};
 use super::reachability::Reachability;
 use crate::demo::scenario::plan::USER_AGENT_ID;
 use crate::demo::scenario::rng::Rng;
-use crate::demo::scenario::surge::SURGE_WAITING_MAX;
 use crate::demo::scenario::traffic::{Customer, fake_phone_number};
 use crate::demo::tracking::shared_state::{Phase, SharedState};
 
@@ -45,9 +43,9 @@ const CALLBACK_PATIENCE: Duration = Duration::from_secs(60);
 /// The minimum and maximum talk time of contacts answered by the demo's human user, in
 /// milliseconds. Long enough to explore the agent workspace.
 const USER_TALK_MS: (u64, u64) = (30_000, 60_000);
-/// Hysteresis for the number of waiting customers: arrivals pause at the end of the range and
-/// resume below its start. A partitioned site is counted separately from the others.
-pub(super) const WAITING_WATERMARKS: Range<usize> = 10..12;
+/// The number of waiting customers at which arrivals pause, as during an outage. A partitioned site
+/// is counted separately from the others.
+const WAITING_MAX: usize = 80;
 /// The wait after which a customer no longer pauses arrivals, so that an unserved queue does not stop
 /// the traffic of the others.
 const BACKLOG_AGE_MAX: Duration = Duration::from_secs(10);
@@ -66,6 +64,8 @@ pub struct IngressPlan {
     pub reachability: Reachability,
     /// The client that reports predictive lines. Without one, they time out.
     pub client: Option<Client>,
+    /// The number of inbound agents at all sites, which sets the arrival rate.
+    pub agents: u8,
     /// The random number generator.
     pub rng: Rng,
     /// Instructions from the fault injector.
@@ -110,8 +110,7 @@ pub struct SimulatedIngress<A: Iterator> {
     arrivals: Peekable<A>,
     /// Time base for arrivals, shifted by every pause.
     time_base: Instant,
-    /// Whether arrivals are paused because too many customers are waiting.
-    is_full: bool,
+    agents: u8,
     is_present: bool,
     /// Whether the ingress is down together with its site.
     is_destroyed: bool,
@@ -127,14 +126,14 @@ pub struct SimulatedIngress<A: Iterator> {
 
 impl<A: Iterator<Item = Customer> + Send> SimulatedIngress<A> {
     pub fn new(plan: IngressPlan, arrivals: A, shared: Arc<SharedState>) -> Self {
-        let IngressPlan { site, name, reachability, client, rng, controls } = plan;
+        let IngressPlan { site, name, reachability, client, agents, rng, controls } = plan;
         Self {
             site,
             ingress: Ingress::new(&name, reachability.nodes(), CONNECTED_SITES, COMMAND_TIMEOUT),
             reachability,
             arrivals: arrivals.peekable(),
             time_base: Instant::now(),
-            is_full: false,
+            agents,
             is_present: false,
             is_destroyed: false,
             controls,
@@ -254,22 +253,12 @@ impl<A: Iterator<Item = Customer> + Send> SimulatedIngress<A> {
             IngressTimer::Arrive => {
                 let is_same_side = |site: &str| self.reachability.is_same_side(site);
                 let in_line = self.shared.ledger.waiting_count(BACKLOG_AGE_MAX, is_same_side);
-                let share = self
-                    .arrivals
-                    .peek()
-                    .and_then(|next| self.shared.surge.arrival_share(next.kind.queue));
-                self.is_full = in_line
-                    >= match (share, self.is_full) {
-                        (Some(_), _) => SURGE_WAITING_MAX,
-                        (None, true) => WAITING_WATERMARKS.start,
-                        (None, false) => WAITING_WATERMARKS.end,
-                    };
-                if self.is_full {
+                if in_line >= WAITING_MAX {
                     self.time_base += PAUSED_RETRY_DELAY;
                 } else if let Some(customer) = self.arrivals.next()
                     && !self.is_destroyed
                     && !(customer.kind.chat && self.reachability.is_partitioned())
-                    && share.is_none_or(|share| self.rng.chance(share))
+                    && self.rng.chance(self.shared.surge.arrival_share(&customer, self.agents))
                 {
                     self.arrive(customer);
                 }
@@ -576,6 +565,7 @@ mod tests {
             name: "edge-kyiv".into(),
             reachability: Reachability::new("kyiv", Vec::new(), partition),
             client: None,
+            agents: 60,
             rng: Rng::new(1, 1),
         };
         SimulatedIngress::new(plan, Arrivals::new(7, 0), Arc::default())

@@ -279,6 +279,7 @@ impl Floor {
             let edge = IngressPlan {
                 controls,
                 client: Some(client),
+                agents: count,
                 site: (*site).to_owned(),
                 name: ingress_principal(site),
                 reachability,

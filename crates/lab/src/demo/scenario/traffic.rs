@@ -4,15 +4,13 @@
 //! exponential as in the Erlang A model, and handling times are log-normal as measured in call
 //! centres (Brown et al. 2005). Time is compressed so that a call takes seconds.
 //!
-//! Demand exceeds agent capacity, so there is a queue from the first seconds. The ingresses
-//! throttle arrivals; see `WAITING_WATERMARKS`.
+//! Only [a share](super::surge) of these planned customers arrives.
 
 use std::time::Duration;
 
 use super::rng::Rng;
 
-/// The number of simulated customers who arrive per second across all sites. Sixty agents can serve
-/// about 6 per second.
+/// The number of planned customers per second across all sites.
 pub(super) const ARRIVALS_PER_S: f64 = 20.0;
 /// Each site's share of the arrivals.
 pub(crate) const SHARES: [f64; 3] = [0.42, 0.34, 0.24];
