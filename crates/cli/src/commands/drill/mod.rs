@@ -92,14 +92,17 @@ impl DrillRun {
                 (Scenario::LinkLoss { site, other }, false, drill)
             }
         };
-        DrillRequest { scenario, island, args }
+        DrillRequest { scenario, island, accepts_load: args.accept_load, args }
     }
 }
 
 /// The arguments of `quorumcall drill run`, for any scenario.
+#[derive(Clone)]
 struct DrillRequest<'a> {
     scenario: Scenario,
     island: bool,
+    /// Whether the operator has accepted an overload, by `--accept-load` or in the console.
+    accepts_load: bool,
     args: &'a DrillArgs,
 }
 

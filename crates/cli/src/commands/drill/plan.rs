@@ -137,8 +137,8 @@ fn preconditions(
         None => so(true, tr!("drill-check-capacity"), String::new()),
         Some(overload) => {
             let (holds, loads) =
-                (request.args.accept_load || !overload.involves_site, overload.summary);
-            let text = match (holds, request.args.accept_load) {
+                (request.accepts_load || !overload.involves_site, overload.summary);
+            let text = match (holds, request.accepts_load) {
                 (false, _) => tr!("drill-check-overload", loads),
                 (true, true) => tr!("drill-check-overload-accepted", loads),
                 (true, false) => tr!("drill-check-overload-existing", loads),

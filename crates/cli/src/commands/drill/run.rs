@@ -23,7 +23,7 @@ use crate::change::outcome::Outcome;
 use crate::change::plan::{Plan, stale_plan};
 use crate::change::preview::Preview;
 use crate::commands::rebalance::wording::prediction_without;
-use crate::commands::site::read_impact;
+use crate::commands::site::{ImpactReport, read_impact};
 use crate::connection::ClusterConnection;
 use crate::connection::access::addresses;
 use crate::connection::island::QUERY_TIMEOUT;
@@ -101,6 +101,21 @@ fn prompt_parsed<T>(
     }
 }
 
+/// Asks whether to accept the overload that the drill may cause. Only the console asks, because a
+/// drill that starts from a key has no `--accept-load`.
+fn confirm_overload(
+    impact: &ImpactReport,
+    args: &DrillArgs,
+    terminal: &mut dyn Terminal,
+) -> Result<bool, Failure> {
+    let may_prompt = terminal.is_console() && !args.consent.yes && !args.consent.dry_run;
+    let Some(overload) = impact.overload().filter(|it| may_prompt && it.involves_site) else {
+        return Ok(false);
+    };
+    let warning = tr!("drill-overload-warning", site = args.site, loads = overload.summary);
+    terminal.confirm(&warning, tr!("drill-overload-prompt")).map_err(|error| prompt_failed(&error))
+}
+
 /// Plans, confirms, starts and follows a drill.
 pub(super) fn run_drill(
     options: &Options,
@@ -115,6 +130,8 @@ pub(super) fn run_drill(
     let aim = DrillObjective::of(args, terminal)?;
     let conversation = ClusterConnection::open(options)?;
     let (freshness, impact) = read_impact(&conversation, site, true)?;
+    let accepts_load = request.accepts_load || confirm_overload(&impact, args, terminal)?;
+    let request = &DrillRequest { accepts_load, ..request.clone() };
     let cluster = read_cluster_linearizable(&conversation)?;
     let lost = SiteCommand::DeclareLost { site: site.clone(), expected: None };
     // A user who may start a drill is not necessarily allowed to declare a site lost.
@@ -222,7 +239,7 @@ fn start(request: &DrillRequest<'_>, aim: DrillObjective, revision: u64) -> Dril
         duration: aim.duration,
         objective: aim.objective,
         stop: stop_rule(&args.abort_if),
-        overload: args.accept_load,
+        overload: request.accepts_load,
         test_call: args.test_call.clone().map(|queue| TestCall { queue, number }),
     };
     let expected = Some(Revision(revision));

@@ -142,11 +142,16 @@ fn drill_is_planned_started_aborted_and_reported() {
 struct ScriptedTerminal {
     answers: std::vec::IntoIter<&'static str>,
     prompts: Vec<String>,
+    is_console: bool,
 }
 
 impl Terminal for ScriptedTerminal {
     fn is_attended(&self) -> bool {
         true
+    }
+
+    fn is_console(&self) -> bool {
+        self.is_console
     }
 
     fn prompt(&mut self, _: &str, prompt: &str) -> std::io::Result<String> {
@@ -168,7 +173,7 @@ fn drill_prompts_for_duration_and_objective() {
     let cli = Cli::try_parse_from(start.into_iter().chain(line)).expect("proper");
     let commands::Command::Drill(verb) = &cli.command else { panic!() };
     let answers = vec!["soon", "30s", "nobody is lost", "lviv", "twice a year"].into_iter();
-    let mut person = ScriptedTerminal { answers, prompts: Vec::new() };
+    let mut person = ScriptedTerminal { answers, prompts: Vec::new(), is_console: false };
     let started =
         verb.run(&cli.options, &mut person, &mut std::io::sink()).expect("the operation starts");
     assert_eq!(started.failure, None);
@@ -181,6 +186,23 @@ fn drill_prompts_for_duration_and_objective() {
     let plan = &inside.centre.running_drill().expect("the operation continues").plan;
     assert_eq!(plan.duration, Millis::seconds(30));
     assert_eq!(plan.objective, Some(label("nobody is lost")));
+}
+
+#[test]
+fn console_asks_whether_to_accept_an_overload() {
+    let node = three_sites();
+    node.state().canned.impact.load_then_per_mille = Some(1_644);
+    let options = Options::with_identity(node.identity(ADMIN, &[node.address]));
+    let cli = Cli::parse_from("quorumcall drill run site-loss --site lviv --no-wait".split(' '));
+    let commands::Command::Drill(verb) = &cli.command else { panic!() };
+    for (is_console, answer, expected) in
+        [(false, "yes", None), (true, "no", None), (true, "yes", Some(true))]
+    {
+        let answers = vec!["", "", answer, "lviv", "twice a year"].into_iter();
+        let mut terminal = ScriptedTerminal { answers, prompts: Vec::new(), is_console };
+        verb.run(&options, &mut terminal, &mut std::io::sink()).expect("a plan");
+        assert_eq!(node.state().centre.running_drill().map(|it| it.plan.overload), expected);
+    }
 }
 
 #[test]
