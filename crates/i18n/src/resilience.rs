@@ -33,7 +33,7 @@ pub fn describe_verdict(verdict: Verdict) -> &'static str {
     }
 }
 
-/// States a weakness, as in `no agent has the skill de`.
+/// States a weakness, as in `the skill de is left without agents`.
 pub fn describe_weakness(weakness: &Weakness) -> String {
     let name = &match weakness.medium.as_str() {
         "" => weakness.subject.clone(),

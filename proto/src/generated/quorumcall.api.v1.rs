@@ -2934,7 +2934,7 @@ pub struct Weakness {
     /// Required.
     #[prost(message, optional, tag = "3")]
     pub remedy: ::core::option::Option<Remedy>,
-    /// If a queue keeps agents for its other media: `voice`, `chat`, `email` or `message`. Otherwise empty.
+    /// If the subject keeps agents for other media: `voice`, `chat`, `email` or `message`. Otherwise empty.
     #[prost(string, tag = "4")]
     pub medium: ::prost::alloc::string::String,
 }

@@ -44,7 +44,7 @@ fn weakness_is_planned_found_and_repaired() {
 
     fs::write(&file, centre("")).unwrap();
     let plan = operator.run_ok(&["diff", "-f", &file]);
-    assert!(plan.contains("without lviv, no agent has the skill de"), "{plan}");
+    assert!(plan.contains("without lviv, the skill de is left without agents"), "{plan}");
     operator.run_ok(&apply);
     let matrix = operator.watch_until(&["resilience"], |matrix| {
         row(matrix, "site-and-agents", &["lviv"])["verdict"] == "critical"

@@ -17,7 +17,7 @@ use crate::config::{PhoneNumber, limit};
 use crate::contact::Contact;
 use crate::event::OfferEnd;
 use crate::event_history::{HistoryEvent, SimpleEvent};
-use crate::ids::{ContactId, PrincipalId};
+use crate::ids::{ContactId, PrincipalId, SiteId};
 use crate::limits;
 use crate::record::{Outcome as Ending, erasure_identifiers, raw_identifiers};
 use crate::rejection::Rejection;
@@ -44,6 +44,14 @@ impl Continuity {
 }
 
 impl Centre {
+    /// Returns the site of each caller who is in an IVR flow or a greeting.
+    pub fn ivr_caller_sites(&self) -> impl Iterator<Item = &SiteId> {
+        let callers = self.features.continuity.entries.values().filter_map(|it| it.caller.as_ref());
+        // An interrupted caller already has a contact.
+        let present = callers.filter(|caller| caller.contact.is_none());
+        present.filter_map(|caller| self.site_of_connector(&caller.ingress))
+    }
+
     /// Drops all registrations and customer data, for a restore: those calls have ended, and may have
     /// been erased.
     pub(crate) fn forget_registered_callers(&mut self) {

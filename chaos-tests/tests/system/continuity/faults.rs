@@ -51,6 +51,11 @@ impl Workload<'_, '_> {
         self.start_call(Caller::patient(safe_site, Line::Expert));
         if matrix.is_some() {
             self.start_call(Caller::patient(fault.probe_site(), Line::Support));
+            // The staged chat may be answered too soon to show that chats continue.
+            self.scope.spawn(move || {
+                sleep_until(started_ms + EXPERT_DELAY_MS);
+                self.chat(safe_site);
+            });
         }
         let due_ms = started_ms + fault.seconds * 1_000;
         self.scope.spawn(move || self.keep_calling(fault, due_ms));

@@ -27,12 +27,11 @@ const SPACING: Millis = Millis(2);
 /// The longest wait of a test contact for a later routing step or an overflow.
 const WAIT_MAX: Millis = Millis::hours(1);
 
-/// A queue or skill without agents.
+/// A queue or skill without agents, with the affected medium if its other media keep their agents.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Gap {
-    /// A queue, with the affected medium if its other media keep their agents.
     Queue(QueueId, Option<Medium>),
-    Skill(SkillId),
+    Skill(SkillId, Option<Medium>),
 }
 
 /// A centre with one agent of each kind, and the test contacts that those agents serve.
@@ -110,7 +109,7 @@ impl Coverage {
         }
         for (skill, medium) in uncovered(&skills) {
             if medium.is_none_or(|medium| staffed.contains(&(skill, medium))) {
-                gaps.insert(Gap::Skill(skill.clone()));
+                gaps.insert(Gap::Skill(skill.clone(), medium));
             }
         }
         gaps
@@ -210,8 +209,8 @@ impl<'a> Survivors<'a> {
                 Gap::Queue(queue, None) => self.queue_remedy(queue, None, required(queue)),
                 Gap::Queue(queue, medium) => self.queue_remedy(queue, *medium, 1),
                 // Queues come first, and the remedy of one may already supply the skill.
-                Gap::Skill(skill) if weaknesses.iter().any(|it| gives(it, skill)) => continue,
-                Gap::Skill(skill) => self.remedy(RemedyKind::GiveSkill, None, skill.as_str(), 1),
+                Gap::Skill(skill, _) if weaknesses.iter().any(|it| gives(it, skill)) => continue,
+                Gap::Skill(skill, _) => self.remedy(RemedyKind::GiveSkill, None, skill.as_str(), 1),
             };
             weaknesses.push(gap.weakness(remedy));
         }
@@ -222,7 +221,7 @@ impl<'a> Survivors<'a> {
     pub fn on_duty_weakness(&self, gap: &Gap) -> api::Weakness {
         let site = self.site_with(&self.sites, |agent| match gap {
             Gap::Queue(queue, _) => serves(agent, queue),
-            Gap::Skill(skill) => agent.skills.iter().any(|(held, _)| held == skill),
+            Gap::Skill(skill, _) => agent.skills.iter().any(|(held, _)| held == skill),
         });
         gap.weakness(self.remedy(RemedyKind::BringOnDuty, site, "", 1))
     }
@@ -272,13 +271,11 @@ impl<'a> Survivors<'a> {
 
 impl Gap {
     fn weakness(&self, remedy: api::Remedy) -> api::Weakness {
-        match self {
-            Self::Queue(queue, medium) => api::Weakness {
-                medium: medium.and_then(channel_word).unwrap_or_default(),
-                ..weakness(WeaknessKind::Queue, queue, remedy)
-            },
-            Self::Skill(skill) => weakness(WeaknessKind::Skill, skill, remedy),
-        }
+        let (weakness, medium) = match self {
+            Self::Queue(queue, medium) => (weakness(WeaknessKind::Queue, queue, remedy), medium),
+            Self::Skill(skill, medium) => (weakness(WeaknessKind::Skill, skill, remedy), medium),
+        };
+        api::Weakness { medium: medium.and_then(channel_word).unwrap_or_default(), ..weakness }
     }
 }
 

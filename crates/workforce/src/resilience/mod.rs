@@ -57,6 +57,8 @@ pub struct MatrixInputs<'a> {
     pub topology: &'a Topology,
     /// The monitored gateways.
     pub gateways: &'a [GatewayHealth],
+    /// The site of each caller in an IVR flow. Such callers have no contact yet.
+    pub ivr_callers: &'a [SiteId],
     /// Returns the data that only the given nodes have.
     pub last_copies: &'a dyn Fn(&[u64]) -> api::LastCopies,
 }
@@ -219,9 +221,10 @@ impl<'a> Matrix<'a> {
             };
             is_on_line && failure.sites().contains(board.site(contact.site).id())
         });
+        let in_ivr = self.inputs.ivr_callers.iter().filter(|site| failure.sites().contains(site));
         // A PBX keeps its calls while its gateway is down.
         let disconnects = self.stops_pbx(failure) && !matches!(failure, Failure::Gateway(_));
-        if disconnects { calls.count() as u32 } else { 0 }
+        if disconnects { (calls.count() + in_ivr.count()) as u32 } else { 0 }
     }
 
     fn agent_impact(

@@ -94,6 +94,7 @@ impl Centre {
             peak: self.peak.as_ref(),
             topology: &self.topology,
             gateways: &self.gateways,
+            ivr_callers: &[],
             last_copies: &|lost| api::LastCopies {
                 recordings: Some(lost.contains(&9)),
                 ..Default::default()
@@ -168,6 +169,29 @@ fn skill_is_lost_only_with_its_agents() {
         centre.weaknesses(Failure::SiteAndAgents(site("kyiv"))),
         [expected(Kind::Skill, "de", Remedy::BringOnDuty, "lviv")]
     );
+}
+
+#[test]
+fn skill_weakness_names_its_only_medium() {
+    let mut centre = Centre::idle();
+    let model = &mut centre.day.model;
+    model.queues[BILLING].channels = Channels::of(&[Channel::Voice, Channel::Chat]);
+    for (number, agent) in model.agents[..4].iter_mut().enumerate() {
+        agent.skills.extend((number < 2).then(german));
+        agent.capacity.max[Medium::Chat.index()] = u8::from(number != 1);
+    }
+    let weaknesses = centre.assess(Failure::SiteAndAgents(site("kyiv"))).weaknesses;
+    let named: Vec<_> = weaknesses.iter().map(|it| (it.kind(), it.medium.as_str())).collect();
+    assert_eq!(named, [(Kind::Skill, "chat")]);
+}
+
+#[test]
+fn ivr_callers_need_a_rescue() {
+    let ivr_callers = &["kyiv", "lviv", "kyiv"].map(site);
+    Centre::idle().with_inputs(|inputs| {
+        let mut matrix = Matrix::new(MatrixInputs { ivr_callers, ..inputs }).unwrap();
+        assert_eq!(matrix.assess(&Failure::Site(site("kyiv"))).unwrap().callers_to_rescue, 2);
+    });
 }
 
 #[test]

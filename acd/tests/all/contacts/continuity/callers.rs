@@ -47,7 +47,9 @@ fn ivr_caller_is_called_back_in_order_of_arrival() {
         dial(&mut s, "later", 2, "lviv");
         restore(&mut s);
         assert_eq!(live(&s), ["later"]);
+        assert!(s.centre.ivr_caller_sites().map(|site| site.as_str()).eq(["kyiv"]));
         fail(&mut s);
+        assert_eq!(s.centre.ivr_caller_sites().count(), 0);
         report(&mut s, CallerState::Interrupted);
         s.advance(seconds(5));
         s.add_ready_agent("lesia", "lviv", &[("billing", 1)]);

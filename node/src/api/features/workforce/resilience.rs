@@ -42,6 +42,7 @@ pub(super) struct ResilienceQuery {
     request: api::GetResilienceRequest,
     topology: Topology,
     gateways: Vec<GatewayHealth>,
+    ivr_callers: Vec<SiteId>,
     /// The completed drills, oldest first.
     drills: Vec<Drill>,
     inventories: DataInventories,
@@ -62,7 +63,8 @@ impl ResilienceQuery {
         }
         let drills = centre.drills().iter().filter(|it| it.ended.is_some() && it.aborted.is_none());
         let (gateways, drills) = (centre.gateways().cloned().collect(), drills.cloned().collect());
-        Ok(Self { request, topology, gateways, drills, inventories })
+        let ivr_callers = centre.ivr_caller_sites().cloned().collect();
+        Ok(Self { request, topology, gateways, ivr_callers, drills, inventories })
     }
 }
 
@@ -120,7 +122,7 @@ pub(super) fn respond(
     inputs: &Inputs,
     query: ResilienceQuery,
 ) -> Result<api::GetResilienceResponse, Status> {
-    let ResilienceQuery { request, topology, gateways, drills, inventories } = query;
+    let ResilienceQuery { request, topology, gateways, ivr_callers, drills, inventories } = query;
     let since = LogTime(inputs.board.now().0.saturating_sub(LOOKBACK.0));
     let (visits, peak) = match request.critical_only {
         true => (Vec::new(), None),
@@ -141,6 +143,7 @@ pub(super) fn respond(
         peak: peak.as_ref(),
         topology: &topology,
         gateways: &gateways,
+        ivr_callers: &ivr_callers,
         last_copies: &last_copies,
     })
     .map_err(malformed)?;

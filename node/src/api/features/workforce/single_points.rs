@@ -52,6 +52,7 @@ impl SinglePoints {
             peak: None,
             topology: &topology,
             gateways: &gateways,
+            ivr_callers: &[],
             last_copies: &last_copies,
         };
         let fingerprint = inputs.fingerprint();
