@@ -143,6 +143,22 @@ fn recommended_widening_expires_and_is_undone() {
 }
 
 #[test]
+fn temporary_routing_shows_its_expiry() {
+    let mut session = opened(APPEARANCE, (80, 24));
+    let routing = proto::stored::v1::TemporaryRouting {
+        queue: "sales".into(),
+        until_ms: session.model.now_ms() + 3_600_000,
+        ..Default::default()
+    };
+    session.deliver(Message::Rebalancing(Ok(Box::new(api::GetRebalancingResponse {
+        queues: vec![queue("sales", 0.85, 1.0, [(0, 1); 3])],
+        temporary_routings: vec![routing],
+        ..Default::default()
+    }))));
+    assert!(session.shows("sales: temporary routing until 11:00"), "{}", session.text());
+}
+
+#[test]
 fn backlog_without_options_shows_the_reason() {
     let mut session = opened(APPEARANCE, (120, 36));
     let sales = api::QueueBalance { backlog: true, ..queue("sales", 0.85, 1.0, [(7, 0); 3]) };

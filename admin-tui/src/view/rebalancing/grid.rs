@@ -13,6 +13,7 @@ use crate::components::pane::{Pane, content};
 use crate::components::rich_text::{RichText, rich};
 use crate::components::stroke::Stroke;
 use crate::components::theme::Tone;
+use crate::data::format::clock_minutes;
 
 /// The rows of the frame, the site names and the column headings.
 const FRAME_HEIGHT: u16 = 4;
@@ -57,7 +58,15 @@ pub(super) fn draw(
         + sites.len().saturating_sub((room / SITE_WIDTH_MIN).into());
     sites.truncate((room / SITE_WIDTH_MIN).into());
     let more = if hidden == 0 { String::new() } else { tr!("list-count-more", count = hidden) };
+    let expiries = balance.temporary_routings.iter().map(|routing| {
+        tr!(
+            "console-routing-expiry",
+            queue = routing.queue,
+            until = clock_minutes(routing.until_ms)
+        )
+    });
     let pane = Pane::new(tr!("console-pane-balance"))
+        .note(rich(expiries.collect::<Vec<_>>().join("; "), Tone::Accent))
         .summary(rich(tr!("console-balance-legend"), Tone::Dim))
         .footer(rich(more, Tone::Dim));
     let canvas = &mut pane.draw(canvas, area);

@@ -32,6 +32,7 @@ use crate::state::model::Model;
 /// The rows of a pane's frame and column headings.
 const TABLE_FRAME_HEIGHT: u16 = 3;
 const PREDICTION_HEIGHT_MIN: u16 = 6;
+const RECOMMENDED_MARK: &str = "★";
 
 const COLUMNS: [Column; 5] = [
     wide("ACTION", 24, 0),
@@ -57,13 +58,11 @@ pub(super) fn listing<'a>(model: &'a Model, state: &ListState) -> Listing<'a> {
         // A campaign has no service level, so it would never be the worst donor.
         let campaign = option.effects.iter().find(|it| it.outbound_loss.is_some());
         let donor = campaign.filter(|_| option.verdict != "harms-donor").or(option.effects.get(1));
-        let mut title = capitalise(&wording::title(option));
         let best = model.balance.options().first().filter(|best| best.recommended);
-        if best.is_some_and(|best| std::ptr::eq(best, option)) {
-            title = tr!("console-option-recommended", option = title);
-        }
+        let is_best = best.is_some_and(|best| std::ptr::eq(best, option));
+        let mark = if is_best { RECOMMENDED_MARK } else { " " };
         vec![
-            cell(title),
+            cell(format!("{mark} {}", capitalise(&wording::title(option)))),
             cell(change.unwrap_or_default()),
             styled_cell(wording::range(own.and_then(|it| it.after_range)), Tone::Dim),
             cell(donor.map(wording::donor_loss).unwrap_or_default()),
@@ -132,9 +131,10 @@ pub(super) fn draw(
         let (text, tone) = explain_empty(current, model.balance.failure.as_deref());
         pane.draw(canvas, options).put_lines(&wrap_paragraph(&text, content(options).width, tone));
     } else {
-        if let Some(reason) = balance.and_then(wording::no_action) {
-            pane = pane.note(rich(reason, Tone::Warning));
-        }
+        pane = pane.note(match balance.and_then(wording::no_action) {
+            Some(reason) => rich(reason, Tone::Warning),
+            None => rich(tr!("console-option-recommended", mark = RECOMMENDED_MARK), Tone::Dim),
+        });
         draw_in_pane(canvas, options, pane, listing, state);
     }
     if let Some((balance, (at, option))) = balance.zip(selected) {
