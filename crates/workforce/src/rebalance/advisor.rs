@@ -79,7 +79,8 @@ impl Advisor {
     }
 
     /// Returns the advice for the requested queue, or else for the worst queue that an action helps.
-    /// Returns `None` if no queue has a backlog or is predicted to miss its target.
+    /// Returns `None` if no queue has a backlog or a held recommendation, or is predicted to miss its
+    /// target.
     pub fn advise(
         &mut self,
         predictor: &Predictor<'_>,
@@ -98,7 +99,12 @@ impl Advisor {
         let incumbent = self.subject.take().filter(|(_, at)| situation.now.since(*at) <= MEMORY);
         let incumbent = incumbent.and_then(|(queue, _)| situation.model.position(&queue));
         let mut needy = predictor.needy_queues(incumbent).into_iter().take(QUEUES_TRIED_MAX);
-        let mut advice = self.advise_on(predictor, needy.next()?, request);
+        let in_lull = incumbent.filter(|at| {
+            let memory = self.queues.get(&situation.model.queues[*at].id);
+            let latest = memory.and_then(|memory| memory.latest.as_ref());
+            latest.is_some_and(|it| it.outlasts_lull(predictor, *at, request.rules))
+        });
+        let mut advice = self.advise_on(predictor, needy.next().or(in_lull)?, request);
         if advice.reason.is_some() {
             let mut others = needy.map(|queue| self.advise_on(predictor, queue, request));
             advice = others.find(|other| other.reason.is_none()).unwrap_or(advice);

@@ -8,11 +8,11 @@ use super::situation::LOOKBACK;
 const BUCKET: Millis = Millis::seconds(5);
 /// The shortest period on which a rate is based.
 pub(super) const PERIOD_MIN: Millis = Millis::seconds(40);
-/// The log-likelihood ratio from which a rise is significant. It is high because the test is repeated
-/// all day.
-const RISE_EVIDENCE_MIN: f64 = 7.0;
-/// The same for a fall. A short lull must not hide an overload.
-const FALL_EVIDENCE_MIN: f64 = 10.0;
+/// The log-likelihood ratio from which a change is significant. It is high because the test is
+/// repeated all day: each unit less about doubles the bursts that are mistaken for surges.
+const EVIDENCE_MIN: f64 = 10.0;
+/// The age from which a rise is the queue's new usual rate, as after the morning's ramp.
+const SURGE_AGE_MAX: Millis = Millis::minutes(30);
 
 /// The estimated rate of a Poisson process.
 #[derive(Clone, Copy, Debug)]
@@ -20,8 +20,8 @@ pub(super) struct ArrivalRate {
     pub per_second: f64,
     /// The number of arrivals on which the estimate is based.
     pub arrivals: f64,
-    /// The log-likelihood ratio of the latest change if that was a rise, and otherwise 0.
-    pub surge_evidence: f64,
+    /// Whether the latest change was a recent rise.
+    pub is_surging: bool,
 }
 
 impl ArrivalRate {
@@ -41,7 +41,7 @@ impl ArrivalRate {
         }
         (1..=length).for_each(|at| within[at] += within[at - 1]);
 
-        let mut surge_evidence = 0.0;
+        let mut is_surging = false;
         loop {
             let splits =
                 (buckets(PERIOD_MIN)..length).filter(|at| within[*at] > 0.0 || !has_backlog);
@@ -50,16 +50,15 @@ impl ArrivalRate {
                 let earlier = (all.0 - recent.0, length - split);
                 let evidence = likelihood(recent) + likelihood(earlier) - likelihood(all);
                 let is_rise = recent.0 * length as f64 > all.0 * split as f64;
-                let needed = if is_rise { RISE_EVIDENCE_MIN } else { FALL_EVIDENCE_MIN };
-                (evidence >= needed).then_some((split, evidence, is_rise))
+                (evidence >= EVIDENCE_MIN).then_some((split, evidence, is_rise))
             });
             let change = changes.max_by(|one, other| one.1.total_cmp(&other.1));
-            let Some((split, evidence, is_rise)) = change else { break };
-            (length, surge_evidence) = (split, if is_rise { evidence } else { 0.0 });
+            let Some((split, _, is_rise)) = change else { break };
+            (length, is_surging) = (split, is_rise && split <= buckets(SURGE_AGE_MAX));
         }
         let length = length.min(buckets(LOOKBACK));
         let length_s = (length as u64 * BUCKET.0) as f64 / 1_000.0;
-        Self { per_second: within[length] / length_s, arrivals: within[length], surge_evidence }
+        Self { per_second: within[length] / length_s, arrivals: within[length], is_surging }
     }
 }
 

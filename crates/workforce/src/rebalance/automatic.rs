@@ -3,8 +3,9 @@
 //! The policy keeps no state of its own, so a new leader continues where the last one stopped. These
 //! rules prevent oscillation:
 //!
-//! - A move needs a predicted breach, a large predicted gain, and evidence: a measured breach, a
-//!   significant surge with a backlog, or the loss of the queue's agents with their site.
+//! - A move needs a predicted breach, and a large predicted gain or full work for all its agents.
+//! - It also needs evidence: a measured breach, a significant surge with a backlog, or the loss of
+//!   the queue's agents with their site.
 //! - The queue must miss its target even at the lower confidence bound of its load. A well-staffed
 //!   queue has bad quarter-hours by chance, and recovers without help.
 //! - A move is reverted only after its shortest stay, and only if its queue then stays on target or
@@ -13,6 +14,7 @@
 //! - A queue that has borrowed agents lends none, and a queue that has lent agents borrows none.
 
 use acd::agent::Agent;
+use acd::board::Board;
 use acd::config::RebalancingRules;
 use acd::features::workforce::limits::EFFECTS_MAX;
 use acd::features::workforce::{WorkforceCommand, is_moved_by};
@@ -21,7 +23,7 @@ use acd::time::{LogTime, Millis};
 use proto::stored::v1::{AutomaticMove, MoveEffect};
 
 use super::candidates::MoveLimits;
-use super::{Action, Assessment, GAIN_MIN, NOISE, Predictor, QueueState, Situation};
+use super::{Action, Assessment, GAIN_MIN, NOISE, Predictor, QueueState, Situation, Verdict};
 use crate::visit::service_level;
 
 /// How far below its target a queue's measured and predicted service level must be for a move.
@@ -32,25 +34,35 @@ const AUTOMATIC_GAIN_MIN: f64 = 0.2;
 const LOAD_DEVIATIONS: f64 = 3.0;
 /// The same if a surge or the loss of a site already explains the overload.
 const EXPLAINED_LOAD_DEVIATIONS: f64 = 1.0;
-/// The log-likelihood ratio from which a rise of the arrival rate counts as a surge.
-const SURGE_EVIDENCE_MIN: f64 = 8.0;
-/// The fewest arrivals since a surge began. Chance produces many shorter bursts.
-const SURGE_ARRIVALS_MIN: f64 = 35.0;
+/// The fewest arrivals since a surge began, from which its size is estimated.
+const SURGE_ARRIVALS_MIN: f64 = 15.0;
+/// The fewest arrivals that show a severe overload. A minute's burst can look like one.
+const SEVERE_ARRIVALS_MIN: f64 = 35.0;
 /// The queue length with which a surge justifies a move, divided by the square root of the agents.
 /// The length of a well-staffed queue fluctuates in proportion to that root.
-const SURGE_QUEUE_FACTOR: f64 = 2.4;
-/// The period that the leader observes. A longer one makes the load and a surge more certain.
-pub const OBSERVATION: Millis = Millis::minutes(30);
+const SURGE_QUEUE_FACTOR: f64 = 1.0;
+/// The shortest and the longest period that the leader observes. A small queue needs hours to
+/// establish the usual arrival rate from which a surge differs.
+const OBSERVATION: (Millis, Millis) = (Millis::minutes(30), Millis::hours(2));
+/// The agent time that the leader observes within those bounds, which limits the records it reads.
+const OBSERVED_AGENT_TIME: Millis = Millis::hours(1_000);
 /// The fewest contacts on which the measured service level must be based.
 const MEASURED_CONTACTS_MIN: u32 = 15;
 /// How long after its horizon a move is assessed, so that the last contacts have an outcome.
 const ASSESSMENT_DELAY: Millis = Millis::seconds(30);
 
+/// Returns the period over which the [`Situation`] for [`decide`] is observed.
+pub fn observation(board: &Board) -> Millis {
+    let logged_in = board.agents().filter(|agent| agent.session.is_some()).count() as u64;
+    Millis(OBSERVED_AGENT_TIME.0 / logged_in.max(1)).clamp(OBSERVATION.0, OBSERVATION.1)
+}
+
 /// Returns the start of the period whose visits [`decide`] needs.
-pub fn observation_start(now: LogTime, moves: &[AutomaticMove]) -> LogTime {
+pub fn observation_start(board: &Board, moves: &[AutomaticMove]) -> LogTime {
+    let observed_from = board.now().0.saturating_sub(observation(board).0);
     let unassessed = moves.iter().filter(|it| !it.assessed).map(|it| it.started_ms);
-    let start = unassessed.fold(now.0.saturating_sub(OBSERVATION.0), u64::min);
-    LogTime(start.max(now.0.saturating_sub(OBSERVATION.0 + super::HORIZON_MAX.0)))
+    let start = unassessed.fold(observed_from, u64::min);
+    LogTime(start.max(observed_from.saturating_sub(super::HORIZON_MAX.0)))
 }
 
 /// Returns the leader's next command, if one is due. `moves` are those in the state, oldest first.
@@ -106,7 +118,7 @@ impl QueueState {
     /// Returns whether the queue has a surge with a backlog, or lacks the agents of a site that is
     /// out of service.
     fn has_known_cause(&self) -> bool {
-        let has_surge = self.surge_evidence >= SURGE_EVIDENCE_MIN
+        let has_surge = self.is_surging
             && self.arrivals >= SURGE_ARRIVALS_MIN
             && self.queued as f64 >= SURGE_QUEUE_FACTOR * self.allocated.max(1.0).sqrt();
         has_surge || self.lost_agents > 0 && self.allocated < self.required
@@ -142,13 +154,19 @@ impl Predictor<'_> {
         let mut actions =
             situation.candidates(needy, &MoveLimits { agents_max, is_eligible: &is_eligible });
         actions.retain(|action| matches!(action, Action::Move { .. }));
-        let target = situation.queues[needy].load.target;
-        self.rank(actions, Some(rules)).into_iter().find(|option| {
-            let (before, after) = option.levels();
-            option.is_recommended()
-                && before <= target - BREACH_MIN
-                && after - before >= AUTOMATIC_GAIN_MIN
-        })
+        let QueueState { load, arrivals, .. } = situation.queues[needy];
+        let mut options = self.rank(actions, Some(rules));
+        options.retain(|option| {
+            option.verdict != Verdict::HarmsDonor && option.levels().0 <= load.target - BREACH_MIN
+        });
+        let gains = |it: &&Assessment| it.levels().1 - it.levels().0 >= AUTOMATIC_GAIN_MIN;
+        // In a severe overload the service level stays low, but every agent saves abandoned contacts.
+        let adds_busy_agents = |option: &&Assessment| {
+            let (before, after) = option.effects[0].agents;
+            before < after && f64::from(after) * load.concurrency <= load.traffic.load()
+        };
+        let largest = options.iter().filter(adds_busy_agents).max_by_key(|it| it.effects[0].agents);
+        options.iter().find(gains).or(largest.filter(|_| arrivals >= SEVERE_ARRIVALS_MIN)).cloned()
     }
 
     /// Returns whether the queue of a move no longer needs its agents, or a donor needs them more.

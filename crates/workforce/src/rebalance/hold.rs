@@ -82,8 +82,34 @@ impl Recommendation {
         }
     }
 
-    /// Moves the action to the front of the ranked `options` of `queue`, and returns the renewed
-    /// recommendation. Returns `None`, and changes nothing, if the action is no longer recommended.
+    /// Returns whether the conditions are unchanged, and `queue` may still miss its target.
+    fn is_steady(
+        &self,
+        predictor: &Predictor<'_>,
+        queue: usize,
+        rules: Option<&RebalancingRules>,
+    ) -> bool {
+        let target = predictor.situation.queues[queue].load.target;
+        let is_at_risk = predictor.baseline.range(queue).is_some_and(|(low, _)| low < target);
+        self.donor_floor == rules.and_then(|rules| rules.donor_floor)
+            && self.conditions.iter().all(|queue| queue.still_apply(predictor.situation))
+            && (is_at_risk || !predictor.recovers(queue))
+    }
+
+    /// Returns whether the action stays recommended although the prediction does not support it.
+    pub(super) fn outlasts_lull(
+        &self,
+        predictor: &Predictor<'_>,
+        queue: usize,
+        rules: Option<&RebalancingRules>,
+    ) -> bool {
+        self.is_steady(predictor, queue, rules)
+            && predictor.situation.now.since(self.supported) < HOLD
+    }
+
+    /// Moves the action, or a smaller move that spares its donors, to the front of the ranked `options`
+    /// of `queue`, and returns that recommendation. Returns `None`, and changes nothing, if the action
+    /// is no longer recommended.
     pub(super) fn keep(
         self,
         predictor: &Predictor<'_>,
@@ -92,12 +118,10 @@ impl Recommendation {
         rules: Option<&RebalancingRules>,
     ) -> Option<Self> {
         let (situation, now) = (predictor.situation, predictor.situation.now);
-        let at = options.iter().position(|option| option.action == self.action)?;
-        let is_steady = self.donor_floor == rules.and_then(|rules| rules.donor_floor)
-            && self.conditions.iter().all(|queue| queue.still_apply(situation))
-            && !predictor.recovers(queue);
-        let is_held = is_steady && now.since(self.first) < HOLD;
-        let renewed = if options[at].is_recommended() {
+        let mut at = options.iter().position(|option| option.action == self.action)?;
+        let is_held = self.is_steady(predictor, queue, rules) && now.since(self.first) < HOLD;
+        let is_needed = !predictor.recovers(queue) || situation.queues[queue].has_backlog;
+        let renewed = if is_needed && options[at].is_recommended() {
             let target = situation.queues[queue].load.target;
             let level = |option: &Assessment| option.levels().1.min(target);
             let is_outdone = level(&options[0]) >= level(&options[at]) + SWITCH_LEAD;
@@ -106,15 +130,26 @@ impl Recommendation {
             }
             Self { first: self.first, ..Self::new(situation, &options[at], rules) }
         } else {
-            let lacks_alternative =
-                is_steady && !options[0].is_recommended() && now.since(self.supported) < HOLD;
-            if !is_held && !lacks_alternative {
+            let has_alternative = is_needed && options[0].is_recommended();
+            if !is_held && (has_alternative || !self.outlasts_lull(predictor, queue, rules)) {
                 return None;
             }
-            let held = predictor.assess_tolerating(FLOOR_TOLERANCE, self.action.clone(), rules);
-            let held = held.ok().filter(|held| held.verdict != Verdict::HarmsDonor)?;
-            options[at].verdict = held.verdict.max(Verdict::Helps);
-            Self { last: now, ..self }
+            let verdict = |option: &Assessment| {
+                let held =
+                    predictor.assess_tolerating(FLOOR_TOLERANCE, option.action.clone(), rules);
+                held.ok().map(|it| it.verdict).filter(|it| *it != Verdict::HarmsDonor)
+            };
+            if let Some(verdict) = verdict(&options[at]) {
+                options[at].verdict = verdict.max(Verdict::Helps);
+                Self { last: now, ..self }
+            } else {
+                // A smaller move is steadier advice than none, which the next request may reverse.
+                let size = |at: &usize| options[*at].action.agents().len();
+                let smaller = (0..options.len()).filter(|it| (1..size(&at)).contains(&size(it)));
+                at = smaller.min_by_key(size).filter(|_| !has_alternative)?;
+                options[at].verdict = verdict(&options[at])?.max(Verdict::Helps);
+                Self::new(situation, &options[at], rules)
+            }
         };
         options[..=at].rotate_right(1);
         Some(renewed)

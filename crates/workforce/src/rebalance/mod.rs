@@ -75,7 +75,7 @@ pub struct Assessment {
     pub action: Action,
     /// The verdict.
     pub verdict: Verdict,
-    /// The action's own queue, followed by the other affected queues, worst first.
+    /// The action's own queue, followed by the harmed and the other affected queues, worst first.
     pub effects: Vec<Effect>,
     /// The prediction for all queues.
     pub prediction: Prediction,
@@ -198,7 +198,7 @@ impl Predictor<'_> {
         let mut effects: Vec<_> = effects.filter(is_affected).collect();
         let after = |effect: &Effect| effect.levels.map_or(2.0, |(_, after)| after);
         effects.sort_by(|one, other| after(one).total_cmp(&after(other)));
-        effects.sort_by_key(|effect| Some(effect.queue) != own);
+        effects.sort_by_key(|it| (Some(it.queue) != own, !self.is_harmed(it, rules, 0.0)));
 
         let is_harmful =
             effects.iter().any(|it| Some(it.queue) != own && self.is_harmed(it, rules, tolerance));

@@ -60,8 +60,8 @@ pub struct QueueState {
     pub(super) is_open: bool,
     /// The number of arrivals on which the estimated rate is based.
     pub(super) arrivals: f64,
-    /// The log-likelihood ratio of the latest rise of the arrival rate, or 0.
-    pub(super) surge_evidence: f64,
+    /// Whether the arrival rate has recently risen significantly.
+    pub(super) is_surging: bool,
     /// The correction of the simulated load for recent prediction errors.
     pub(super) load_factor: f64,
     /// The relative standard error of the estimated load.
@@ -141,6 +141,18 @@ impl<'a> Situation<'a> {
         situation
     }
 
+    /// Counts the surplus agents of `queues` as outbound while those queues place calls, because a
+    /// campaign dials for every available agent.
+    pub fn reserve_for_campaigns(&mut self, queues: &[QueueId]) {
+        for at in queues.iter().filter_map(|queue| self.model.position(queue)) {
+            let queue = &mut self.queues[at];
+            if queue.outbound > 0.0 {
+                queue.outbound += queue.allocated - queue.required;
+                queue.required = queue.allocated;
+            }
+        }
+    }
+
     /// Returns the numbers of agents on duty, by the queues that they serve.
     pub(super) fn pools(&self) -> Pools {
         let mut pools = Pools::new();
@@ -189,7 +201,7 @@ impl<'a> Situation<'a> {
                 lost_agents: 0,
                 is_open: row.is_open,
                 arrivals: rate.arrivals,
-                surge_evidence: rate.surge_evidence,
+                is_surging: rate.is_surging,
                 load_error: variance.sqrt(),
                 load_factor: 1.0,
                 behaviour,

@@ -135,8 +135,10 @@ fn campaign_agents_are_not_spare() {
         Demand { queue: queue(BILLING), channel: Channel::Outgoing, ..visits[0].demand.clone() };
     let (handle, site) = (Some(Millis::minutes(10)), demand.site.clone());
     let end = VisitEnd::Answered { ring: Millis::ZERO, handle, site };
-    visits.extend(vec![Visit { demand, arrived: minute(10), waited: Millis::ZERO, end }; 9]);
-    let situation = Situation::new(&board, visits);
+    visits.extend(vec![Visit { demand, arrived: minute(10), waited: Millis::ZERO, end }; 5]);
+    let mut situation = Situation::new(&board, visits);
+    assert!((situation.queues[BILLING].outbound - 5.0).abs() < 0.01);
+    situation.reserve_for_campaigns(&[queue(BILLING)]);
     let campaign = &situation.queues[BILLING];
     assert!((campaign.required - campaign.allocated).abs() < 0.01 && campaign.outbound > 7.0);
 

@@ -39,6 +39,20 @@ fn large_surge_is_relieved_within_minutes() {
 }
 
 #[test]
+fn surge_in_a_small_queue_is_compared_with_earlier_hours() {
+    let day = Scenario::new(0, 140, [24, 9]).with_load(SALES, 5.0, 0..140);
+    let day = day.with_load(SALES, 5.0, 120..140).with_rules(automatic());
+    assert_ne!(day.run_with_leader(INTERVAL).1, []);
+}
+
+#[test]
+fn surge_beyond_all_spare_agents_still_gets_them() {
+    let day = Scenario::new(0, 10, [12, 2]).with_load(SALES, 20.0, 0..10);
+    let day = day.with_rules(RebalancingRules { agents_max: 4, ..automatic() });
+    assert_eq!(day.run_with_leader(Millis::minutes(9)).1[0].agents.len(), 4);
+}
+
+#[test]
 fn drained_site_causes_a_move_at_once() {
     let day = Scenario::new(0, 40, [24, 14]).with_load(BILLING, 2.0, 0..40);
     let day = day.with_load(SALES, 10.0, 0..40).with_rules(automatic());

@@ -200,12 +200,17 @@ impl AdviceOutcomes {
 #[test]
 #[ignore = "slow; needs SEEDS"]
 fn surge_days() {
-    let mut outcomes = SurgeOutcomes::default();
-    for seed in seeds() {
-        outcomes.add(Scenario::surge(seed, 150, 30..120).with_rules(automatic()), 30..120);
-    }
-    outcomes.report();
-    for [[sales_without, sales_with, _], [_, billing_with, _]] in outcomes.levels {
+    let [mut doubled, mut tripled] = [10.0, 20.0].map(|added| {
+        let mut outcomes = SurgeOutcomes::default();
+        for seed in seeds() {
+            let day = Scenario::calm(seed, 210).with_load(SALES, added, 120..210);
+            outcomes.add(day.with_rules(automatic()), 120..210);
+        }
+        outcomes
+    });
+    doubled.report();
+    assert!(tripled.report() <= 5.0);
+    for [[sales_without, sales_with, _], [_, billing_with, _]] in doubled.levels {
         assert!(sales_with > sales_without + 0.3 && billing_with >= 0.8);
     }
 }
@@ -287,28 +292,39 @@ fn bank_day(seed: u64, calls: &[(Millis, Option<Millis>)]) -> (Scenario, f64) {
     (day.with_load(BILLING, 10.0, 0..360).with_rules(automatic()), erlangs)
 }
 
-/// Each day runs as it was, and with as many sales calls again from 12:00 to 13:30.
+/// Each day runs as it was, and with twice and three times the sales calls from 12:00 to 13:30.
 #[test]
 #[ignore = "needs QUORUMCALL_CALLS"]
 fn bank_days() {
-    let (mut outcomes, mut calm_moves) = (SurgeOutcomes::default(), 0);
+    let (mut doubled, mut tripled) = (SurgeOutcomes::default(), SurgeOutcomes::default());
+    let mut calm_moves = 0;
     let (mut surge, mut calm) = (AdviceOutcomes::default(), AdviceOutcomes::default());
     for (seed, (date, calls)) in (0..).zip(bank_calls()) {
         let (day, erlangs) = bank_day(seed, &calls);
-        let (moves, unaided) =
-            (day.run_with_leader(INTERVAL).1, level(&day.visits(), SALES, 0..360));
-        println!("{date}: {erlangs:.1} erlangs, level {unaided:.2}, {} moves", moves.len());
-        calm_moves += moves.len();
+        let (moves, unaided) = (day.run_with_leader(INTERVAL).1, day.visits());
+        println!("{date}: {erlangs:.1} erlangs, level {:.2}", level(&unaided, SALES, 0..360));
+        for done in moves {
+            let at = (done.started_ms - minute(0).0) / 60_000;
+            let outcome = level(&unaided, SALES, at..at + 15);
+            println!("move in minute {at}; without it, the next 15 minutes have {outcome:.2}");
+            // Real days have surges of their own.
+            calm_moves += usize::from(outcome >= 0.8);
+        }
         calm.add(&day, 30..345, 30);
-        let mut day = day.with_load(SALES, erlangs, 120..210);
-        day.period.end = minute(210);
-        surge.add(&day, 135..165, 1);
-        outcomes.add(day, 120..210);
+        let with_surge = |added: f64| {
+            let mut day = bank_day(seed, &calls).0.with_load(SALES, added, 120..210);
+            day.period.end = minute(210);
+            day
+        };
+        surge.add(&with_surge(erlangs), 135..165, 1);
+        doubled.add(with_surge(erlangs), 120..210);
+        tripled.add(with_surge(2.0 * erlangs), 120..210);
     }
-    outcomes.report();
-    println!("{calm_moves} moves without an added surge");
-    surge.report("surge");
+    doubled.report();
+    tripled.report();
     calm.report("calm");
+    assert!((0.7..=0.9).contains(&surge.report("surge")));
+    assert_eq!((calm_moves, surge.quick_changes), (0, 0));
 }
 
 #[test]

@@ -13,7 +13,7 @@ use workforce::behaviour::Behaviour;
 use workforce::draws::{Draws, Purpose};
 use workforce::patience::Patience;
 use workforce::rebalance::Situation;
-use workforce::rebalance::automatic::{OBSERVATION, decide, observation_start};
+use workforce::rebalance::automatic::{decide, observation, observation_start};
 use workforce::shift::{Period, Shift};
 use workforce::simulation::{Arrival, Model, Sandbox, Simulation};
 use workforce::visit::{Demand, Visit, VisitEnd, service_level};
@@ -190,8 +190,8 @@ impl Scenario {
 pub fn lead(simulation: &mut Simulation<'_>) {
     let centre = simulation.centre();
     let (board, moves) = (centre.board(), centre.automatic_moves());
-    let visits = closed_since(simulation, observation_start(board.now(), moves));
-    let situation = Situation::observed_for(OBSERVATION, &board, visits);
+    let visits = closed_since(simulation, observation_start(&board, moves));
+    let situation = Situation::observed_for(observation(&board), &board, visits);
     if let Some(command) = decide(&situation, centre.rebalancing_rules(), moves) {
         submit(simulation, "node-1", command.into());
     }

@@ -7,6 +7,7 @@ use acd::Centre;
 use acd::board::Board;
 use acd::config::RebalancingRules;
 use acd::features::workforce::Schedules;
+use acd::ids::QueueId;
 use acd::record::{AgentRecord, ContactRecord, Record};
 use acd::report::{IntervalStats, LATE_AFTER};
 use acd::time::{LogTime, Millis};
@@ -46,6 +47,8 @@ pub(in crate::api::features) struct Inputs {
     pub rules: Option<RebalancingRules>,
     pub moves: Vec<AutomaticMove>,
     pub temporary_routings: Vec<TemporaryRouting>,
+    /// The queues of the running campaigns.
+    pub campaign_queues: Vec<QueueId>,
     pub feature_level: u32,
     pub cancellation: Cancellation,
     pending_stats: Arc<IntervalStats>,
@@ -60,6 +63,7 @@ impl Inputs {
         node: &Node<RT>,
         centre: &Centre,
     ) -> Self {
+        let running = centre.campaigns().filter(|campaign| campaign.is_running(centre.now()));
         Self {
             board: centre.board(),
             zone: time_zone(centre).ok().flatten().unwrap_or_else(Zone::utc),
@@ -68,6 +72,7 @@ impl Inputs {
             rules: centre.rebalancing_rules().cloned(),
             moves: centre.automatic_moves().to_vec(),
             temporary_routings: centre.temporary_routings(),
+            campaign_queues: running.flat_map(|it| QueueId::new(&it.settings.queue)).collect(),
             feature_level: centre.version(),
             cancellation: Cancellation::default(),
             pending_stats: centre.interval_stats().clone(),

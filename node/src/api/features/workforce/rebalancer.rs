@@ -8,7 +8,7 @@ use acd::command::Submission;
 use acd::features::workforce::WorkforceCommand;
 use openraft_rt::AsyncRuntime;
 use workforce::rebalance::Situation;
-use workforce::rebalance::automatic::{OBSERVATION, decide, observation_start};
+use workforce::rebalance::automatic::{decide, observation, observation_start};
 
 use super::inputs::Inputs;
 use crate::node::{NORMAL_LAG_MAX, Node, Role};
@@ -73,11 +73,12 @@ fn fork_if_due<RT: AsyncRuntime>(node: &Node<RT>) -> Option<Inputs> {
 
 /// Blocks.
 fn next_command(inputs: &Inputs) -> Option<WorkforceCommand> {
-    let since = observation_start(inputs.board.now(), &inputs.moves);
+    let since = observation_start(&inputs.board, &inputs.moves);
     let visits = inputs.work_closed_since(since);
     let warn = |error: &_| tracing::warn!(%error, "failed to read recent contacts for rebalancing");
     // Missing records would understate the demand.
     let visits = visits.inspect_err(warn).ok().filter(|_| !inputs.is_incomplete())?;
-    let situation = Situation::observed_for(OBSERVATION, &inputs.board, visits);
+    let mut situation = Situation::observed_for(observation(&inputs.board), &inputs.board, visits);
+    situation.reserve_for_campaigns(&inputs.campaign_queues);
     decide(&situation, inputs.rules.as_ref(), &inputs.moves)
 }

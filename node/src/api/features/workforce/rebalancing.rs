@@ -49,6 +49,7 @@ fn respond(
     let action = request.action.map(parse_action).transpose()?;
     let since = LogTime(inputs.board.now().0.saturating_sub(LOOKBACK.0));
     let mut situation = Situation::new(&inputs.board, inputs.work_closed_since(since)?);
+    situation.reserve_for_campaigns(&inputs.campaign_queues);
     // Missing records would look like prediction errors.
     if !inputs.is_incomplete() {
         advisor.correct(&mut situation);
