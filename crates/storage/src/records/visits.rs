@@ -13,6 +13,7 @@ use super::index::{
 };
 use super::{IndexPair, LoggedRecord, RecordStore};
 use crate::error::StorageError;
+use crate::yielding::yield_cpu;
 
 /// Number of index keys for contacts' visits to a queue that are read per batch, about 1 MB.
 const VISITS_PER_BATCH: usize = 10_000;
@@ -83,6 +84,7 @@ impl RecordStore {
         let (mut after, to) = (key(time.start), key(time.end));
         let mut visits = QueueVisits::default();
         loop {
+            yield_cpu();
             let found = self.scan_visits(&after, &to, VISITS_PER_BATCH, time.start)?;
             for (key, place) in &found {
                 let Some(at) = key.last_chunk::<LOG_POSITION_BYTES>() else { continue };

@@ -227,35 +227,43 @@ pub(super) fn build_main(
     Ok(Some(total))
 }
 
-/// Computes the repeat contacts of `day`, once the `window` after it has elapsed.
+/// Computes the repeat contacts of consecutive `days`, once the `window` after them has elapsed.
+/// The days share one scan, which also covers a window before and after them.
 pub(super) fn build_repeats(
     records: &RecordStore,
-    day: &Range<LogTime>,
+    days: &[Range<LogTime>],
     window: Millis,
-) -> Result<BuiltTotal, StorageError> {
+) -> Result<Vec<BuiltTotal>, StorageError> {
+    let Some((first, last)) = days.first().zip(days.last()) else { return Ok(Vec::new()) };
     let query =
         RepeatsQuery { window, now: LogTime(u64::MAX), forgotten: ErasedCustomers::default() };
-    let between_queues = || {
-        yield_cpu();
-        true
-    };
-    let spec = ReportSpec::default();
-    let parts = match scan_repeats(records, &[], day.clone(), spec, &query, &between_queues) {
-        Ok(report) if report.rows().is_empty() => vec![Vec::new()],
-        Ok(report) => {
-            let (mut rows, mut out) = (SectionRows::default(), Encoder::default());
-            rows.set_common(report);
-            out.section(day, |out| rows.encode(out));
-            vec![out.into_bytes()]
-        }
+    let parts = days.iter().map(|day| day.start).chain([last.end]).collect();
+    let spec = ReportSpec { parts, ..ReportSpec::default() };
+    let total = |day, parts| BuiltTotal { parts, ..BuiltTotal::empty(day) };
+    let report = match scan_repeats(records, &[], first.start..last.end, spec, &query, &|| true) {
+        Ok(report) if !report.has_too_many_rows() => report,
         Err(AggregationError::Unreadable(error)) => return Err(error),
         // The report itself will name the limit.
-        Err(_) => Vec::new(),
+        _ => return Ok(days.iter().map(|day| total(day, Vec::new())).collect()),
     };
-    let (by, from, to) = (SearchKey::Time, day.end, LogTime(u64::MAX));
+    let mut by_day = BTreeMap::<_, SectionRows>::new();
+    for ((start, queue), figures) in report.into_rows() {
+        by_day.entry(start).or_default().update(&queue, None, |row| *row = figures);
+    }
+    let totals = days.iter().map(|day| {
+        let mut out = Encoder::default();
+        if let Some(rows) = by_day.remove(&day.start) {
+            out.section(day, |out| rows.encode(out));
+        }
+        total(day, vec![out.into_bytes()])
+    });
+    let mut totals: Vec<_> = totals.collect();
+    let (by, from, to) = (SearchKey::Time, last.end, LogTime(u64::MAX));
     let (next, _) =
         records.find_skipping_corrupt(&RecordQuery { by, from, to, limit: 1, after: None })?;
-    // Repeat contacts count at the start of their quarter hour.
-    let idle_until = next.records.first().map_or(day.end, |next| interval_start(next.timestamp));
-    Ok(BuiltTotal { parts, since: day.start, idle_until })
+    if let Some((total, next)) = totals.last_mut().zip(next.records.first()) {
+        // Repeat contacts count at the start of their quarter hour.
+        total.idle_until = interval_start(next.timestamp);
+    }
+    Ok(totals)
 }

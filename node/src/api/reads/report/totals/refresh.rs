@@ -21,6 +21,8 @@ use crate::replica::ReplicaState;
 const SETTLING_TIME: Duration = Duration::from_secs(5);
 /// The delay after a failed refresh, for example while the records are being indexed.
 const RETRY_DELAY: Duration = Duration::from_secs(60);
+/// The most days whose repeat contacts share a scan. Their rows fit a report even with 4,096 queues.
+const REPEAT_DAYS_PER_STEP: usize = 24;
 
 /// Keeps the daily totals current until the runtime shuts down, using at most half a core.
 pub(crate) async fn maintain_totals<RT: AsyncRuntime>(
@@ -80,8 +82,8 @@ pub(super) struct Refresh {
     /// The configured disposition codes.
     codes: BTreeSet<String>,
     stale: VecDeque<TotalKey>,
-    /// The number of totals that this pass has given up.
-    skipped: usize,
+    /// The number of totals that this pass has begun, but not stored.
+    unstored: usize,
     error: Option<StorageError>,
 }
 
@@ -99,39 +101,45 @@ impl Refresh {
             .filter(|key| is_final(&segments, key) && stored_stamp(store, &segments, key).is_none())
             .collect();
         store.set_pending(stale.len());
-        Self { calendar, codes, stale, skipped: 0, error: None }
+        Self { calendar, codes, stale, unstored: 0, error: None }
     }
 
     pub fn is_finished(&self) -> bool {
         self.stale.is_empty()
     }
 
-    /// Computes the next total.
+    /// Computes the next total, or the repeat contacts of several consecutive days.
     pub fn step(&mut self, records: &RecordStore) {
-        let Some(key) = self.stale.pop_front() else { return };
+        let Some(TotalKey { kind, day }) = self.stale.pop_front() else { return };
+        let mut days = vec![day];
+        while kind != MAIN
+            && days.len() < REPEAT_DAYS_PER_STEP
+            && let Some(next) = self.stale.front()
+            && (next.kind, Some(next.day.start)) == (kind, days.last().map(|day| day.end))
+        {
+            days.extend(self.stale.pop_front().map(|key| key.day));
+        }
+        self.unstored += days.len();
         let segments = records.fingerprints();
-        let built = match key.kind {
-            MAIN => build_main(records, &self.calendar, &self.codes, &key.day),
-            days => build_repeats(records, &key.day, Millis::days(days.into())).map(Some),
+        let built = match kind {
+            MAIN => build_main(records, &self.calendar, &self.codes, &days[0]).map(Vec::from_iter),
+            window => build_repeats(records, &days, Millis::days(window.into())),
         };
         match built {
-            Ok(Some(total)) if is_unchanged(records, &segments, &key, total.since) => {
-                if let Err(error) = self.store(records, &segments, &key, &total) {
+            Ok(totals) => {
+                let keys = days.into_iter().map(|day| TotalKey { kind, day });
+                if let Err(error) = self.store_unchanged(records, &segments, keys, &totals) {
                     self.abort(error);
                 }
             }
-            Ok(_) => {
-                self.skipped += 1;
-                records.totals().request_refresh();
-            }
             Err(error @ StorageError::Unindexed { .. }) => self.abort(error),
             // One unreadable day must not delay the others.
-            Err(error) => (self.skipped, self.error) = (self.skipped + 1, Some(error)),
+            Err(error) => self.error = Some(error),
         }
         if self.is_finished() {
             records.totals().flush();
         }
-        records.totals().set_pending(self.stale.len() + self.skipped);
+        records.totals().set_pending(self.stale.len() + self.unstored);
     }
 
     /// Returns the pass's last error, if any.
@@ -140,9 +148,30 @@ impl Refresh {
     }
 
     fn abort(&mut self, error: StorageError) {
-        self.skipped += 1 + self.stale.len();
+        self.unstored += self.stale.len();
         self.stale.clear();
         self.error = Some(error);
+    }
+
+    /// Stores the `totals` of `keys`. A total that is missing, or whose records have changed since
+    /// the snapshot `segments`, is left to another pass.
+    fn store_unchanged(
+        &mut self,
+        records: &RecordStore,
+        segments: &Fingerprints,
+        keys: impl Iterator<Item = TotalKey>,
+        totals: &[BuiltTotal],
+    ) -> Result<(), StorageError> {
+        for (at, key) in keys.enumerate() {
+            match totals.get(at).filter(|it| is_unchanged(records, segments, &key, it.since)) {
+                Some(total) => {
+                    self.store(records, segments, &key, total)?;
+                    self.unstored -= 1;
+                }
+                None => records.totals().request_refresh(),
+            }
+        }
+        Ok(())
     }
 
     /// Stores a total, and those of the following days without records.
