@@ -65,7 +65,7 @@ mod streams;
 
 pub use calls::administration::administer_at;
 pub use calls::dashboard::Boards;
-pub use calls::export::Export;
+pub use calls::export::{Export, ExportWithoutHistory};
 pub use calls::features::messages::ThreadFeed;
 pub use calls::features::recording_problems::has_unattributed_parts;
 pub use calls::query::Question;

@@ -304,8 +304,8 @@ impl Output {
         io::IsTerminal::is_terminal(&self.file)
     }
 
-    /// Syncs the written data to disk and opens it for verification. Nothing may be written
-    /// afterwards.
+    /// Syncs the written data to disk and opens it for verification. This rewinds the output, so
+    /// nothing may be written afterwards unless it was empty.
     ///
     /// # Errors
     ///

@@ -93,6 +93,9 @@ pub const EVENT_AGE: &str = "quorumcall-age-ms";
 /// result, so the audit log records an export.
 pub const EXPORT: &str = "quorumcall-export";
 
+/// Request metadata key on `Reads.ListRecords`: the node may omit the contacts' histories.
+pub const WITHOUT_HISTORY: &str = "quorumcall-without-history";
+
 /// Request metadata key on a call that a gateway makes for an integration: the integration's source
 /// address.
 #[doc(alias = "INTEGRATION_ADDRESS")]

@@ -14,16 +14,28 @@ use crate::secrets::bearer::on_behalf_of;
 #[derive(Clone, Debug)]
 pub struct Export<Q>(pub Q);
 
+/// A faster [`Export`] of closed contacts, whose histories the node may omit.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct ExportWithoutHistory(api::ListRecordsRequest);
+
+impl Export<api::ListRecordsRequest> {
+    /// Lets the node omit the histories. Nodes up to release 0.1.5 still send them.
+    pub fn without_history(self) -> ExportWithoutHistory {
+        ExportWithoutHistory(self.0)
+    }
+}
+
 macro_rules! exports {
-    ($($method:ident($request:ident) -> $response:ident,)+) => {
-        $(impl Question for Export<api::$request> {
+    ($($method:ident($query:ty) -> $response:ident with $($key:ident)+,)+) => {
+        $(impl Question for $query {
             type Answer = api::$response;
 
-            $crate::calls::query::boxed_put!(|query: Export<api::$request>, client, owner| {
+            $crate::calls::query::boxed_put!(|query: $query, client, owner| {
                 let ask = |channel: Channel| {
                     let node = ReadsClient::new(channel);
                     let mut request = on_behalf_of(owner, query.0.clone());
-                    request.metadata_mut().insert(proto::EXPORT, MetadataValue::from_static("1"));
+                    $(request.metadata_mut().insert(proto::$key, MetadataValue::from_static("1"));)+
                     async move {
                         node.max_decoding_message_size(ANSWER_BYTES_MAX).$method(request).await
                     }
@@ -35,6 +47,7 @@ macro_rules! exports {
 }
 
 exports! {
-    list_contacts(ListContactsRequest) -> ListContactsResponse,
-    list_records(ListRecordsRequest) -> ListRecordsResponse,
+    list_contacts(Export<api::ListContactsRequest>) -> ListContactsResponse with EXPORT,
+    list_records(Export<api::ListRecordsRequest>) -> ListRecordsResponse with EXPORT,
+    list_records(ExportWithoutHistory) -> ListRecordsResponse with EXPORT WITHOUT_HISTORY,
 }

@@ -13,6 +13,7 @@ mod human;
 mod parquet;
 mod sheet;
 mod table;
+mod writeback;
 mod xlsx;
 mod zone;
 
@@ -39,6 +40,7 @@ pub(crate) use self::sheet::{
 };
 pub(crate) use self::table::{Column, Table, is_machine_readable, left, right, whole};
 pub use self::table::{PropertyList, set_machine_readable};
+pub(crate) use self::writeback::{SyncingWriter, UNSYNCED_BYTES_MAX};
 pub(crate) use self::xlsx::{XLSX_ROWS_MAX, XlsxWriter};
 pub use self::zone::set_centre_zone as note_zone;
 pub(crate) use self::zone::{

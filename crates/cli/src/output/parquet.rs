@@ -18,6 +18,9 @@ use super::sheet::{Cell, ColumnType, Heading, RowWriter, Sheet, seconds};
 const ROW_GROUP_BYTES: usize = 16 << 20;
 /// Higher levels are several times slower on contacts, for files that are hardly smaller.
 const GZIP_LEVEL: u32 = 2;
+/// The size at which a column gives up its dictionary. It holds a few thousand agent ids, and soon
+/// stops the hashing of unique values, such as contact ids.
+const DICTIONARY_BYTES_MAX: usize = 64 << 10;
 
 /// Writes compressed Parquet, with one row group in memory at a time.
 ///
@@ -38,6 +41,7 @@ impl<'a> ParquetWriter<'a> {
         let properties = WriterProperties::builder()
             .set_created_by("quorumcall".into())
             .set_compression(Compression::GZIP(GzipLevel::try_new(GZIP_LEVEL)?))
+            .set_dictionary_page_size_limit(DICTIONARY_BYTES_MAX)
             .set_key_value_metadata(Some(vec![incomplete]))
             .build();
         Ok(Self {

@@ -8,8 +8,8 @@ use proto::files::{self, Output};
 
 use crate::failure::{ErrorCode, Failure};
 use crate::output::{
-    Cell, CsvStyle, CsvWriter, ParquetWriter, RowWriter, Sheet, SheetFormat, XLSX_ROWS_MAX,
-    XlsxWriter,
+    Cell, CsvStyle, CsvWriter, ParquetWriter, RowWriter, Sheet, SheetFormat, SyncingWriter,
+    XLSX_ROWS_MAX, XlsxWriter,
 };
 
 /// Receives one row of a report.
@@ -79,7 +79,9 @@ impl<'a> ReportFile<'a> {
             is_pipe_closed = error.kind() == ErrorKind::BrokenPipe;
             write_failed(path, &error)
         };
-        let writer = match (&mut self.output, self.format) {
+        let output = self.output.as_mut().map(SyncingWriter::new);
+        let mut output = output.transpose().map_err(&mut failed)?;
+        let writer = match (&mut output, self.format) {
             (None, _) => CsvWriter::new(stdout, sheet, self.style).map(boxed),
             (Some(out), SheetFormat::Csv) => CsvWriter::new(out, sheet, self.style).map(boxed),
             (Some(out), SheetFormat::Parquet) => ParquetWriter::new(out, sheet).map(boxed),

@@ -1,6 +1,5 @@
 //! Paginated record search using the index.
 
-use std::fmt::Write;
 use std::sync::PoisonError;
 
 use acd::ids::ContactId;
@@ -317,12 +316,7 @@ pub fn cursor_time(cursor: &str) -> Result<LogTime, StorageError> {
 }
 
 pub(super) fn cursor(place: &[u8]) -> String {
-    let mut text = String::new();
-    for byte in place {
-        // Writing to a string cannot fail.
-        let _ = write!(text, "{byte:02x}");
-    }
-    text
+    data_encoding::HEXLOWER.encode(place)
 }
 
 pub(super) fn parse_cursor(text: &str) -> Result<[u8; LOG_POSITION_BYTES], StorageError> {

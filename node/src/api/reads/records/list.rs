@@ -64,6 +64,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         &self,
         caller: &PrincipalId,
         request: api::ListRecordsRequest,
+        omits_history: bool,
     ) -> Result<api::ListRecordsResponse, Status> {
         let SearchPlan { mut filter, by, time, is_drill_down, repeats } =
             SearchPlan::parse(&request)?;
@@ -189,7 +190,12 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                         return Ok(None);
                     }
                     let amendments = view.amendments(&own)?;
-                    Ok(Some((cursor_of(logged), visible_scope.redact(record), amendments)))
+                    // A page moves its rows several times, and a record is large.
+                    let mut record = Box::new(visible_scope.redact(record));
+                    if omits_history {
+                        (record.way, record.passages) = (Vec::new(), None);
+                    }
+                    Ok(Some((cursor_of(logged), record, amendments)))
                 };
                 let (found, mut next) = if reads_columns {
                     let mut columns = match &text {
@@ -214,7 +220,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                     };
                     failure.map_or(page, Err)?
                 };
-                let (mut contacts, mut last, mut room) = (Vec::new(), None, CHUNK_EVENTS_MAX);
+                let mut contacts = Vec::with_capacity(found.len());
+                let (mut last, mut room) = (None, CHUNK_EVENTS_MAX);
                 for (at, record, amendments) in found {
                     let passed = record.passages.as_ref().map_or(0, |passed| passed.moments);
                     // The history does not fit, so start the next page with this contact.
@@ -222,7 +229,12 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                         next = last;
                         break;
                     }
-                    contacts.push(full_record_to_wire(&histories, record, &amendments, &mut room)?);
+                    contacts.push(full_record_to_wire(
+                        &histories,
+                        *record,
+                        &amendments,
+                        &mut room,
+                    )?);
                     last = Some(at);
                 }
                 let is_limited = filter.customer.is_some()

@@ -4,10 +4,12 @@
 //! on the scripts of all contacts. The contacts therefore pass through a [`Spool`].
 
 use std::io::{self, Write};
+use std::sync::mpsc;
+use std::{iter, thread};
 
 use acd::features::ivr::PATH_ATTRIBUTE;
-use client::record::{ClosedContact, ScriptResult};
-use i18n::tr;
+use client::record::ScriptResult;
+use i18n::{Language, tr};
 use proto::api::v1 as api;
 
 use super::pages::read_pages;
@@ -23,6 +25,9 @@ use crate::records::record::{Attribute, Record};
 use crate::records::report_file::ReportFile;
 use crate::terminal::{ProgressBar, Terminal};
 
+/// The most pages of rows that wait for the writer, about 1 MB each. They accumulate while it
+/// compresses a row group.
+const PAGES_AHEAD_MAX: usize = 24;
 /// The columns before the optional interval.
 const FIRST_COLUMNS: [(&str, ColumnType); 20] = [
     ("arrived", ColumnType::Time),
@@ -101,28 +106,33 @@ pub(super) fn export(
     // The rows may go to the same terminal as the bar.
     let mut bar = Some(bar).filter(|_| !file.is_stdout());
     let mut written = 0_u64;
+    let to_row = |contact: api::RecordedContact| -> Result<Vec<Cell>, Failure> {
+        let mut row = RecordRow::of(contact)?;
+        if let Some(length) = args.by {
+            row.from_ms = Some(clock.interval_start(row.record.contact.closed_ms, length)?);
+        }
+        let mut cells = Vec::with_capacity(sheet.columns.len());
+        let script = row.record.contact.script.take();
+        append_cells(row, &mut cells);
+        cells.extend(scripts.cells(script.as_ref()));
+        cells.extend(sheet.rows.iter().flatten().cloned());
+        Ok(cells)
+    };
     let summary = file.write(&sheet, read.contacts, stdout, &mut |write_row| {
-        while let Some(page) = spool.pop().map_err(spool_failed)? {
-            written += page.len() as u64;
-            for contact in page.into_iter().rev() {
-                let mut row = RecordRow::of(contact)?;
-                if let Some(length) = args.by {
-                    row.from_ms = Some(clock.interval_start(row.record.contact.closed_ms, length)?);
-                }
-                let mut cells = cells(&row);
-                cells.extend(scripts.cells(row.record.contact.script.as_ref()));
-                cells.extend(sheet.rows.iter().flatten().cloned());
-                write_row(&cells)?;
+        let pages = iter::from_fn(|| spool.pop().transpose()).map(|page| {
+            page.map_err(spool_failed)?.into_iter().rev().map(to_row).collect::<Result<Vec<_>, _>>()
+        });
+        pipelined(pages, |rows| {
+            for row in rows? {
+                write_row(&row)?;
+                written += 1;
             }
             if let Some(bar) = &mut bar {
-                bar.update(
-                    written,
-                    read.contacts,
-                    &tr!("export-progress-writing", contacts = written),
-                );
+                let label = tr!("export-progress-writing", contacts = written);
+                bar.update(written, read.contacts, &label);
             }
-        }
-        Ok(())
+            Ok(())
+        })
     })?;
     drop(bar);
     for line in omissions(&clock, read.incomplete, read.deleted_before_ms, read.more) {
@@ -131,37 +141,48 @@ pub(super) fn export(
     Ok(summary)
 }
 
-/// Returns the cells of [`FIRST_COLUMNS`], the interval if any, and [`ADDED_COLUMNS`].
-fn cells(row: &RecordRow) -> Vec<Cell> {
-    let Record { contact: record, attributes, .. } = &row.record;
-    let ClosedContact { channel, queue, site, agent, outcome, .. } = record;
-    let choices = row.ivr_choices();
+/// Produces `pages` on another thread, while this one passes them to `write` until that fails.
+fn pipelined<T: Send>(
+    mut pages: impl Iterator<Item = T> + Send,
+    write: impl FnMut(T) -> Result<(), Failure>,
+) -> Result<(), Failure> {
+    let ((sender, receiver), language) = (mpsc::sync_channel(PAGES_AHEAD_MAX), Language::current());
+    thread::scope(|scope| {
+        scope.spawn(move || language.scope(|| pages.all(|page| sender.send(page).is_ok())));
+        receiver.into_iter().try_for_each(write)
+    })
+}
+
+/// Appends the cells of [`FIRST_COLUMNS`], the interval if any, and [`ADDED_COLUMNS`].
+fn append_cells(row: RecordRow, cells: &mut Vec<Cell>) {
+    let (waited_ms, choices, notes) = (row.waited_ms(), row.ivr_choices(), row.notes());
+    let (csat, nps) = (row.csat(), row.nps());
+    let Record { contact: record, attributes, .. } = row.record;
     let attributes = attributes.iter().filter(|it| it.name != PATH_ATTRIBUTE || choices.is_none());
     let attributes: Vec<_> =
         attributes.map(|Attribute { name, value }| [name.as_str(), value].join("=")).collect();
-    let mut cells = vec![
+    cells.extend([
         Cell::Time(record.arrived_ms),
         Cell::Time(record.closed_ms),
-        Cell::Id(row.contact.clone()),
-        Cell::Text(channel.0.clone()),
-        Cell::Text(queue.clone()),
-        Cell::Text(site.clone()),
-        Cell::text(agent.as_deref()),
-        Cell::text(row.customer.as_deref()),
-        Cell::Text(outcome.0.clone()),
-        Cell::Duration(row.waited_ms()),
+        Cell::Id(row.contact),
+        Cell::Text(record.channel.0),
+        Cell::Text(record.queue),
+        Cell::Text(record.site),
+        Cell::text(record.agent),
+        Cell::text(row.customer),
+        Cell::Text(record.outcome.0),
+        Cell::Duration(waited_ms),
         Cell::Duration(record.talk_ms),
         Cell::Duration(record.hold_ms),
         Cell::Duration(record.wrap_up_ms),
         Cell::Count(record.transfers.into()),
-        Cell::text(record.disposition.as_deref()),
+        Cell::text(record.disposition),
         Cell::yes_or_no(record.resolved),
-        Cell::count(row.csat()),
-        Cell::text(record.recording.as_deref()),
+        Cell::count(csat),
+        Cell::text(record.recording),
         Cell::text(Some(attributes.join("; ")).filter(|text| !text.is_empty())),
-        Cell::text(row.number.as_deref()),
-    ];
+        Cell::text(row.number),
+    ]);
     cells.extend(row.from_ms.map(Cell::Time));
-    cells.extend([Cell::text(choices), Cell::text(row.notes()), Cell::count(row.nps())]);
-    cells
+    cells.extend([Cell::text(choices), Cell::text(notes), Cell::count(nps)]);
 }

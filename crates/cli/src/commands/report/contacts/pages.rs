@@ -37,7 +37,7 @@ pub(super) fn read_pages(
     on_page: &mut dyn FnMut(Vec<api::RecordedContact>) -> Result<(), Failure>,
 ) -> Result<PagesRead, Failure> {
     request.page_size = page_size(limit);
-    let mut page = connection.read(Export(request.clone()))?;
+    let mut page = connection.read(Export(request.clone()).without_history())?;
     let now_ms = Freshness::of(page.freshness.take())?.now_ms;
     let mut read =
         PagesRead { contacts: 0, now_ms, incomplete: false, deleted_before_ms: None, more: false };
@@ -51,6 +51,7 @@ pub(super) fn read_pages(
         read.contacts += contacts.len() as u64;
         read.incomplete |= incomplete;
         read.deleted_before_ms = read.deleted_before_ms.max(deleted_before_ms);
+        // Nodes up to release 0.1.5 send the histories.
         for record in contacts.iter_mut().filter_map(|contact| contact.record.as_mut()) {
             record.way = Vec::new();
         }
@@ -61,7 +62,7 @@ pub(super) fn read_pages(
         // `join` sends the request before it polls the second future.
         let handle = async { on_page(contacts) };
         let (next_page, handled) = connection.request(|client| async move {
-            Ok::<_, Failure>(join(client.ask(query), handle).await)
+            Ok::<_, Failure>(join(client.ask(query.without_history()), handle).await)
         })?;
         handled?;
         page = next_page?;

@@ -1,57 +1,87 @@
-//! A stack of pages on disk, which reverses the order of an export in constant memory.
+//! A stack of pages on disk, which reverses the order of an export in little memory.
 
-use std::io::{self, Read, Seek, SeekFrom, Write};
-use std::path::Path;
+use std::fs::File;
+use std::io::{self, Read, Write};
+use std::os::unix::fs::FileExt;
+use std::path::{Path, PathBuf};
 
 use flate2::Compression;
 use flate2::read::DeflateDecoder;
 use flate2::write::DeflateEncoder;
 use prost::Message;
 use proto::api::v1 as api;
-use tempfile::{SpooledTempFile, spooled_tempfile_in};
 
-/// The size up to which the pages stay in memory, so that small exports need no temporary file.
-const IN_MEMORY_BYTES_MAX: usize = 4 << 20;
-/// The size of the length that follows each compressed page.
-const TRAILER_BYTES: u64 = 8;
+use crate::output::UNSYNCED_BYTES_MAX;
 
-/// Pages of contacts in a private file without a name, which disappears with the process.
+/// Compressed pages of contacts. The latest are in memory, so that small exports need no file.
 pub(super) struct Spool {
-    file: SpooledTempFile,
-    /// The offset at which the last page ends.
-    end: u64,
+    dir: PathBuf,
+    /// The earlier pages, in a private file without a name, which disappears with the process.
+    file: Option<File>,
+    /// The pages that follow those in the file.
+    tail: Vec<u8>,
+    /// The length of each page, in bytes.
+    lengths: Vec<usize>,
 }
 
 impl Spool {
     pub(super) fn new(dir: &Path) -> Self {
-        Self { file: spooled_tempfile_in(IN_MEMORY_BYTES_MAX, dir), end: 0 }
+        Self { dir: dir.to_owned(), file: None, tail: Vec::new(), lengths: Vec::new() }
     }
 
     pub(super) fn push(&mut self, contacts: Vec<api::RecordedContact>) -> io::Result<()> {
         let page = api::ListRecordsResponse { contacts, ..api::ListRecordsResponse::default() };
-        let mut encoder = DeflateEncoder::new(Vec::new(), Compression::fast());
+        let start = self.tail.len();
+        let mut encoder = DeflateEncoder::new(&mut self.tail, Compression::fast());
         encoder.write_all(&page.encode_to_vec())?;
-        let mut bytes = encoder.finish()?;
-        let length = bytes.len() as u64;
-        bytes.extend(length.to_le_bytes());
-        self.file.seek(SeekFrom::Start(self.end))?;
-        self.file.write_all(&bytes)?;
-        self.end += length + TRAILER_BYTES;
+        self.lengths.push(encoder.finish()?.len() - start);
+        if self.tail.len() >= UNSYNCED_BYTES_MAX {
+            let file = self.file.take().map_or_else(|| tempfile::tempfile_in(&self.dir), Ok)?;
+            let file = self.file.insert(file);
+            file.write_all_at(&self.tail, file.metadata()?.len())?;
+            file.sync_data()?;
+            self.tail.clear();
+        }
         Ok(())
     }
 
     /// Removes and returns the last page, or `None` if there is none.
     pub(super) fn pop(&mut self) -> io::Result<Option<Vec<api::RecordedContact>>> {
-        let Some(trailer_at) = self.end.checked_sub(TRAILER_BYTES) else { return Ok(None) };
-        let mut trailer = [0; TRAILER_BYTES as usize];
-        self.file.seek(SeekFrom::Start(trailer_at))?;
-        self.file.read_exact(&mut trailer)?;
-        let length = u64::from_le_bytes(trailer);
-        self.end = trailer_at.checked_sub(length).ok_or(io::ErrorKind::InvalidData)?;
-        self.file.seek(SeekFrom::Start(self.end))?;
-        let mut bytes = Vec::new();
-        DeflateDecoder::new((&mut self.file).take(length)).read_to_end(&mut bytes)?;
+        let Some(length) = self.lengths.pop() else { return Ok(None) };
+        if let Some(file) = self.file.as_ref().filter(|_| self.tail.is_empty()) {
+            let start = file.metadata()?.len().saturating_sub(length as u64);
+            self.tail.resize(length, 0);
+            file.read_exact_at(&mut self.tail, start)?;
+            // The exported file can use the space.
+            file.set_len(start)?;
+        }
+        let (compressed, mut bytes) = (self.tail.split_off(self.tail.len() - length), Vec::new());
+        DeflateDecoder::new(compressed.as_slice()).read_to_end(&mut bytes)?;
         let page = api::ListRecordsResponse::decode(bytes.as_slice()).map_err(io::Error::other)?;
         Ok(Some(page.contacts))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proto::stored::v1::ContactRecord;
+
+    use super::*;
+
+    #[test]
+    fn pages_return_in_reverse_from_memory_and_file() {
+        let page = |seq: u64| {
+            let incompressible = (0..UNSYNCED_BYTES_MAX as u64 / 20)
+                .flat_map(|at| at.wrapping_mul(0x9e37_79b9_7f4a_7c15).to_le_bytes());
+            let attributes = incompressible.collect();
+            let record = Some(ContactRecord { seq, attributes, ..Default::default() });
+            vec![api::RecordedContact { record, amendments: Vec::new() }]
+        };
+        let dir = tempfile::tempdir().unwrap();
+        let mut spool = Spool::new(dir.path());
+        (0..7).for_each(|seq| spool.push(page(seq)).unwrap());
+        assert!(spool.file.is_some() && !spool.tail.is_empty());
+        assert!(std::iter::from_fn(|| spool.pop().unwrap()).eq((0..7).rev().map(page)));
+        assert_eq!(spool.file.unwrap().metadata().unwrap().len(), 0);
     }
 }
