@@ -44,7 +44,7 @@ impl QueueConditions {
     }
 }
 
-/// A recommended action, and the conditions in which a prediction last supported it.
+/// A recommended action, and the conditions under which it is kept.
 #[derive(Clone, Debug)]
 pub(super) struct Recommendation {
     pub action: Action,
@@ -128,7 +128,11 @@ impl Recommendation {
             if is_outdone && !is_held {
                 return None;
             }
-            Self { first: self.first, ..Self::new(situation, &options[at], rules) }
+            // A hold keeps its original conditions, so that a gradual change also ends it.
+            match is_held {
+                true => Self { last: now, supported: now, ..self },
+                false => Self { first: self.first, ..Self::new(situation, &options[at], rules) },
+            }
         } else {
             let has_alternative = is_needed && options[0].is_recommended();
             if !is_held && (has_alternative || !self.outlasts_lull(predictor, queue, rules)) {

@@ -87,6 +87,22 @@ fn surge_at_the_donor_ends_a_hold() {
 }
 
 #[test]
+fn gradually_rising_load_ends_a_hold() {
+    let day = Scenario::new(0, 30, [60, 6]).with_load(SALES, 16.0, 0..30);
+    let simulation = day.run_until(minute(20));
+    let (board, mut advisor) = (simulation.centre().board(), Advisor::default());
+    let sizes = [1.0, 1.5, 2.2].map(|factor| {
+        let mut situation = Situation::new(&board, recent(&simulation));
+        let sales = &mut situation.queues[SALES];
+        sales.load.traffic.rate *= factor;
+        sales.required = sales.load.agents_required();
+        let advice = advisor.advise(&Predictor::new(&situation).unwrap(), AdviceRequest::default());
+        advice.unwrap().options[0].action.agents().len()
+    });
+    assert!(sizes[0] == sizes[1] && sizes[1] != sizes[2], "{sizes:?}");
+}
+
+#[test]
 fn backlog_without_a_remedy_has_a_reason() {
     let reason = |agents, donor_load| {
         let day = Scenario::new(0, 20, agents).with_load(BILLING, donor_load, 0..20);
