@@ -18,7 +18,7 @@ const OPENING_SURPLUS: f64 = 15.0;
 const QUEUE: &str = "billing";
 const LENGTH: Duration = Duration::from_secs(240);
 /// The shares during a surge, at the surging queue and at the others, whose agents become idle.
-const SHARES: (f64, f64) = (0.95, 0.05);
+const SHARES: (f64, f64) = (1.0, 0.07);
 
 /// The end of the latest surge of calls to one queue.
 #[derive(Default)]
