@@ -25,6 +25,9 @@ use super::{
 use crate::api::reads::service::malformed;
 use crate::errors;
 
+/// How much rounding to quarter hours and daylight saving time can lengthen a period of whole days.
+const PERIOD_SLACK: Millis = Millis::minutes(90);
+
 /// A validated report request.
 pub(super) struct ReportQuery {
     pub subject: Subject,
@@ -135,7 +138,7 @@ impl ReportQuery {
     ) -> Result<api::GetReportResponse, Status> {
         let now = fork.now.plus(Millis(1));
         let time = expand_to_quarters(&(self.from..self.to.unwrap_or(now).min(now)));
-        if time.end.since(time.start).0 > DAYS_MAX * DAY.0 {
+        if time.end.since(time.start).0 > DAYS_MAX * DAY.0 + PERIOD_SLACK.0 {
             let text = error_text!("report-period-too-long", days = DAYS_MAX);
             return Err(errors::invalid_argument(text));
         }
