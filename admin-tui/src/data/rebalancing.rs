@@ -84,7 +84,8 @@ impl Balance {
 /// Identifies an option across reads, in which the agents it names may differ.
 pub(crate) fn row_id(option: &RebalancingOption) -> String {
     let donors = option.effects.iter().filter(|effect| effect.agents_after < effect.agents_before);
-    let donors: Vec<_> =
+    let mut donors: Vec<_> =
         donors.map(|effect| effect.queue.as_str()).chain(option.helper.as_deref()).collect();
+    donors.sort_unstable();
     format!("{} {} {} {}", option.action, option.queue, option.agents.len(), donors.join(" "))
 }

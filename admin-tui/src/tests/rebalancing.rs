@@ -40,7 +40,7 @@ fn queue(id: &str, predicted: f64, spare: f64, sites: [(u32, u32); 3]) -> api::Q
     }
 }
 
-/// Returns a move of `count` agents from billing to sales, with both queues' predicted levels.
+/// Returns a move of `count` agents to sales from billing, with both queues' predicted levels.
 fn option(count: u32, verdict: Verdict, sales: f64, billing: f64) -> api::RebalancingOption {
     let effect = |queue: &str, level: api::PredictedLevel, agents_after| api::QueueEffect {
         queue: queue.into(),
@@ -112,6 +112,18 @@ fn undo_ends_the_latest_applied_move() {
     session.deliver(Message::TaskFinished { task, text: "done".into(), failure: None });
     session.press("u");
     assert_eq!(*session.model.view(), View::for_plan(words("agent end-move anna petro")));
+}
+
+#[test]
+fn undo_skips_what_is_already_undone() {
+    let mut session = opened(APPEARANCE, (120, 36));
+    let words = |line: &str| line.split(' ').map(str::to_owned).collect::<Vec<_>>();
+    for line in ["move sales anna", "widen sales --for 1h", "restore sales"] {
+        let task = session.model.start_task(words(&format!("rebalance {line}")));
+        session.deliver(Message::TaskFinished { task, text: "done".into(), failure: None });
+    }
+    session.press("u");
+    assert_eq!(*session.model.view(), View::for_plan(words("agent end-move anna")));
 }
 
 #[test]
@@ -203,7 +215,7 @@ fn staffing_plan_opens_without_write_access() {
 fn one_key_plans_the_selected_option() {
     let mut session = opened(APPEARANCE, (120, 36));
     assert!(
-        session.line_containing("Move 8 agents from billing to sales").contains("meets the target")
+        session.line_containing("Move 8 agents to sales from billing").contains("meets the target")
     );
     session.press("jd");
     let line = ["rebalance", "move", "sales", "agent-0", "agent-1"].map(str::to_owned);

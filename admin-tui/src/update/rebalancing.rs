@@ -34,10 +34,13 @@ pub(super) fn apply_selected(model: &mut Model, effects: &mut Vec<Effect>) {
 /// command line does not name a temporary change, the option is undone from its audit entry.
 pub(super) fn undo_move(model: &mut Model, effects: &mut Vec<Effect>) {
     const CHANGES: [&str; 5] = ["apply", "move", "overflow", "return", "widen"];
-    let mut applied = model.outcomes.iter().rev().filter(|outcome| outcome.failure.is_none());
-    let latest = applied.find_map(|outcome| match &outcome.line[..] {
+    let applied = model.outcomes.iter().rev().filter(|outcome| outcome.failure.is_none());
+    let lines: Vec<_> = applied.map(|outcome| &outcome.line).collect();
+    let latest = lines.iter().enumerate().find_map(|(age, line)| match &line[..] {
         [noun, verb, arguments @ ..] if noun == "rebalance" && CHANGES.contains(&verb.as_str()) => {
-            Some(undo_line(verb, arguments))
+            let undo = undo_line(verb, arguments);
+            let is_undone = undo.as_ref().is_some_and(|undo| lines[..age].contains(&undo));
+            (!is_undone).then_some(undo)
         }
         _ => None,
     });

@@ -16,12 +16,13 @@ const DONORS_NAMED_MAX: usize = 3;
 /// The predicted shortfall in service level from which a queue is not balanced.
 const SHORTFALL_MIN: f64 = 0.05;
 
-/// Describes an option, as in `move 8 agents from billing to sales`.
+/// Describes an option, as in `move 8 agents to sales from billing`.
 pub fn title(option: &RebalancingOption) -> String {
     let (queue, agents) = (&option.queue, tr!("agent-count", count = option.agents.len()));
     let donors = option.effects.iter().filter(|effect| effect.agents_after < effect.agents_before);
-    let donors: Vec<_> =
+    let mut donors: Vec<_> =
         donors.take(DONORS_NAMED_MAX).map(|effect| effect.queue.as_str()).collect();
+    donors.sort_unstable();
     match (option.action, &option.helper) {
         ("move", _) if donors.is_empty() => tr!("rebalance-option-add", agents, queue),
         ("move", _) => tr!("rebalance-option-move", agents, donors = donors.join(", "), queue),
