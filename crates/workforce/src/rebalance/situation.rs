@@ -22,6 +22,9 @@ pub const LOOKBACK: Millis = Millis::minutes(15);
 const OUTBOUND_WINDOW: Millis = Millis::minutes(5);
 /// The fewest queued contacts that are a backlog while the measured service level is below target.
 const BACKLOG_QUEUED_MIN: usize = 5;
+/// The queue length that is a backlog at any measured service level, as a multiple of the square
+/// root of the queue's agents. A well-staffed queue's length varies in proportion to that root.
+const BACKLOG_LENGTH_FACTOR: f64 = 2.5;
 /// The fewest queued contacts past the threshold that are a backlog.
 const BACKLOG_OVERDUE_MIN: usize = 3;
 /// The time past the threshold from which a single queued contact is a backlog.
@@ -136,6 +139,7 @@ impl<'a> Situation<'a> {
         let (horizon, queues, handling) = (HORIZON_MAX, Vec::new(), handling.collect());
         let mut situation = Self { now, horizon, model, queues, agents, visits, handling };
         situation.measure_demand(board, windows.0);
+        situation.count_members();
         situation.measure_backlogs(board);
         situation.measure_staffing(board, &outbound_calls, windows.1);
         situation
@@ -211,6 +215,12 @@ impl<'a> Situation<'a> {
         self.horizon = horizon(&self.queues);
     }
 
+    fn count_members(&mut self) {
+        for at in self.model.agents.iter().flat_map(|agent| self.model.queues_of(agent)) {
+            self.queues[at].members += 1;
+        }
+    }
+
     /// Measures each queue's service level, and decides whether its backlog is persistent.
     fn measure_backlogs(&mut self, board: &Board) {
         let mut waits = vec![Vec::new(); self.queues.len()];
@@ -232,8 +242,10 @@ impl<'a> Situation<'a> {
             let is_below_target = levels.any(|(level, _)| level < queue.load.target);
             let overdue =
                 |delay: Millis| waits.iter().filter(|wait| wait.0 > threshold.0 + delay.0).count();
+            let is_long = threshold <= self.horizon
+                && waits.len() as f64 >= BACKLOG_LENGTH_FACTOR * (queue.members as f64).sqrt();
             queue.has_backlog = queue.is_open
-                && (waits.len() >= BACKLOG_QUEUED_MIN && is_below_target
+                && (waits.len() >= BACKLOG_QUEUED_MIN && (is_below_target || is_long)
                     || overdue(Millis::ZERO) >= BACKLOG_OVERDUE_MIN
                     || overdue(BACKLOG_DELAY_MIN) > 0);
             // Deferred work, such as e-mail, is load that must be cleared within the threshold.
@@ -243,11 +255,8 @@ impl<'a> Situation<'a> {
         }
     }
 
-    /// Counts each queue's agents, and divides them among inbound and outbound work.
+    /// Counts each queue's lost agents, and divides the others among inbound and outbound work.
     fn measure_staffing(&mut self, board: &Board, outbound_calls: &[Visit], window: Millis) {
-        for at in self.model.agents.iter().flat_map(|agent| self.model.queues_of(agent)) {
-            self.queues[at].members += 1;
-        }
         let is_lost = |agent: &&Agent| {
             matches!(agent.presence, Presence::Ready | Presence::Unreachable { before: None, .. })
                 && agent.session.is_some_and(|session| board.site(session.site).state.is_out())

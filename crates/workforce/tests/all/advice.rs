@@ -125,6 +125,16 @@ fn burst(agents: [usize; 2], count: usize) -> Scenario {
 }
 
 #[test]
+fn long_queue_is_a_backlog_before_any_contact_is_overdue() {
+    let has_backlog = |count| {
+        let day = burst([10, 16], count);
+        let simulation = day.run_until(minute(1).plus(Millis::seconds(5)));
+        Situation::new(&simulation.centre().board(), recent(&simulation)).queues[SALES].has_backlog
+    };
+    assert_eq!([has_backlog(16 + 9), has_backlog(16 + 10)], [false, true]);
+}
+
+#[test]
 fn old_backlog_gets_a_recommendation() {
     assert!(first_sample(&burst([10, 0], 4), 40).action().is_some());
 }
