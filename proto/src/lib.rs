@@ -96,6 +96,9 @@ pub const EXPORT: &str = "quorumcall-export";
 /// Request metadata key on `Reads.ListRecords`: the node may omit the contacts' histories.
 pub const WITHOUT_HISTORY: &str = "quorumcall-without-history";
 
+// prost omits this derive for messages with repeated messages.
+impl Eq for stored::v1::ChannelConfig {}
+
 /// Request metadata key on a call that a gateway makes for an integration: the integration's source
 /// address.
 #[doc(alias = "INTEGRATION_ADDRESS")]

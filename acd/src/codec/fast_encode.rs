@@ -199,12 +199,16 @@ fn contact_record(record: &ContactRecord, fields: &mut MessageWriter<'_>) {
     }
     fields.maybe_bytes(30, about.as_bytes());
     if let Some(summary) = conversation {
-        let ConversationSummary { inbox, messages, first_reply, ended } = &**summary;
+        let ConversationSummary { inbox, messages, first_reply, ended, times } = &**summary;
         fields.message(32, |fields| {
             fields.text(1, inbox.as_str());
             fields.number(2, u64::from(*messages));
             fields.maybe_number(3, first_reply.map(|at| at.0));
             fields.number(4, ended.0);
+            if let Some(times) = times {
+                let stored: v1::ConversationTimes = times.to_stored();
+                fields.bytes(5, &stored.encode_to_vec());
+            }
         });
     }
     if let Some(progress) = script {

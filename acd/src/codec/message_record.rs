@@ -4,6 +4,7 @@ use proto::stored::v1::{self, message_record::Body};
 
 use super::stored::{Stored, missing_oneof, required, stored_messages, stored_text, stored_words};
 use crate::ids::{InboxId, ThreadKey};
+use crate::output::message_record::ConversationTimes;
 use crate::record::{
     ConversationSummary, MessageAuthor, MessageBody, MessageContent, MessageDelivery,
     MessageRecord, PostedMessage,
@@ -19,8 +20,16 @@ stored_messages! {
     MessageRecord { contact, seq, inbox, thread, body; at as at_ms }
     PostedMessage { author, agent, id, content, needs_delivery, queue, channel, about }
     MessageDelivery { failure }
-    ConversationSummary { inbox, messages; first_reply as first_reply_at_ms, ended as ended_ms }
-    ResponseCounters { responded, first_response_sum_ms, resolved, resolution_sum_ms }
+    ConversationSummary {
+        inbox, messages, times; first_reply as first_reply_at_ms, ended as ended_ms
+    }
+    ConversationTimes {
+        first_response_ms, open_first_response_ms, resolution_ms, open_resolution_ms, is_parked
+    }
+    ResponseCounters {
+        responded, first_response_sum_ms, resolved, resolution_sum_ms,
+        open_responded, open_first_response_sum_ms, open_resolved, open_resolution_sum_ms
+    }
 }
 
 impl Stored<v1::MessageContent> for MessageContent {
@@ -64,8 +73,15 @@ impl ResponseCounters {
 
 impl From<v1::ResponseCounters> for ResponseCounters {
     fn from(stored: v1::ResponseCounters) -> Self {
-        let v1::ResponseCounters { responded, first_response_sum_ms, resolved, resolution_sum_ms } =
-            stored;
-        Self { responded, first_response_sum_ms, resolved, resolution_sum_ms }
+        Self {
+            responded: stored.responded,
+            first_response_sum_ms: stored.first_response_sum_ms,
+            resolved: stored.resolved,
+            resolution_sum_ms: stored.resolution_sum_ms,
+            open_responded: stored.open_responded,
+            open_first_response_sum_ms: stored.open_first_response_sum_ms,
+            open_resolved: stored.open_resolved,
+            open_resolution_sum_ms: stored.open_resolution_sum_ms,
+        }
     }
 }

@@ -59,6 +59,12 @@ impl<V: Clone> ShardedMap<V> {
         self.len += usize::from(replaced.is_none());
         replaced
     }
+
+    pub(crate) fn remove(&mut self, key: u128) {
+        if let Some(shard) = make_mut(&mut self.shards).get_mut(&shard_of(key)) {
+            self.len -= usize::from(make_mut(shard).remove(&key).is_some());
+        }
+    }
 }
 
 #[cfg(test)]

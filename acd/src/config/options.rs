@@ -130,6 +130,9 @@ options! {
         ring_all: u8, since(level::RING_ALL) as ring_all;
         /// Whether a caller who abandons the queue is called back.
         call_back_abandoned: bool, since(level::CAMPAIGNS) as call_back_abandoned;
+        /// Whether agents can pick waiting conversations, and take their colleagues' pending and
+        /// closed ones.
+        pick: bool, since(level::SHARED_INBOX) as pick;
     }
 
     /// A queue's treatment of waiting callers, and its canned replies. These fields own strings, so

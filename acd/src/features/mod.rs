@@ -189,7 +189,10 @@ registry::features! {
             /// A command about an inbox or a written conversation. Sent by gateways, adapters and
             /// agents.
             Conversation(ConversationCommand),
-        items: [Inbox = 59, Conversation = 60, OutboxEntry = 61, MessageReceipt = 62],
+        items: [
+            Inbox = 59, Conversation = 60, OutboxEntry = 61, MessageReceipt = 62,
+            InactiveThread = 99, BlockedSender = 100, CustomerLink = 101, Screenshot = 102
+        ],
         records: [
             /// A message of a written conversation, or its delivery result.
             Message(MessageRecord) = "Record.message",

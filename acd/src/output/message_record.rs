@@ -113,18 +113,47 @@ pub struct ConversationSummary {
     pub first_reply: Option<LogTime>,
     /// The end of the conversation, before any wrap-up.
     pub ended: LogTime,
+    /// The times for reports. `None` below feature level 6.
+    pub times: Option<ConversationTimes>,
+}
+
+/// The times that a closed contact contributes to reports. They count from the arrival of the
+/// customer's request, which may have been parked in between.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ConversationTimes {
+    /// Present if this contact had the first reply.
+    pub first_response_ms: Option<u64>,
+    /// The first-response time in opening hours, without the time spent waiting for the customer.
+    pub open_first_response_ms: Option<u64>,
+    /// Present if this contact was handled, and ended an answered request.
+    pub resolution_ms: Option<u64>,
+    /// The resolution time in opening hours, without the time spent waiting for the customer.
+    pub open_resolution_ms: Option<u64>,
+    /// Whether the thread stayed pending.
+    pub is_parked: bool,
 }
 
 impl ContactRecord {
+    pub(crate) fn conversation_times(&self) -> Option<ConversationTimes> {
+        self.conversation.as_ref()?.times
+    }
+
     /// Returns the time from a conversation's arrival to the first reply by an agent.
     pub fn first_response(&self) -> Option<Millis> {
-        Some(self.conversation.as_ref()?.first_reply?.since(self.arrived))
+        match self.conversation_times() {
+            Some(times) => times.first_response_ms.map(Millis),
+            None => Some(self.conversation.as_ref()?.first_reply?.since(self.arrived)),
+        }
     }
 
     /// Returns the time from a conversation's arrival to its end, without wrap-up. `None` unless an
     /// agent replied and the contact was handled.
     pub fn resolution(&self) -> Option<Millis> {
         let summary = self.conversation.as_ref()?;
+        if let Some(times) = summary.times {
+            return times.resolution_ms.map(Millis);
+        }
         let is_resolved = summary.first_reply.is_some() && self.outcome == Outcome::Handled;
         is_resolved.then(|| summary.ended.since(self.arrived))
     }

@@ -282,3 +282,6 @@ pub const DAILY_EXPORTS: u32 = 6;
 pub const TEMPORARY_ROUTING: u32 = 6;
 /// The feature level from which nodes keep column files, which earlier releases would not erase.
 pub const COLUMN_FILES: u32 = 6;
+/// The feature level that introduced pending conversations, picking, internal notes, e-mail
+/// recipients, blocked senders, screenshots and links between customer ids.
+pub const SHARED_INBOX: u32 = 6;

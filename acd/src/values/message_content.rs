@@ -71,9 +71,33 @@ impl MessageContent {
         Self(Arc::new(v1::MessageContent {
             arrived_at_ms,
             set_aside: 0,
+            is_note: false,
             undelivered_contact: Default::default(),
             ..Arc::unwrap_or_clone(self.0)
         }))
+    }
+
+    /// Returns whether the message names its recipients, or forwards its thread.
+    pub fn has_envelope(&self) -> bool {
+        !self.to.is_empty() || !self.cc.is_empty() || self.is_forward
+    }
+
+    /// Removes the addresses if nodes at feature `level` may not store them.
+    pub(crate) fn for_level(mut self, level: u32) -> Self {
+        if level < crate::level::SHARED_INBOX {
+            let content = Arc::make_mut(&mut self.0);
+            (content.own_address, content.from, content.to, content.cc, content.is_forward) =
+                Default::default();
+        }
+        self
+    }
+
+    /// Marks the message of a blocked sender. Fails if the metadata then exceeds its limit.
+    pub(crate) fn marked_as_blocked(self) -> Result<Self, Rejection> {
+        Self::new(v1::MessageContent {
+            set_aside: v1::SetAsideReason::Blocked.into(),
+            ..Arc::unwrap_or_clone(self.0)
+        })
     }
 
     /// Replaces the author's display name. Fails if the metadata then exceeds its limit.

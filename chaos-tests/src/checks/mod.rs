@@ -118,6 +118,8 @@ pub enum Invariant {
     K6,
     /// Automatic moves stay within their guard rails, and their agents return.
     K7,
+    /// Every parked conversation is continued, and no thread has two agents at once.
+    K8,
 }
 
 impl Invariant {
@@ -137,8 +139,8 @@ impl Invariant {
     ];
 
     /// The invariants checked only for blended runs.
-    pub const BLENDED: [Self; 7] =
-        [Self::K1, Self::K2, Self::K3, Self::K4, Self::K5, Self::K6, Self::K7];
+    pub const BLENDED: [Self; 8] =
+        [Self::K1, Self::K2, Self::K3, Self::K4, Self::K5, Self::K6, Self::K7, Self::K8];
 
     /// The invariants checked for runs with island mode.
     pub const ISLANDS: [Self; 5] = [Self::J2, Self::J3, Self::J4, Self::J6, Self::J7];
@@ -268,7 +270,8 @@ fn verdict(invariant: Invariant, history: &History, log: &AgreedLog, bounds: Bou
         | Invariant::K4
         | Invariant::K5
         | Invariant::K6
-        | Invariant::K7 => Verdict::Unknown { why: "the check needs the customers' ledger".into() },
+        | Invariant::K7
+        | Invariant::K8 => Verdict::Unknown { why: "the check needs the customers' ledger".into() },
         Invariant::J2
         | Invariant::J3
         | Invariant::J4

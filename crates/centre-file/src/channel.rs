@@ -2,7 +2,7 @@
 
 use acd::config::Object;
 use acd::features::channels::{
-    ChannelConfig, ChannelId, ChannelKind, ChatChannel, MailboxChannel, PhoneChannel,
+    ChannelConfig, ChannelId, ChannelKind, ChatChannel, MailRule, MailboxChannel, PhoneChannel,
     TelegramChannel, dialled_digits, validate_channel,
 };
 use acd::ids::{QueueId, Revision};
@@ -11,6 +11,7 @@ use acd::text::Label;
 use i18n::tr;
 use proto::api::v1::ListChannelsRequest;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 use crate::Text;
 use crate::kinds::{Conflict, FeatureKind, ObjectsFuture};
@@ -90,6 +91,9 @@ struct ChatFields {
     offline_mailbox: Option<String>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     survey: Vec<String>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    form: bool,
+    identity_key: Option<String>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -107,6 +111,38 @@ struct MailboxFields {
     acknowledgement: Option<String>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     private_addresses: Vec<String>,
+    sent_folder: Option<String>,
+    #[serde(default, rename = "rule", skip_serializing_if = "Vec::is_empty")]
+    #[serde(serialize_with = "write_rules", deserialize_with = "read_rules")]
+    rules: Vec<MailRule>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct RuleEntry(#[serde(with = "RuleFields")] MailRule);
+
+#[derive(Serialize, Deserialize)]
+#[serde(remote = "MailRule", deny_unknown_fields)]
+struct RuleFields {
+    to: Option<String>,
+    from: Option<String>,
+    subject: Option<String>,
+    queue: Option<String>,
+    #[serde(default, skip_serializing_if = "is_default")]
+    priority: u32,
+    #[serde(default, skip_serializing_if = "is_default")]
+    skills: BTreeMap<String, u32>,
+}
+
+fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
+}
+
+fn write_rules<S: serde::Serializer>(rules: &[MailRule], out: S) -> Result<S::Ok, S::Error> {
+    out.collect_seq(rules.iter().cloned().map(RuleEntry))
+}
+
+fn read_rules<'de, D: serde::Deserializer<'de>>(input: D) -> Result<Vec<MailRule>, D::Error> {
+    Ok(Vec::deserialize(input)?.into_iter().map(|RuleEntry(rule)| rule).collect())
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

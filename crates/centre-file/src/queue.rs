@@ -83,6 +83,9 @@ pub struct QueueEntry {
     /// Whether a caller who abandons the queue is called back. Default: false.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub call_back_abandoned: Option<bool>,
+    /// Whether agents can pick conversations from their inbox list.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub pick: Option<bool>,
     /// Which agents see this queue's past contacts in a customer's screen pop.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub past_for: Option<Named<PastFor>>,
@@ -361,6 +364,7 @@ impl QueueEntry {
             ring_all: None,
             redial: None,
             call_back_abandoned: None,
+            pick: None,
             past_for: None,
             target: None,
             head_starts: BTreeMap::new(),
@@ -389,8 +393,14 @@ impl QueueEntry {
         let WholeQueue { config, callbacks, recording, card, options, treatment } = queue;
         let CallbackRules { attempts, pause } = *callbacks;
         let ScreenPopRules { page, look_up } = card;
-        let QueueOptions { ring_again, past_for, ignores_redials, ring_all, call_back_abandoned } =
-            options;
+        let QueueOptions {
+            ring_again,
+            past_for,
+            ignores_redials,
+            ring_all,
+            call_back_abandoned,
+            pick,
+        } = options;
         let CallTreatment { prompts, empty, canned_replies } = treatment;
         let canned_replies = canned_replies.as_slice().iter().cloned();
         let QueuePrompts { greeting, periodic_announcement, music } =
@@ -437,6 +447,7 @@ impl QueueEntry {
             ring_all: (*ring_all > 1).then_some(*ring_all),
             redial: ignores_redials.then_some(false),
             call_back_abandoned: call_back_abandoned.then_some(true),
+            pick: pick.then_some(true),
             past_for: (*past_for != PastFor::default()).then_some(Named(*past_for)),
             target: Some(TargetEntry {
                 percent: target.percent,
@@ -488,6 +499,7 @@ impl QueueEntry {
                 ring_all: self.ring_all.filter(|count| *count > 1).unwrap_or_default(),
                 ignores_redials: self.redial == Some(false),
                 call_back_abandoned: self.call_back_abandoned.unwrap_or_default(),
+                pick: self.pick.unwrap_or_default(),
                 past_for: self.past_for.map_or_else(PastFor::default, |Named(past_for)| past_for),
             },
             treatment: CallTreatment {

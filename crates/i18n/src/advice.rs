@@ -116,6 +116,7 @@ const ALARM_EXPLANATIONS: &[(&[&str], AlarmExplanation)] = &[
     (&["trunk-failing"], || tr!("advice-trunk-failing")),
     (&["inbox-receive-failing"], || tr!("advice-inbox-receive-failing")),
     (&["inbox-send-failing"], || tr!("advice-inbox-send-failing")),
+    (&["sent-folder-failing"], || tr!("advice-sent-folder-failing")),
     (&["crm-failing"], || tr!("advice-crm-failing")),
     (&["webhook-failing"], || tr!("advice-webhook-failing")),
     (&["transcription-failing"], || tr!("advice-transcription-failing")),
@@ -153,6 +154,7 @@ fn suggested_commands(kind: &str) -> (&'static str, Option<&'static str>) {
         | "trunk-failing"
         | "inbox-receive-failing"
         | "inbox-send-failing"
+        | "sent-folder-failing"
         | "crm-failing"
         | "webhook-failing"
         | "recording-files-failing"

@@ -165,7 +165,24 @@ pub fn normalise_customer_id(board: &Board, customer: &str) -> String {
 ///
 /// This includes the Unicode and Punycode forms of an internationalised domain, and the incorrect
 /// E.164 numbers that feature level 4 derived from the same digits.
+/// The ids that agents have linked to the customer follow, in the same forms.
 pub fn customer_id_variants(board: &Board, customer: &str) -> Vec<String> {
+    let mut names = spellings_of(board, customer);
+    for linked in linked_customer_ids(board, customer) {
+        add_missing(&mut names, spellings_of(board, &linked));
+    }
+    names
+}
+
+/// Returns the other ids that agents have linked to a customer.
+pub fn linked_customer_ids(board: &Board, customer: &str) -> Vec<String> {
+    let (own, mut linked) = (spellings_of(board, customer), Vec::new());
+    let ids = board.customer_links(&own).into_iter().flat_map(|link| [&link.alias, &link.customer]);
+    add_missing(&mut linked, ids.map(ToString::to_string).filter(|id| !own.contains(id)));
+    linked
+}
+
+fn spellings_of(board: &Board, customer: &str) -> Vec<String> {
     let mut names = board.names_of(customer);
     let (general, sites) = board.number_plans();
     let plans = || general.into_iter().chain(sites.iter().copied());

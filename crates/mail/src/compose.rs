@@ -1,56 +1,82 @@
 //! Composes a reply with its threading headers, signature, quoted history and attachments.
 
-use jiff::Timestamp;
 use lettre::message::header::{ContentTransferEncoding, ContentType, HeaderName, HeaderValue};
 use lettre::message::{Attachment, Body, Mailbox as NamedAddress, MultiPart, SinglePart};
 use lettre::{Address, Message};
 use messaging::OutgoingReply;
-use proto::api::v1::RecordedMessage;
-use proto::stored::v1::{MessageAttachment, MessageAuthor, MessageContent};
+use proto::stored::v1::MessageAttachment;
 
 use crate::config::MailboxConfig;
 use crate::error::MailError;
+use crate::participants::{MailThread, ThreadMail};
 use crate::text::single_line;
 use crate::thread::{OwnMessageId, correspondence_tag};
 
-const QUOTED_MESSAGES_MAX: usize = 10;
+pub(crate) const QUOTED_MESSAGES_MAX: usize = 10;
 
-/// An earlier message of a reply's thread.
-struct ThreadMessage<'a> {
-    author: MessageAuthor,
-    at: Timestamp,
-    content: &'a MessageContent,
+/// Returns the Message-ID of an agent's or automatic mail.
+fn own_message_id(
+    config: &MailboxConfig,
+    reply: &OutgoingReply,
+    (contact, seq): (&str, u32),
+    to: &str,
+    subject: &str,
+) -> String {
+    let tag = &correspondence_tag(to, subject);
+    let id = OwnMessageId { thread: &reply.thread, is_automatic: reply.is_automatic, tag };
+    id.format(contact, seq, config.address.email.domain())
 }
 
-impl<'a> ThreadMessage<'a> {
-    fn from_record(record: &'a RecordedMessage) -> Option<Self> {
-        let message = record.message.as_ref()?;
-        let at = Timestamp::from_millisecond(record.at_ms.cast_signed()).unwrap_or_default();
-        Some(Self { author: message.author(), at, content: message.content.as_ref()? })
+/// Returns the agent's subject, or else the latest earlier one with a prefix.
+fn subject_of(reply: &OutgoingReply, earlier: &[&ThreadMail<'_>]) -> String {
+    if !reply.content.subject.is_empty() {
+        return single_line(&reply.content.subject, usize::MAX);
     }
+    let latest = earlier.iter().map(|mail| &mail.content.subject).rfind(|it| !it.is_empty());
+    let subject = single_line(latest.map_or("", |it| it), usize::MAX);
+    let prefix = if reply.content.is_forward { "Fwd:" } else { "Re:" };
+    let has_prefix = subject.to_lowercase().starts_with(&prefix.to_lowercase());
+    if has_prefix { subject } else { format!("{prefix} {subject}") }
+}
+
+/// Returns the Message-IDs that precede a reply, the parent last.
+fn references_of(
+    config: &MailboxConfig,
+    reply: &OutgoingReply,
+    earlier: &[&ThreadMail<'_>],
+) -> Vec<String> {
+    let ids = match (earlier.iter().rfind(|mail| mail.is_received), earlier.first()) {
+        (Some(ThreadMail { content, .. }), _) if content.message_id.is_empty() => Vec::new(),
+        (Some(ThreadMail { content, .. }), _) => {
+            content.references.iter().chain([&content.message_id]).cloned().collect()
+        }
+        // An agent follows up on a mail that has had no answer.
+        (None, Some(ThreadMail { content, record, .. })) => {
+            let id = |to: &String| {
+                own_message_id(config, reply, (&record.contact, record.seq), to, &content.subject)
+            };
+            content.to.first().map(id).into_iter().collect()
+        }
+        (None, None) => Vec::new(),
+    };
+    ids.iter().map(|id| format!("<{id}>")).collect()
 }
 
 pub(crate) fn compose(config: &MailboxConfig, reply: &OutgoingReply) -> Result<Message, MailError> {
-    let history: Vec<_> = reply.history.iter().filter_map(ThreadMessage::from_record).collect();
+    let (thread, content) = (MailThread::new(&reply.history), &reply.content);
     let no_address = || MailError::Undeliverable("the mail has no valid reply address".to_owned());
-    let received = history.iter().filter(|message| message.author == MessageAuthor::Customer);
-    let mut received = received.map(|message| message.content);
-    // The first mail fixes the recipient, so that a forged answer cannot divert the history.
-    let first = received.find(|mail| !mail.reply_to.is_empty()).ok_or_else(no_address)?;
-    let recipient = first.reply_to.as_str();
-    let parent =
-        received.rfind(|mail| mail.reply_to.eq_ignore_ascii_case(recipient)).unwrap_or(first);
-    let to = parse_recipient(recipient).ok_or_else(no_address)?;
-
-    let subject = single_line(&parent.subject, usize::MAX);
-    let has_prefix = subject.to_lowercase().starts_with("re:");
-    let subject = if has_prefix { subject } else { format!("Re: {subject}") };
-    let tag = &correspondence_tag(to.as_ref(), &subject);
-    let id = OwnMessageId { thread: &reply.thread, is_automatic: reply.is_automatic, tag };
-    let id = id.format(&reply.contact, reply.seq, config.address.email.domain());
+    let first = content.to.first().or(thread.last_writer()).ok_or_else(no_address)?;
+    let recipients: Vec<_> =
+        [first].into_iter().chain(content.to.iter().skip(1)).chain(&content.cc).collect();
+    let earlier = if content.is_forward {
+        thread.0.iter().collect()
+    } else {
+        thread.shared_with(&recipients)
+    };
+    let subject = subject_of(reply, &earlier);
+    let id = own_message_id(config, reply, (&reply.contact, reply.seq), first, &subject);
     let mut mail = Message::builder()
         .from(config.address.clone())
-        .to(NamedAddress::new(None, to))
         .subject(subject)
         // Sending services replace the Message-ID, but their bounces return this copy.
         .raw_header(HeaderValue::new(
@@ -58,13 +84,14 @@ pub(crate) fn compose(config: &MailboxConfig, reply: &OutgoingReply) -> Result<M
             format!("<{id}>"),
         ))
         .message_id(Some(format!("<{id}>")));
-    if !parent.message_id.is_empty() {
-        let ancestors = parent.references.iter().chain([&parent.message_id]);
-        let references: Vec<_> = ancestors.map(|id| format!("<{id}>")).collect();
-        mail =
-            mail.in_reply_to(format!("<{}>", parent.message_id)).references(references.join(" "));
+    for (at, address) in recipients.iter().enumerate() {
+        let address = NamedAddress::new(None, parse_recipient(address).ok_or_else(no_address)?);
+        mail = if at < content.to.len().max(1) { mail.to(address) } else { mail.cc(address) };
     }
-
+    let references = references_of(config, reply, &earlier);
+    if let Some(parent) = references.last() {
+        mail = mail.in_reply_to(parent.clone()).references(references.join(" "));
+    }
     let mut text = reply.content.text.trim_end().to_owned();
     if reply.is_automatic {
         // Nothing is quoted, so that a forged sender cannot relay spam through the mailbox.
@@ -78,7 +105,7 @@ pub(crate) fn compose(config: &MailboxConfig, reply: &OutgoingReply) -> Result<M
         if let Some(signature) = &config.signature {
             text.extend(["\n\n-- \n", &signature.replace("{agent}", &reply.content.sender_name)]);
         }
-        text += &quote_history(config, &history, recipient);
+        text += &quote_history(config, &earlier);
     }
     let text = SinglePart::plain(text);
     let mail = if reply.files.is_empty() {
@@ -117,13 +144,16 @@ fn attach(file: &MessageAttachment, bytes: &[u8]) -> SinglePart {
 
 /// Quotes the latest messages, newest first and each one level deeper. The attribution lines have no
 /// words, because the customer's language is unknown.
-fn quote_history(config: &MailboxConfig, history: &[ThreadMessage<'_>], recipient: &str) -> String {
-    let quoted = history.iter().rev().filter_map(|message| match message.author {
-        MessageAuthor::Agent => Some((message, config.address.email.as_ref())),
-        MessageAuthor::Customer if message.content.reply_to.eq_ignore_ascii_case(recipient) => {
-            Some((message, recipient))
-        }
-        _ => None,
+fn quote_history(config: &MailboxConfig, earlier: &[&ThreadMail<'_>]) -> String {
+    let quoted = earlier.iter().rev().map(|mail| {
+        (
+            mail,
+            if mail.is_received {
+                mail.content.reply_to.as_str()
+            } else {
+                config.address.email.as_ref()
+            },
+        )
     });
     let mut text = String::new();
     for (depth, (message, address)) in quoted.take(QUOTED_MESSAGES_MAX).enumerate() {
@@ -150,7 +180,8 @@ fn lines_before_quote(text: &str) -> Vec<&str> {
 
 #[cfg(test)]
 mod tests {
-    use proto::stored::v1::PostedMessage;
+    use proto::api::v1::RecordedMessage;
+    use proto::stored::v1::{MessageAuthor, MessageContent, PostedMessage};
 
     use super::*;
     use crate::config::tests::sample_config;

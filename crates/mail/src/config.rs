@@ -17,6 +17,7 @@ use serde::Deserialize;
 use upstream::outbound::resolve_permitted;
 
 use crate::oauth::{OAuthConfig, OAuthToml};
+use crate::rules::{self, RoutingRule, RuleToml};
 
 /// The maximum size of the signature and of the acknowledgement.
 const TEMPLATE_BYTES_MAX: usize = 4_000;
@@ -45,6 +46,9 @@ pub struct MailboxToml {
     import_days: u16,
     signature: Option<String>,
     acknowledgement: Option<String>,
+    sent_folder: Option<String>,
+    #[serde(default)]
+    rule: Vec<RuleToml>,
 }
 
 /// The validated configuration of a mailbox. Secret files are read at each login.
@@ -72,6 +76,9 @@ pub struct MailboxConfig {
     pub(crate) import_days: u16,
     pub(crate) signature: Option<String>,
     pub(crate) acknowledgement: Option<String>,
+    /// The folder for copies of replies: empty for no copies, or `None` for the server's own.
+    pub(crate) sent_folder: Option<String>,
+    pub(crate) rules: Vec<RoutingRule>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -110,6 +117,8 @@ impl MailboxConfig {
             signature,
             acknowledgement,
             private_addresses,
+            rules,
+            sent_folder,
         } = mailbox.clone();
         let table = MailboxToml {
             name: channel.id.clone(),
@@ -121,14 +130,14 @@ impl MailboxConfig {
             folder,
             signature,
             acknowledgement,
+            sent_folder,
             ..MailboxToml::default()
         };
         // The cluster has validated the addresses.
         let private_allowlist = Some(private_addresses.iter().flat_map(|it| it.parse()).collect());
-        let config = table
-            .into_config(Path::new(""), Some(password))
-            .map_err(|text| error_text!("channel-settings-invalid", text))?;
-        Ok(Self { private_allowlist, ..config })
+        let invalid = |text: String| error_text!("channel-settings-invalid", text);
+        let config = table.into_config(Path::new(""), Some(password)).map_err(invalid)?;
+        Ok(Self { private_allowlist, rules: rules::compile(&rules).map_err(invalid)?, ..config })
     }
 
     pub(crate) async fn resolve(&self, server: &Endpoint) -> io::Result<Vec<SocketAddr>> {
@@ -201,6 +210,8 @@ impl MailboxToml {
             private_allowlist: None,
             folder: self.folder.unwrap_or_else(|| "INBOX".to_owned()),
             import_days: self.import_days,
+            sent_folder: self.sent_folder,
+            rules: rules::compile(&Vec::from_iter(self.rule.into_iter().map(Into::into)))?,
             signature: validate_template("signature", self.signature)?,
             acknowledgement: validate_template("acknowledgement", self.acknowledgement)?,
         })

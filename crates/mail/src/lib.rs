@@ -16,8 +16,11 @@ mod mailbox;
 mod message;
 mod oauth;
 mod original;
+mod participants;
 mod reader;
 mod responses;
+mod rules;
+mod sent;
 #[cfg(test)]
 mod server_tests;
 mod smtp;

@@ -1,4 +1,4 @@
-//! Finds an ingested mail again in its folder.
+//! Finds an ingested mail again, also after it has been moved to another folder.
 
 use std::fmt;
 
@@ -62,8 +62,8 @@ impl MailLocator {
         })
     }
 
-    /// Downloads the mail by its UID, or else by its Message-ID. Returns `None` if it has left the
-    /// folder.
+    /// Downloads the mail by its UID, or else by its Message-ID. Returns `None` if no folder
+    /// has it.
     async fn download(
         &self,
         account: &Account,
@@ -73,9 +73,29 @@ impl MailLocator {
         if found.is_some() || self.message_id.is_empty() {
             return Ok(found);
         }
+        if let Some(found) = self.search_folder(&mut connection).await? {
+            return Ok(Some(found));
+        }
+        for folder in connection.list_folders().await? {
+            match connection.examine(&folder.name).await {
+                // A listed folder may be closed to this user. A lost connection fails the last command.
+                Err(MailError::Imap(_)) => continue,
+                opened => opened?,
+            }
+            if let Some(found) = self.search_folder(&mut connection).await? {
+                return Ok(Some(found));
+            }
+        }
+        connection.examine("INBOX").await.map(|()| None)
+    }
+
+    async fn search_folder(
+        &self,
+        connection: &mut ImapConnection,
+    ) -> Result<Option<(MailSummary, Vec<u8>)>, MailError> {
         let criteria = format!("HEADER Message-ID {}", quote(&format!("<{}>", self.message_id)));
         for uid in connection.search(&criteria).await?.into_iter().take(CANDIDATES_MAX) {
-            if let Some(found) = self.download_if_matching(&mut connection, uid).await? {
+            if let Some(found) = self.download_if_matching(connection, uid).await? {
                 return Ok(Some(found));
             }
         }

@@ -17,11 +17,35 @@ use crate::download::{MailDownload, MailDownloader};
 use crate::error::MailError;
 use crate::imap::ImapConnection;
 use crate::message::{MailHeaders, run_parser};
+use crate::participants::MailThread;
+use crate::rules::routing_of;
 use crate::text::digest;
+use crate::thread::address_key;
 use crate::triage::{placeholder, triage};
 
 /// The epoch of a folder that has never been opened. It causes a scan by arrival time.
 const UNOPENED_EPOCH: &str = "unopened";
+
+/// A mail whose thread may depend on earlier mails.
+pub(crate) struct ReadMail {
+    pub message: IncomingMessage,
+    related_threads: Vec<String>,
+}
+
+impl ReadMail {
+    /// Moves the mail into the first related thread in which its sender has taken part.
+    async fn into_threaded(mut self, sink: &InboxSink) -> Result<IncomingMessage, InboxError> {
+        for thread in &self.related_threads {
+            if MailThread::new(&sink.read_thread(thread).await?)
+                .is_answered_by(&self.message.content)
+            {
+                self.message.thread = ThreadKey::new(thread)?;
+                break;
+            }
+        }
+        Ok(self.message)
+    }
+}
 
 /// The local state of a mailbox's reader, which outlives its connections.
 #[derive(Default)]
@@ -57,7 +81,9 @@ impl MailReader {
             for (index, &uid) in uids.iter().enumerate() {
                 sink.report_backlog(uids.len() - index);
                 match self.read(account, &mut connection, &mut cursor, uid).await? {
-                    Some(message) => sink.deliver(message, &cursor.to_string()).await?,
+                    Some(mail) => {
+                        sink.deliver(mail.into_threaded(sink).await?, &cursor.to_string()).await?
+                    }
                     None => {
                         info!(inbox = %account.config.name, uid, "deleted or old mail skipped");
                         sink.advance(&cursor.to_string()).await?;
@@ -76,7 +102,7 @@ impl MailReader {
         connection: &mut ImapConnection,
         cursor: &mut MailCursor,
         uid: u32,
-    ) -> Result<Option<IncomingMessage>, MailError> {
+    ) -> Result<Option<ReadMail>, MailError> {
         cursor.uid = uid;
         let download = self.downloader.download(account, connection, cursor, uid).await?;
         let (summary, raw, parsed) = match download {
@@ -112,9 +138,16 @@ impl MailReader {
             // Without a customer id, the mail could not be erased.
             attributes.push(("customer", format!("mail-{}", mail.thread)));
         }
+        if !mail.content.from.is_empty()
+            && address_key(&mail.content.from) != address_key(&mail.customer)
+        {
+            // Mail servers authenticate only `From`, so `Reply-To` is a claim.
+            attributes.push(("unverified", "true".to_owned()));
+        }
         attributes.push(("from", mail.customer));
         attributes.retain(|(_, value)| !value.is_empty());
-        Ok(Some(IncomingMessage {
+        let message = IncomingMessage {
+            routing: routing_of(&account.config.rules, &mail.content, &mail.delivered_to),
             thread: ThreadKey::new(&mail.thread).expect("32 hexadecimal digits are a valid key"),
             id: mail.id,
             content: mail.content,
@@ -122,7 +155,8 @@ impl MailReader {
             arrived_at_ms: u64::try_from(summary.arrived_at * 1_000).ok().filter(|&at| at > 0),
             attributes,
             acknowledgement,
-        }))
+        };
+        Ok(Some(ReadMail { message, related_threads: mail.related_threads }))
     }
 }
 

@@ -146,7 +146,7 @@ async fn mail_keeps_its_time_of_arrival_in_the_mailbox() {
     let mut connection = ImapConnection::open(&server.account).await.unwrap();
     let mut cursor = MailCursor::initial(String::new(), 0, 0, 0);
     let mail = MailReader::default().read(&server.account, &mut connection, &mut cursor, 1).await;
-    assert_eq!(mail.unwrap().unwrap().arrived_at_ms, Some(1_797_842_640_000));
+    assert_eq!(mail.unwrap().unwrap().message.arrived_at_ms, Some(1_797_842_640_000));
 }
 
 #[tokio::test]

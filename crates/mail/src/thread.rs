@@ -1,13 +1,16 @@
-//! Stateless threading.
+//! Thread keys.
 //!
 //! A thread is one correspondent writing about one subject under one root Message-ID. Its key is a
 //! hash of the three. Our own Message-IDs embed the key, so an answer finds its thread even if its
-//! mail client drops `References`, or the thread began as a web form.
+//! mail client drops `References`, or the thread began as a web form. Another participant's answer
+//! has a key of its own, and joins a related thread only if that thread lists its sender.
 
 use crate::message::MailHeaders;
 use crate::text::digest;
 
 const THREAD_KEY_BYTES: usize = 16;
+/// Each related thread costs a read from the cluster.
+const RELATED_THREADS_MAX: usize = 8;
 /// The number of a subject's letters and digits that are compared. Clients shorten long subjects.
 const TOPIC_CHARS_MAX: usize = 60;
 /// The maximum length of a prefix such as `Re`, `AW` or `Відповідь`.
@@ -61,11 +64,48 @@ pub(crate) fn thread_key(headers: &MailHeaders, fallback_root: &str) -> String {
     digest(THREAD_KEY_BYTES, &[&headers.reply_to.to_lowercase(), &topic(&headers.subject), root])
 }
 
-/// Returns a short hash that changes with the correspondent or the topic.
-pub(crate) fn correspondence_tag(address: &str, subject: &str) -> String {
+/// Returns the other threads that a mail may answer, the most likely first.
+pub(crate) fn related_threads(headers: &MailHeaders) -> Vec<String> {
+    let tag = correspondence_tag(&headers.reply_to, &headers.subject);
+    let is_known = own_ancestors(headers).any(|ancestor| ancestor.tag == tag);
+    let Some(root) = headers.references.first().filter(|_| !is_known) else { return Vec::new() };
+    let mut threads =
+        Vec::from_iter(own_ancestors(headers).map(|ancestor| ancestor.thread.to_owned()));
+    for address in [&headers.reply_to].into_iter().chain(&headers.all_to).chain(&headers.cc) {
+        for subject in [&headers.subject, without_trailing_tags(&headers.subject)] {
+            threads
+                .push(digest(THREAD_KEY_BYTES, &[&address.to_lowercase(), &topic(subject), root]));
+        }
+    }
+    threads.dedup();
+    threads.truncate(RELATED_THREADS_MAX);
+    threads
+}
+
+/// Returns whether two subjects differ only by prefixes, and by tags such as a ticket number.
+pub(crate) fn is_same_topic(one: &str, other: &str) -> bool {
+    topic(without_trailing_tags(one)) == topic(without_trailing_tags(other))
+}
+
+fn without_trailing_tags(mut subject: &str) -> &str {
+    while let Some((rest, _)) =
+        subject.trim_end().strip_suffix(']').and_then(|it| it.rsplit_once('['))
+    {
+        subject = rest;
+    }
+    subject
+}
+
+/// Returns the form in which addresses are compared.
+pub(crate) fn address_key(address: &str) -> String {
     let (user, domain) = address.rsplit_once('@').unwrap_or((address, ""));
     let domain = idna::domain_to_ascii(domain).unwrap_or_else(|_| domain.to_owned());
-    digest(4, &[&format!("{user}@{domain}").to_lowercase(), &topic(subject)])
+    format!("{user}@{domain}").to_lowercase()
+}
+
+/// Returns a short hash that changes with the correspondent or the topic.
+pub(crate) fn correspondence_tag(address: &str, subject: &str) -> String {
+    digest(4, &[&address_key(address), &topic(subject)])
 }
 
 /// Reduces a subject to what mail clients and filters preserve: its letters and digits, without

@@ -7,7 +7,7 @@ use crate::imap::MailSummary;
 use crate::message::{DeliveryReport, MailHeaders, MailOrigin, ParsedMail};
 use crate::original::MailLocator;
 use crate::text::digest;
-use crate::thread::{OwnMessageId, own_ancestors, thread_key};
+use crate::thread::{OwnMessageId, own_ancestors, related_threads, thread_key};
 
 /// A mail in the form in which the cluster receives it.
 #[derive(Debug)]
@@ -22,6 +22,10 @@ pub(crate) struct TriagedMail {
     pub customer_name: String,
     pub may_acknowledge: bool,
     pub sent_at: Option<i64>,
+    /// The threads that the mail joins instead if its sender is a participant.
+    pub related_threads: Vec<String>,
+    /// The envelope's recipients, as far as they are known.
+    pub delivered_to: Vec<String>,
 }
 
 impl TriagedMail {
@@ -35,6 +39,8 @@ impl TriagedMail {
             customer_name: headers.sender_name.clone(),
             may_acknowledge: false,
             sent_at: headers.sent_at,
+            related_threads: Vec::new(),
+            delivered_to: headers.delivered_to.clone(),
         }
     }
 
@@ -44,6 +50,8 @@ impl TriagedMail {
         self.customer = recipient.to_owned();
         self.customer_name.clear();
         self.content.is_echo = true;
+        // The sender of a report is no participant, and a copy's recipients may have been erased.
+        (self.content.from, self.content.to, self.content.cc) = Default::default();
         self.content.reply_to = recipient.to_owned();
     }
 
@@ -105,6 +113,7 @@ pub(crate) fn triage(raw: &[u8], summary: MailSummary, own_address: &str) -> Tri
     let id = digest(16, &[&fingerprint, &content.text, &files, &delivery]);
     content.locator = MailLocator::new(summary.uid, fingerprint, &headers.message_id).to_string();
 
+    own_address.clone_into(&mut content.own_address);
     let mut mail = TriagedMail::routed(headers, id, content);
     if OwnMessageId::parse(&headers.message_id).is_some()
         && headers.from.eq_ignore_ascii_case(own_address)
@@ -124,6 +133,7 @@ pub(crate) fn triage(raw: &[u8], summary: MailSummary, own_address: &str) -> Tri
         }
         mail.handling = MessageHandling::Notice(SetAsideReason::AutomaticReply);
     } else {
+        mail.related_threads = related_threads(headers);
         mail.may_acknowledge = headers.origin == MailOrigin::Person
             && headers.references.is_empty()
             && !headers.reply_to.is_empty()

@@ -42,6 +42,9 @@ pub(crate) fn fit_content(
     MessageContent::new(content.clone()).or_else(|_| {
         // With the limits above, the remaining metadata always fits.
         content.references.clear();
+        content.to.truncate(2);
+        content.cc.truncate(2);
+        content.truncated = true;
         content.attachments.iter_mut().for_each(|file| file.media_type.clear());
         MessageContent::new(content)
     })

@@ -29,6 +29,8 @@ const THREADS_MAX: usize = 1_000;
 const POLL_WAIT_MS: u32 = 5_000;
 const CLUSTER_RETRY_DELAY: Duration = Duration::from_secs(1);
 const SEND_TIMEOUT: Duration = Duration::from_secs(300);
+/// A thread's next reply waits for the copy of the previous one.
+const ARCHIVE_TIMEOUT: Duration = Duration::from_secs(120);
 /// The age of a reply from which any failure is final.
 const REPLY_LIFETIME: Duration = Duration::from_secs(24 * 3_600);
 
@@ -107,9 +109,10 @@ impl<'a, S: InboxSource> Outbox<'a, S> {
         let (inbox, contact, seq) = (&reply.inbox, &reply.contact, reply.seq);
         let age = (UNIX_EPOCH + Duration::from_millis(reply.at_ms)).elapsed().unwrap_or_default();
         match result {
-            Ok(()) => {
+            Ok(sent) => {
                 self.sink.metrics.sent.fetch_add(1, Relaxed);
                 self.report(reply, None).await;
+                self.archive(&sent).await;
             }
             Err(error) if is_final(&error, age) => {
                 self.sink.metrics.failed.fetch_add(1, Relaxed);
@@ -131,7 +134,7 @@ impl<'a, S: InboxSource> Outbox<'a, S> {
         &self,
         reply: &api::RecordedMessage,
         term: LeaseTerm,
-    ) -> Result<Option<()>, InboxError> {
+    ) -> Result<Option<OutgoingReply>, InboxError> {
         let _permit = self.attempts.acquire().await;
         let is_current =
             |now: LeaseTerm| now.started == term.started && Instant::now() < now.expires;
@@ -144,7 +147,22 @@ impl<'a, S: InboxSource> Outbox<'a, S> {
             return Ok(None);
         }
         let delivery = async { timeout(SEND_TIMEOUT, self.source.send(&reply)).await? };
-        self.sink.sending.observe(delivery).await.map(Some)
+        self.sink.sending.observe(delivery).await?;
+        Ok(Some(reply))
+    }
+
+    /// Copies a delivered reply to its source. A failure raises an alarm, but does not fail the reply.
+    async fn archive(&self, reply: &OutgoingReply) {
+        let copy = timeout(ARCHIVE_TIMEOUT, self.source.archive(reply)).await;
+        let Some(result) = copy.unwrap_or_else(|elapsed| Some(Err(elapsed.into()))) else { return };
+        self.sink.archiving.register();
+        match result {
+            Ok(()) => self.sink.archiving.report_success(),
+            Err(error) => {
+                tracing::warn!(contact = reply.contact, seq = reply.seq, %error, "failed to copy a reply to the Sent folder");
+                self.sink.archiving.report_error(&error);
+            }
+        }
     }
 
     /// Reads a reply's history and files from the cluster.
@@ -166,13 +184,16 @@ impl<'a, S: InboxSource> Outbox<'a, S> {
                 api::ListMessagesRequest { contact, linearizable: true, ..Default::default() };
             let page = client.ask(request).await?;
             reply.history = page.messages;
-            reply.history.retain(|earlier| earlier.seq < seq);
+            let is_note = |it: &api::RecordedMessage| {
+                it.message.iter().flat_map(|it| &it.content).any(|it| it.is_note)
+            };
+            reply.history.retain(|earlier| earlier.seq < seq && !is_note(earlier));
             if reply.last_customer_message().is_none() {
                 // The contact of a returned reply begins with a notice instead.
                 let applied = page.freshness.as_ref().map_or(0, |freshness| freshness.applied);
                 reply.history = self.read_thread(recorded, applied).await?;
             }
-            if reply.last_customer_message().is_none() {
+            if reply.last_customer_message().is_none() && reply.content.to.is_empty() {
                 let error =
                     if page.incomplete { InboxError::Cluster } else { InboxError::Undeliverable };
                 return Err(error("the customer's message is no longer stored".to_owned()));

@@ -67,6 +67,7 @@ async fn acquire(inbox: &str, sink: &InboxSink) -> Instant {
         }
         if is_handed_over(sink.sending.is_failing()) {
             sink.sending.unregister();
+            sink.archiving.unregister();
         }
         if was_standby.replace(is_standby) != Some(is_standby) {
             match is_standby {

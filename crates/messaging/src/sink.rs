@@ -1,6 +1,7 @@
 //! Commits an inbox's messages and read position under its lease.
 
 use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 
 use acd::channel::Channel;
@@ -11,6 +12,7 @@ use acd::ids::QueueId;
 use acd::reply::Reply;
 use acd::text::Label;
 use client::{Client, ClientError};
+use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use tokio::sync::{Mutex, Notify, watch};
 use upstream::service_health::{ServiceKind, ServiceRegistry};
@@ -34,6 +36,9 @@ pub struct InboxSink {
     pub(crate) metrics: Arc<InboxMetrics>,
     pub(crate) receiving: InboxService,
     pub(crate) sending: InboxService,
+    pub(crate) archiving: InboxService,
+    /// The log index of the last message or lease renewal.
+    committed_index: AtomicU64,
 }
 
 impl InboxSink {
@@ -51,7 +56,8 @@ impl InboxSink {
         let (inbox, queue) = (source.name().clone(), source.queue().clone());
         let receiving = InboxService::new(services, ServiceKind::InboxReceive, &inbox);
         let sending = InboxService::new(services, ServiceKind::InboxSend, &inbox);
-        let (cursor, lease_lost) = Default::default();
+        let archiving = InboxService::new(services, ServiceKind::SentFolder, &inbox);
+        let (cursor, lease_lost, committed_index) = Default::default();
         Self {
             clients,
             inbox,
@@ -63,6 +69,8 @@ impl InboxSink {
             metrics,
             receiving,
             sending,
+            archiving,
+            committed_index,
         }
     }
 
@@ -96,7 +104,9 @@ impl InboxSink {
             .acknowledgement
             .map(|text| fit_content(stored::MessageContent { text, ..Default::default() }));
         let route = ConversationRoute {
-            queue: self.queue.clone(),
+            queue: message.routing.queue.unwrap_or_else(|| self.queue.clone()),
+            priority: message.routing.priority,
+            requirements: message.routing.requirements,
             channel: self.channel,
             attributes: fit_attributes(message.attributes)?,
             acknowledgement: acknowledgement.transpose()?,
@@ -109,6 +119,21 @@ impl InboxSink {
             route: Some(Box::new(route)),
             progress,
         })
+    }
+
+    /// Reads a thread's latest messages, including all that have been delivered to this sink.
+    ///
+    /// # Errors
+    ///
+    /// Fails if no current node responds.
+    pub async fn read_thread(&self, thread: &str) -> Result<Vec<api::RecordedMessage>, InboxError> {
+        let request = api::GetThreadRequest {
+            inbox: self.inbox.to_string(),
+            thread: thread.to_owned(),
+            min_index: self.committed_index.load(Relaxed),
+            ..Default::default()
+        };
+        Ok(self.client().ask(request).await?.messages)
     }
 
     /// Commits a read position without a message.
@@ -138,7 +163,7 @@ impl InboxSink {
         if matches!(&result, Err(ClientError::Refused { code, .. }) if code == "lease-lost") {
             self.lease_lost.notify_waiters();
         }
-        result?;
+        self.committed_index.store(result?.index, Relaxed);
         *committed = Some(cursor.to_owned());
         Ok(())
     }
@@ -148,6 +173,7 @@ impl InboxSink {
     pub(crate) async fn lease(&self) -> Result<bool, ClientError> {
         let mut committed = self.cursor.lock().await;
         let answer = self.client().submit_conversation(None, &self.lease_command(None)).await?;
+        self.committed_index.store(answer.index, Relaxed);
         let Reply::Leased { cursor } = answer.reply else {
             return Err(ClientError::Unknown { last: "unexpected reply to a lease".to_owned() });
         };

@@ -3,6 +3,7 @@
 use std::convert::Infallible;
 use std::time::Duration;
 
+use acd::features::channels::MailRouting;
 use acd::features::conversations::{InboxId, ThreadKey};
 use acd::ids::QueueId;
 use acd::rejection::Rejection;
@@ -39,6 +40,14 @@ pub trait InboxSource: Send + Sync + 'static {
     /// Delivers a reply. Each thread's replies are sent in order, and at least once.
     fn send(&self, reply: &OutgoingReply) -> impl Future<Output = Result<(), InboxError>> + Send;
 
+    /// Stores a copy of a delivered reply at the source. Returns `None` if the source keeps no copies.
+    fn archive(
+        &self,
+        _reply: &OutgoingReply,
+    ) -> impl Future<Output = Option<Result<(), InboxError>>> + Send {
+        async { None }
+    }
+
     /// Fetches a part of a received message. Needs no lease.
     fn fetch_original(
         &self,
@@ -67,6 +76,8 @@ pub struct IncomingMessage {
     pub attributes: Vec<(&'static str, String)>,
     /// The automatic reply to send if the message opens a conversation.
     pub acknowledgement: Option<String>,
+    /// The queue, priority and skills of a new conversation.
+    pub routing: MailRouting,
 }
 
 /// A source's decision about a message.
@@ -93,7 +104,8 @@ pub struct OutgoingReply {
     pub content: stored::MessageContent,
     /// The contents of `content.attachments`, in the same order.
     pub files: Vec<Vec<u8>>,
-    /// The thread's recent messages before the reply, oldest first. At least one is the customer's.
+    /// The thread's recent messages before the reply, oldest first. At least one is the customer's,
+    /// unless the reply names its recipients.
     pub history: Vec<api::RecordedMessage>,
 }
 

@@ -44,6 +44,7 @@ pub(crate) async fn post_notice(
         arrived_at_ms: None,
         attributes: ids.into_iter().map(|id| ("customer", id)).collect(),
         acknowledgement: None,
+        routing: Default::default(),
     };
     let command = sink.receive_command(notice, None)?;
     sink.client().submit_conversation(None, &command).await?;

@@ -272,6 +272,7 @@ impl Reads for TestService {
             incomplete: inside.canned.incomplete,
             deleted_before_ms: inside.canned.deleted_before_ms,
             live,
+            linked_customers: Vec::new(),
             has_looked: true,
         }))
     }

@@ -121,6 +121,8 @@ fn widget_config(
         // Each chat server has a preview page.
         origins: sites.chain(others.iter().cloned()).chain([address.to_owned()]).collect(),
         others: others.into_iter().collect(),
+        has_form: chat.form,
+        identity_key: chat.identity_key.clone(),
         survey: serde_json::from_value(chat.survey.clone().into()).ok()?,
     })
 }

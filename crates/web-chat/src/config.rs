@@ -3,6 +3,7 @@
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
+use acd::features::channels::validate_identity_key;
 use acd::ids::{InboxId, QueueId};
 use acd::rejection::Rejection;
 use http_api::public::{normalise_origin, validate_listener};
@@ -48,6 +49,10 @@ pub struct WidgetConfig {
     pub(crate) others: Vec<String>,
     /// The questions that the widget asks after a chat, in order.
     pub(crate) survey: Vec<SurveyQuestion>,
+    /// Whether the widget asks for a name and an e-mail address before a chat.
+    pub(crate) has_form: bool,
+    /// The valid public key that verifies the tokens of signed-in visitors.
+    pub(crate) identity_key: Option<String>,
 }
 
 impl ChatConfig {
@@ -87,6 +92,9 @@ pub struct ChatToml {
     sample_page: bool,
     #[serde(default)]
     survey: Vec<SurveyQuestion>,
+    #[serde(default)]
+    form: bool,
+    identity_key: Option<String>,
 }
 
 #[derive(Deserialize)]
@@ -134,6 +142,8 @@ impl ChatToml {
         let Some(queue) = &self.queue else {
             let has_widget_keys = self.name.is_some()
                 || self.offline.is_some()
+                || self.form
+                || self.identity_key.is_some()
                 || !(self.origins.is_empty() && self.others.is_empty() && self.survey.is_empty());
             return match self.address.is_none() || has_widget_keys {
 true => Err("`chat.queue` is required, unless `address` is set and all widgets are channels".to_owned()),
@@ -153,7 +163,14 @@ false => Ok(None),
         {
             return Err("`chat.survey` must list each question only once".to_owned());
         }
+        self.identity_key
+            .as_deref()
+            .map(validate_identity_key)
+            .transpose()
+            .map_err(invalid("identity_key"))?;
         Ok(Some(WidgetConfig {
+            has_form: self.form,
+            identity_key: self.identity_key,
             path: String::new(),
             name,
             queue: QueueId::new(queue).map_err(invalid("queue"))?,

@@ -14,6 +14,8 @@ pub(crate) enum ChatError {
     BadRequest(String),
     #[error("`email` must be one address, such as name@example.com")]
     BadEmail,
+    #[error("`image` must be a PNG, JPEG, GIF or WebP image of at most 2 MiB, in base64")]
+    BadImage,
     #[error("this page's origin is not among the widget's web sites (`chat.origins`)")]
     ForeignOrigin,
     #[error("offline messages are disabled: set `chat.offline`")]
@@ -41,6 +43,7 @@ impl IntoResponse for ChatError {
         let (status, code) = match self {
             Self::BadRequest(_) => (StatusCode::BAD_REQUEST, "bad-request"),
             Self::BadEmail => (StatusCode::BAD_REQUEST, "bad-email"),
+            Self::BadImage => (StatusCode::BAD_REQUEST, "bad-image"),
             Self::ForeignOrigin => (StatusCode::FORBIDDEN, "not-permitted"),
             Self::OfflineDisabled | Self::NoSurvey => (StatusCode::NOT_FOUND, "not-found"),
             Self::Closed => (StatusCode::CONFLICT, "closed"),

@@ -146,6 +146,7 @@ fn message_json(recorded: RecordedMessage) -> Option<Value> {
         "id": is_own.then_some(posted.id),
         "name": content.sender_name,
         "text": content.text,
+        "image": content.attachments.first().map(|file| &file.name),
     }))
 }
 

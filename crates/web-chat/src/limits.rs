@@ -28,6 +28,9 @@ pub(crate) struct Limits {
     /// New chats and offline messages, each of which occupies an agent.
     pub contacts: RateLimit<IpAddr>,
     pub typing: RateLimit<ThreadKey>,
+    pub screenshots: RateLimit<IpAddr>,
+    /// All visitors' screenshots together, which every node stores.
+    pub all_screenshots: RateLimit<()>,
     /// All visitors' commands together, which share the Raft log with calls.
     pub commands: RateLimit<()>,
     pub streams: Arc<Permits<IpAddr>>,
@@ -42,6 +45,8 @@ impl Limits {
             messages: RateLimit::new(Duration::from_secs(1), 60),
             contacts: RateLimit::new(Duration::from_secs(60), 20),
             typing: RateLimit::new(Duration::from_secs(5), 2),
+            screenshots: RateLimit::new(Duration::from_secs(60), 10),
+            all_screenshots: RateLimit::new(Duration::from_secs(2), 30),
             commands: RateLimit::new(Duration::from_millis(2), 1_000),
             streams: Permits::new(STREAMS_PER_ADDRESS_MAX, STREAMS_MAX),
             concurrent_reads: Semaphore::new(CALLS_MAX),
@@ -55,6 +60,7 @@ impl Limits {
         self.messages.prune();
         self.contacts.prune();
         self.typing.prune();
+        self.screenshots.prune();
     }
 }
 

@@ -7,8 +7,9 @@
 //! | path | further fields | purpose |
 //! |---|---|---|
 //! | `/chat/events` | `after` | streams the thread's messages and status |
-//! | `/chat/messages` | `id`, `text`, `name`, `language`, `path` | sends a message, and opens a chat if necessary |
-//! | `/chat/offline` | the same, and `email` | creates an e-mail contact |
+//! | `/chat/messages` | `id`, `text`, `name`, `language`, `path`, `email`, `identity` | sends a message, and opens a chat if necessary |
+//! | `/chat/offline` | the same; `email` is required | creates an e-mail contact |
+//! | `/chat/screenshot` | `id`, `image` | sends an image in an open chat |
 //! | `/chat/typing` | | shows the typing indicator |
 //! | `/chat/end` | | ends the chat |
 //! | `/chat/survey` | `question`, `score` | answers a survey question about the last chat |
@@ -16,7 +17,10 @@
 use std::sync::Arc;
 
 use acd::channel::Channel;
-use acd::features::conversations::{ConversationCommand, ConversationRoute, MessageContent};
+use acd::features::conversations::{
+    CLAIMED_EMAIL_ATTRIBUTE, ConversationCommand, ConversationRoute, MessageContent,
+    is_email_address,
+};
 use acd::text::Label;
 use axum::Router;
 use axum::extract::{Request, State};
@@ -32,8 +36,9 @@ use serde::Deserialize;
 
 use crate::error::ChatError;
 use crate::state::ChatState;
-use crate::visitor::{VisitorDetails, VisitorRequest, first_line, is_email_address, thread_key};
+use crate::visitor::{VisitorDetails, VisitorRequest, first_line, thread_key};
 use crate::{events, script, survey};
+use crate::{identity, screenshot};
 
 /// A stale script lets a visitor continue on the next page while the script's gateway is down.
 const SCRIPT_CACHING: &str = "max-age=300, stale-while-revalidate=86400";
@@ -46,6 +51,12 @@ struct NewMessage {
     /// The idempotency key.
     id: String,
     text: String,
+    /// The address that the visitor has entered, or empty.
+    #[serde(default)]
+    email: String,
+    /// The token with which the site vouches for a signed-in visitor, or empty.
+    #[serde(default)]
+    identity: String,
     #[serde(flatten)]
     details: VisitorDetails,
 }
@@ -60,13 +71,6 @@ impl NewMessage {
     }
 }
 
-#[derive(Deserialize)]
-struct OfflineMessage {
-    email: String,
-    #[serde(flatten)]
-    message: NewMessage,
-}
-
 /// Returns one widget's routes, below its path.
 pub(crate) fn router(state: Arc<ChatState>, has_sample_page: bool) -> Router {
     let widget = Arc::new(Asset::new(script::widget(&state.config)));
@@ -75,6 +79,7 @@ pub(crate) fn router(state: Arc<ChatState>, has_sample_page: bool) -> Router {
         .route(&path("chat/events"), post(events::stream))
         .route(&path("chat/messages"), post(send_message))
         .route(&path("chat/offline"), post(send_offline_message))
+        .route(&path("chat/screenshot"), post(screenshot::send))
         .route(&path("chat/typing"), post(report_typing))
         .route(&path("chat/end"), post(end_chat))
         .route(&path("chat/survey"), post(survey::record_answer))
@@ -109,16 +114,34 @@ async fn check_origin(
 
 async fn send_message(
     State(state): State<Arc<ChatState>>,
-    VisitorRequest { address, origin, thread, body }: VisitorRequest<NewMessage>,
+    VisitorRequest { address, origin, thread, mut body }: VisitorRequest<NewMessage>,
 ) -> Result<StatusCode, ChatError> {
+    if !body.email.is_empty() && !is_email_address(&body.email) {
+        return Err(ChatError::BadEmail);
+    }
+    let anonymous = format!("web-{}", &thread.as_str()[..CUSTOMER_ID_DIGITS]);
+    let key = state.config.identity_key.as_deref();
+    // A visitor with a bad token can still chat, and the agent sees what was wrong with it.
+    let (customer, signature) =
+        match (!body.identity.is_empty()).then(|| identity::verify(key, &body.identity)) {
+            Some(Ok(claims)) => {
+                body.details.name = claims.name.unwrap_or(body.details.name);
+                (claims.sub, "valid")
+            }
+            Some(Err(defect)) => (anonymous, defect),
+            None => (anonymous, ""),
+        };
     let (id, content) = (Label::new(&body.id)?, MessageContent::new(body.content()?)?);
-    let customer = format!("web-{}", &thread.as_str()[..CUSTOMER_ID_DIGITS]);
-    let route = ConversationRoute {
-        queue: state.config.queue.clone(),
-        channel: Channel::Chat,
-        attributes: body.details.attributes(&origin, &[("customer", &customer)])?,
-        acknowledgement: None,
-    };
+    let identity = [
+        ("customer", &*customer),
+        ("signature", signature),
+        (CLAIMED_EMAIL_ATTRIBUTE, &body.email),
+    ];
+    let route = ConversationRoute::new(
+        state.config.queue.clone(),
+        Channel::Chat,
+        body.details.attributes(&origin, &identity)?,
+    );
     if state.threads().stage(&thread) == Stage::Unspecified {
         state.limits.contacts.charge(address)?;
     }
@@ -134,21 +157,16 @@ async fn send_message(
 /// send mail to any address.
 async fn send_offline_message(
     State(state): State<Arc<ChatState>>,
-    VisitorRequest { address, origin, thread, body }: VisitorRequest<OfflineMessage>,
+    VisitorRequest { address, origin, thread, body: message }: VisitorRequest<NewMessage>,
 ) -> Result<StatusCode, ChatError> {
     let offline = state.config.offline.as_ref().ok_or(ChatError::OfflineDisabled)?;
-    let OfflineMessage { email, message } = body;
+    let email = message.email.clone();
     if !is_email_address(&email) {
         return Err(ChatError::BadEmail);
     }
-    let route = ConversationRoute {
-        queue: offline.queue.clone(),
-        channel: Channel::Email,
-        attributes: message
-            .details
-            .attributes(&origin, &[("from", &email), ("unverified", "true")])?,
-        acknowledgement: None,
-    };
+    let attributes =
+        message.details.attributes(&origin, &[("from", &email), ("unverified", "true")])?;
+    let route = ConversationRoute::new(offline.queue.clone(), Channel::Email, attributes);
     let command = ConversationCommand::Receive {
         inbox: offline.mailbox.clone(),
         // With the address in the key, a later request cannot redirect the thread's replies.

@@ -31,6 +31,8 @@ pub(crate) fn widget(config: &WidgetConfig) -> String {
         source!("transcript.js"),
         source!("offline-form.js"),
         source!("survey.js"),
+        source!("visitor-form.js"),
+        source!("chime.js"),
         source!("panel.js"),
         source!("attachment.js"),
         source!("main.js"),
@@ -43,6 +45,7 @@ pub(crate) fn widget(config: &WidgetConfig) -> String {
         "path": config.path,
         "others": config.others,
         "hasOfflineForm": config.offline.is_some(),
+        "hasVisitorForm": config.has_form,
         "questions": config.survey,
         "styles": source!("widget.css"),
     });

@@ -21,8 +21,6 @@ use crate::state::ChatState;
 
 /// The length of a visitor's token, and of a thread key, in hexadecimal digits.
 const KEY_DIGITS: usize = 32;
-/// A longer address could not be looked up or erased.
-const EMAIL_BYTES_MAX: usize = acd::limits::CUSTOMER_BYTES_MAX;
 const NAME_CHARS_MAX: usize = 100;
 const PATH_CHARS_MAX: usize = 300;
 const LANGUAGES: [&str; 3] = ["en", "uk", "ru"];
@@ -47,13 +45,23 @@ impl<T: DeserializeOwned> FromRequest<Arc<ChatState>> for VisitorRequest<T> {
     type Rejection = ChatError;
 
     async fn from_request(request: Request, state: &Arc<ChatState>) -> Result<Self, ChatError> {
+        Self::parse(request, state, BODY_BYTES_MAX).await
+    }
+}
+
+impl<T: DeserializeOwned> VisitorRequest<T> {
+    pub async fn parse(
+        request: Request,
+        state: &ChatState,
+        bytes_max: usize,
+    ) -> Result<Self, ChatError> {
         let address = client_key(request.extensions()).expect("the listener identifies clients");
         state.limits.requests.charge(address)?;
         let origin = request.headers().get(ORIGIN).and_then(|origin| origin.to_str().ok());
         let origin = origin.unwrap_or_default().to_owned();
-        let bytes = timeout(BODY_TIMEOUT, to_bytes(request.into_body(), BODY_BYTES_MAX)).await;
+        let bytes = timeout(BODY_TIMEOUT, to_bytes(request.into_body(), bytes_max)).await;
         let bytes = bytes.map_err(|_| ChatError::Unavailable)?.map_err(|_| {
-            ChatError::BadRequest(format!("the body must not exceed {BODY_BYTES_MAX} bytes"))
+            ChatError::BadRequest(format!("the body must not exceed {bytes_max} bytes"))
         })?;
         let WithToken { token, body } = serde_json::from_slice(&bytes)
             .map_err(|error| ChatError::BadRequest(error.to_string()))?;
@@ -79,7 +87,7 @@ pub(crate) fn thread_key(secret: &str) -> ThreadKey {
 #[derive(Default, Deserialize)]
 #[serde(default)]
 pub(crate) struct VisitorDetails {
-    name: String,
+    pub name: String,
     language: String,
     path: String,
 }
@@ -108,42 +116,4 @@ impl VisitorDetails {
 /// Returns at most `chars_max` characters of `text`, up to the first control character.
 pub(crate) fn first_line(text: &str, chars_max: usize) -> String {
     text.trim().chars().take_while(|c| !c.is_control()).take(chars_max).collect()
-}
-
-/// Returns whether `text` is a single bare address (an RFC 5322 dot-atom) at a qualified domain.
-pub(crate) fn is_email_address(text: &str) -> bool {
-    let is_dotted = |text: &str, symbols: &str| {
-        let is_allowed = |c: char| c.is_alphanumeric() || symbols.contains(c);
-        text.split('.').all(|atom| !atom.is_empty() && atom.chars().all(is_allowed))
-    };
-    text.len() <= EMAIL_BYTES_MAX
-        && text.split_once('@').is_some_and(|(local, domain)| {
-            is_dotted(local, "!#$%&'*+-/=?^_`{|}~")
-                && is_dotted(domain, "-")
-                && domain.contains('.')
-        })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_single_bare_addresses_are_accepted() {
-        for valid in ["o'neil+shop@mail.example", "olha@приклад.укр"] {
-            assert!(is_email_address(valid), "{valid}");
-        }
-        let long = format!("{}@b.example", "a".repeat(EMAIL_BYTES_MAX));
-        for invalid in [
-            "+380441234567",
-            "a@b",
-            "@b.example",
-            "a@b.example,c@d.example",
-            "a@b.example\r\nBcc: c",
-            "A <a@b.example>",
-            &long,
-        ] {
-            assert!(!is_email_address(invalid), "{invalid}");
-        }
-    }
 }

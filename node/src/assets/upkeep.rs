@@ -44,7 +44,10 @@ impl<RT: AsyncRuntime> Assets<RT> {
         let (referenced, discarded, now) = {
             let view = state.view();
             let centre = view.centre();
-            let discarded = centre.discarded_voicemails().chain(centre.discarded_lists());
+            let discarded = centre
+                .discarded_voicemails()
+                .chain(centre.discarded_lists())
+                .chain(centre.discarded_screenshots());
             (centre.assets(), discarded.map(|it| it.id).collect::<BTreeSet<_>>(), centre.now())
         };
         match self.with_store(move |store| store.collect(&referenced, &discarded, now)).await {

@@ -63,6 +63,7 @@ fn end_erased_contacts(centre: &mut Centre, erased: &ErasedList) {
         let names = contact.customers_as_written();
         names.iter().any(|name| erased.customers.contains_key(&hashed(key, name)))
     });
+    centre.discard_threads_of(|name| erased.customers.contains_key(&hashed(key, name)));
 }
 
 /// Removes the records of customers erased since the backup, before any node can replicate them.

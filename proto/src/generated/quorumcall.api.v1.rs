@@ -4263,6 +4263,9 @@ pub struct ListRecordsResponse {
     /// them.
     #[prost(bool, tag = "7")]
     pub has_looked: bool,
+    /// The ids that are linked to the requested customer, whose contacts are included.
+    #[prost(string, repeated, tag = "8")]
+    pub linked_customers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// A request to list an agent's states.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -6383,7 +6386,7 @@ pub struct ListChannelsResponse {
     pub gateways: ::prost::alloc::vec::Vec<GatewayAddresses>,
 }
 /// A channel without its secret.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ChannelStatus {
     /// Required.
     #[prost(message, optional, tag = "1")]
@@ -10768,7 +10771,7 @@ pub mod inboxes_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
-        /// Executes an administrative command: the deletion of an inbox, or the release of a set-aside message.
+        /// Executes an administrative command about an inbox, a conversation or a customer.
         pub async fn submit(
             &mut self,
             request: impl tonic::IntoRequest<super::SubmitInboxRequest>,
@@ -10804,7 +10807,7 @@ pub mod inboxes_server {
     /// Generated trait containing gRPC methods that should be implemented for use with InboxesServer.
     #[async_trait]
     pub trait Inboxes: std::marker::Send + std::marker::Sync + 'static {
-        /// Executes an administrative command: the deletion of an inbox, or the release of a set-aside message.
+        /// Executes an administrative command about an inbox, a conversation or a customer.
         async fn submit(
             &self,
             request: tonic::Request<super::SubmitInboxRequest>,
@@ -13273,6 +13276,156 @@ pub struct AttachmentContent {
     #[prost(bytes = "bytes", tag = "1")]
     pub content: ::prost::bytes::Bytes,
 }
+/// A request for the messages that precede a contact in its thread.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListEarlierMessagesRequest {
+    /// The contact.
+    #[prost(string, tag = "1")]
+    pub contact: ::prost::alloc::string::String,
+}
+/// A chat visitor's image.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UploadScreenshotRequest {
+    /// The inbox.
+    #[prost(string, tag = "1")]
+    pub inbox: ::prost::alloc::string::String,
+    /// A thread with an open chat.
+    #[prost(string, tag = "2")]
+    pub thread: ::prost::alloc::string::String,
+    /// 1 byte to 2 MiB.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub content: ::prost::bytes::Bytes,
+}
+/// A request for a chat visitor's image.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetScreenshotRequest {
+    /// The contact.
+    #[prost(string, tag = "1")]
+    pub contact: ::prost::alloc::string::String,
+    /// The message.
+    #[prost(uint32, tag = "2")]
+    pub seq: u32,
+}
+/// A request for a page of conversations.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListConversationsRequest {
+    /// The list.
+    #[prost(enumeration = "ConversationState", tag = "1")]
+    pub state: i32,
+    /// Selects the conversations that the calling agent may take, instead of those in the caller's scope.
+    #[prost(bool, tag = "2")]
+    pub as_agent: bool,
+    /// Only this queue.
+    #[prost(string, optional, tag = "3")]
+    pub queue: ::core::option::Option<::prost::alloc::string::String>,
+    /// Only this agent's conversations.
+    #[prost(string, optional, tag = "4")]
+    pub owner: ::core::option::Option<::prost::alloc::string::String>,
+    /// The number of rows before the page.
+    #[prost(uint32, tag = "5")]
+    pub skip: u32,
+    /// The maximum number of rows, up to 200. 0 means 50.
+    #[prost(uint32, tag = "6")]
+    pub limit: u32,
+}
+/// A page of conversations.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListConversationsResponse {
+    /// Required.
+    #[prost(message, optional, tag = "1")]
+    pub freshness: ::core::option::Option<Freshness>,
+    /// Live conversations in queue order, pending ones by their due time, and the others newest first.
+    #[prost(message, repeated, tag = "2")]
+    pub conversations: ::prost::alloc::vec::Vec<ListedConversation>,
+    /// The length of the whole list.
+    #[prost(uint32, tag = "3")]
+    pub total: u32,
+    /// The inboxes from which an agent can start an e-mail.
+    #[prost(string, repeated, tag = "4")]
+    pub mailboxes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// A row of a list of conversations.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListedConversation {
+    /// The thread's latest contact.
+    #[prost(string, tag = "1")]
+    pub contact: ::prost::alloc::string::String,
+    /// The state.
+    #[prost(enumeration = "ConversationState", tag = "2")]
+    pub state: i32,
+    /// Unspecified for a blocked sender.
+    #[prost(enumeration = "super::super::stored::v1::Channel", tag = "3")]
+    pub channel: i32,
+    /// The queue.
+    #[prost(string, tag = "4")]
+    pub queue: ::prost::alloc::string::String,
+    /// The current, last or assigned agent.
+    #[prost(string, optional, tag = "5")]
+    pub owner: ::core::option::Option<::prost::alloc::string::String>,
+    /// The customer's id.
+    #[prost(string, optional, tag = "6")]
+    pub customer: ::core::option::Option<::prost::alloc::string::String>,
+    /// The customer's name.
+    #[prost(string, optional, tag = "7")]
+    pub name: ::core::option::Option<::prost::alloc::string::String>,
+    /// The latest subject, or the start of a message. Absent if this node has no message of the thread.
+    #[prost(string, optional, tag = "8")]
+    pub subject: ::core::option::Option<::prost::alloc::string::String>,
+    /// When a live contact arrived, or any other ended: ms since 1970.
+    #[prost(uint64, tag = "9")]
+    pub since_ms: u64,
+    /// When a pending thread is due.
+    #[prost(uint64, optional, tag = "10")]
+    pub due_ms: ::core::option::Option<u64>,
+    /// Whether a pending thread waits for the customer.
+    #[prost(bool, tag = "11")]
+    pub awaits_customer: bool,
+}
+/// The state of a listed conversation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum ConversationState {
+    /// In a request: the caller's own waiting, open and pending conversations.
+    Unspecified = 0,
+    /// Queued or offered.
+    Waiting = 1,
+    /// With an agent.
+    Open = 2,
+    /// Parked.
+    Pending = 3,
+    /// Recently closed.
+    Closed = 4,
+    /// Closed, with its sender blocked. Listed only within a scope.
+    Blocked = 5,
+}
+impl ConversationState {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "CONVERSATION_STATE_UNSPECIFIED",
+            Self::Waiting => "CONVERSATION_STATE_WAITING",
+            Self::Open => "CONVERSATION_STATE_OPEN",
+            Self::Pending => "CONVERSATION_STATE_PENDING",
+            Self::Closed => "CONVERSATION_STATE_CLOSED",
+            Self::Blocked => "CONVERSATION_STATE_BLOCKED",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "CONVERSATION_STATE_UNSPECIFIED" => Some(Self::Unspecified),
+            "CONVERSATION_STATE_WAITING" => Some(Self::Waiting),
+            "CONVERSATION_STATE_OPEN" => Some(Self::Open),
+            "CONVERSATION_STATE_PENDING" => Some(Self::Pending),
+            "CONVERSATION_STATE_CLOSED" => Some(Self::Closed),
+            "CONVERSATION_STATE_BLOCKED" => Some(Self::Blocked),
+            _ => None,
+        }
+    }
+}
 /// Generated client implementations.
 pub mod messages_client {
     #![allow(
@@ -13378,7 +13531,7 @@ pub mod messages_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
-        /// Returns a thread's messages over all its contacts, and its status.
+        /// Returns a thread's messages over all its contacts, without internal notes, and its status.
         pub async fn get_thread(
             &mut self,
             request: impl tonic::IntoRequest<super::GetThreadRequest>,
@@ -13463,6 +13616,55 @@ pub mod messages_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
+        /// Lists conversations for an agent's or a supervisor's inbox. The read is audited. Since feature level 6.
+        pub async fn list_conversations(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListConversationsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListConversationsResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.Messages/ListConversations";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Stores a chat visitor's image at a majority of sites, so that their next message can attach it. Since feature level 6.
+        pub async fn upload_screenshot(
+            &mut self,
+            request: impl tonic::IntoRequest<super::UploadScreenshotRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::stored::v1::Asset>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.Messages/UploadScreenshot";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Returns a chat visitor's image to a caller who may list the contact's messages. Since feature level 6.
+        pub async fn get_screenshot(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetScreenshotRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::AttachmentContent>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.Messages/GetScreenshot";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Returns the readable messages of the earlier contacts in a contact's thread, as `List` does. `more` means that older
+        /// messages exist beyond the latest 200. Since release 0.1.6.
+        pub async fn list_earlier(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListEarlierMessagesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListMessagesResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.Messages/ListEarlier";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
     }
 }
 /// Generated server implementations.
@@ -13492,7 +13694,7 @@ pub mod messages_server {
             tonic::Response<super::ListMessagesResponse>,
             tonic::Status,
         >;
-        /// Returns a thread's messages over all its contacts, and its status.
+        /// Returns a thread's messages over all its contacts, without internal notes, and its status.
         async fn get_thread(
             &self,
             request: tonic::Request<super::GetThreadRequest>,
@@ -13544,6 +13746,39 @@ pub mod messages_server {
             request: tonic::Request<super::GetAttachmentRequest>,
         ) -> std::result::Result<
             tonic::Response<super::AttachmentContent>,
+            tonic::Status,
+        >;
+        /// Lists conversations for an agent's or a supervisor's inbox. The read is audited. Since feature level 6.
+        async fn list_conversations(
+            &self,
+            request: tonic::Request<super::ListConversationsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListConversationsResponse>,
+            tonic::Status,
+        >;
+        /// Stores a chat visitor's image at a majority of sites, so that their next message can attach it. Since feature level 6.
+        async fn upload_screenshot(
+            &self,
+            request: tonic::Request<super::UploadScreenshotRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::super::super::stored::v1::Asset>,
+            tonic::Status,
+        >;
+        /// Returns a chat visitor's image to a caller who may list the contact's messages. Since feature level 6.
+        async fn get_screenshot(
+            &self,
+            request: tonic::Request<super::GetScreenshotRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::AttachmentContent>,
+            tonic::Status,
+        >;
+        /// Returns the readable messages of the earlier contacts in a contact's thread, as `List` does. `more` means that older
+        /// messages exist beyond the latest 200. Since release 0.1.6.
+        async fn list_earlier(
+            &self,
+            request: tonic::Request<super::ListEarlierMessagesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListMessagesResponse>,
             tonic::Status,
         >;
     }
@@ -13677,6 +13912,10 @@ pub mod messages_server {
                 "/quorumcall.api.v1.Messages/Search" => crate::rpc::dispatch!(self, <T as Messages>::search, req),
                 "/quorumcall.api.v1.Messages/UploadAttachment" => crate::rpc::dispatch!(self, <T as Messages>::upload_attachment, req),
                 "/quorumcall.api.v1.Messages/GetAttachment" => crate::rpc::dispatch!(self, <T as Messages>::get_attachment, req),
+                "/quorumcall.api.v1.Messages/ListConversations" => crate::rpc::dispatch!(self, <T as Messages>::list_conversations, req),
+                "/quorumcall.api.v1.Messages/UploadScreenshot" => crate::rpc::dispatch!(self, <T as Messages>::upload_screenshot, req),
+                "/quorumcall.api.v1.Messages/GetScreenshot" => crate::rpc::dispatch!(self, <T as Messages>::get_screenshot, req),
+                "/quorumcall.api.v1.Messages/ListEarlier" => crate::rpc::dispatch!(self, <T as Messages>::list_earlier, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -16375,6 +16614,9 @@ pub struct Card {
     pub script_progress: ::core::option::Option<
         super::super::stored::v1::ScriptProgress,
     >,
+    /// The links between the customer's ids.
+    #[prost(message, repeated, tag = "12")]
+    pub links: ::prost::alloc::vec::Vec<super::super::stored::v1::CustomerLink>,
 }
 /// Nested message and enum types in `Card`.
 pub mod card {

@@ -824,6 +824,9 @@ pub struct QueueOptions {
     /// Whether a caller who abandons the queue is called back. Since feature level 5.
     #[prost(bool, tag = "5")]
     pub call_back_abandoned: bool,
+    /// Whether agents can pick waiting conversations, and take their colleagues' pending and closed ones. Since feature level 6.
+    #[prost(bool, tag = "6")]
+    pub pick: bool,
 }
 /// A queue's treatment of waiting callers, and its canned replies, since feature level 5.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -2428,7 +2431,7 @@ pub mod channel_command {
     }
 }
 /// A chat widget, mailbox, Telegram bot or dialled number.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ChannelConfig {
     /// A slug. A written channel has the inbox with this id.
     #[prost(string, tag = "1")]
@@ -2446,7 +2449,7 @@ pub struct ChannelConfig {
 /// Nested message and enum types in `ChannelConfig`.
 pub mod channel_config {
     /// Required. The kind of an existing channel cannot change.
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Oneof)]
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
     pub enum Kind {
         #[prost(message, tag = "4")]
         Chat(super::ChatChannel),
@@ -2470,9 +2473,15 @@ pub struct ChatChannel {
     /// The questions after a chat, in order: `csat` or `nps`.
     #[prost(string, repeated, tag = "3")]
     pub survey: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether the widget asks for a name and an e-mail address before a chat.
+    #[prost(bool, tag = "4")]
+    pub form: bool,
+    /// The base64 Ed25519 public key that verifies the tokens of signed-in visitors.
+    #[prost(string, optional, tag = "5")]
+    pub identity_key: ::core::option::Option<::prost::alloc::string::String>,
 }
 /// An IMAP folder, and the SMTP server for its replies. Its secret is the password for both.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct MailboxChannel {
     /// The sender of replies, optionally with a name.
     #[prost(string, tag = "1")]
@@ -2498,6 +2507,12 @@ pub struct MailboxChannel {
     /// The private IP addresses that the servers may have.
     #[prost(string, repeated, tag = "8")]
     pub private_addresses: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// At most 100. The first matching rule applies.
+    #[prost(message, repeated, tag = "9")]
+    pub rules: ::prost::alloc::vec::Vec<MailRule>,
+    /// The folder for copies of replies. Empty for no copies; absent for the server's Sent folder.
+    #[prost(string, optional, tag = "10")]
+    pub sent_folder: ::core::option::Option<::prost::alloc::string::String>,
 }
 /// A Telegram bot. Its secret is the token.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -2526,7 +2541,7 @@ pub struct PhoneChannel {
     pub flow: ::core::option::Option<::prost::alloc::string::String>,
 }
 /// A channel in the replicated state.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ChannelEntry {
     /// Required.
     #[prost(message, optional, tag = "1")]
@@ -2537,6 +2552,31 @@ pub struct ChannelEntry {
     /// The encrypted secret in base64, if one is set.
     #[prost(string, optional, tag = "3")]
     pub sealed_secret: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// Routes new e-mail conversations. All of its conditions must match, ignoring case.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct MailRule {
+    /// A recipient's address, or `@` and a domain.
+    #[prost(string, optional, tag = "1")]
+    pub to: ::core::option::Option<::prost::alloc::string::String>,
+    /// The sender's address, or `@` and a domain.
+    #[prost(string, optional, tag = "2")]
+    pub from: ::core::option::Option<::prost::alloc::string::String>,
+    /// Text that the subject contains.
+    #[prost(string, optional, tag = "3")]
+    pub subject: ::core::option::Option<::prost::alloc::string::String>,
+    /// The queue. Absent for the mailbox's.
+    #[prost(string, optional, tag = "4")]
+    pub queue: ::core::option::Option<::prost::alloc::string::String>,
+    /// 0-9.
+    #[prost(uint32, tag = "5")]
+    pub priority: u32,
+    /// The minimum level of each required skill.
+    #[prost(btree_map = "string, uint32", tag = "6")]
+    pub skills: ::prost::alloc::collections::BTreeMap<
+        ::prost::alloc::string::String,
+        u32,
+    >,
 }
 /// An IVR flow: a graph of steps, at most 32 KiB when encoded.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -8003,6 +8043,18 @@ pub struct ResponseCounters {
     /// Their summed times from arrival to the end, without wrap-up.
     #[prost(uint64, tag = "4")]
     pub resolution_sum_ms: u64,
+    /// The responses that were also measured in opening hours. This and the following fields exist since feature level 6.
+    #[prost(uint64, tag = "5")]
+    pub open_responded: u64,
+    /// The sum of their times in opening hours.
+    #[prost(uint64, tag = "6")]
+    pub open_first_response_sum_ms: u64,
+    /// The resolutions that were also measured in opening hours.
+    #[prost(uint64, tag = "7")]
+    pub open_resolved: u64,
+    /// The sum of their times in opening hours.
+    #[prost(uint64, tag = "8")]
+    pub open_resolution_sum_ms: u64,
 }
 /// The summed audio quality of softphone calls.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -9156,7 +9208,7 @@ pub struct ConversationCommand {
     /// Required.
     #[prost(
         oneof = "conversation_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24"
     )]
     pub command: ::core::option::Option<conversation_command::Command>,
 }
@@ -9323,6 +9375,129 @@ pub mod conversation_command {
         #[prost(message, optional, tag = "4")]
         pub origin: ::core::option::Option<super::MessageOrigin>,
     }
+    /// Closes an e-mail or messenger contact, and keeps its thread pending. Since feature level 6.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Park {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The token of the agent's offer.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+        /// When the thread returns unless the customer writes first: within 90 days, and within the retention of contacts.
+        #[prost(uint64, tag = "3")]
+        pub until_ms: u64,
+        /// Whether the time until then is excluded from the times in opening hours.
+        #[prost(bool, tag = "4")]
+        pub awaits_customer: bool,
+    }
+    /// Connects the calling agent to a waiting, pending or recently closed conversation. Since feature level 6.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Pick {
+        /// The thread's latest contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+    }
+    /// Connects the calling agent to a new e-mail thread. Since feature level 6.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct StartMail {
+        /// The idempotency key: 1-200 bytes.
+        #[prost(string, tag = "1")]
+        pub id: ::prost::alloc::string::String,
+        /// The mailbox.
+        #[prost(string, tag = "2")]
+        pub inbox: ::prost::alloc::string::String,
+        /// One of the agent's queues.
+        #[prost(string, tag = "3")]
+        pub queue: ::prost::alloc::string::String,
+        /// The customer's address.
+        #[prost(string, tag = "4")]
+        pub to: ::prost::alloc::string::String,
+    }
+    /// Appends an agent's internal note, which is never sent. Since feature level 6.
+    #[derive(Clone, PartialEq, ::prost::Message)]
+    pub struct AddNote {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The token of the agent's offer.
+        #[prost(uint64, tag = "2")]
+        pub token: u64,
+        /// The idempotency key within the offer: 1-200 bytes.
+        #[prost(string, tag = "3")]
+        pub id: ::prost::alloc::string::String,
+        /// Required. Only the text is used.
+        #[prost(message, optional, tag = "4")]
+        pub content: ::core::option::Option<super::MessageContent>,
+    }
+    /// Appends a supervisor's internal note. Administrative. Since feature level 6.
+    #[derive(Clone, PartialEq, ::prost::Message)]
+    pub struct Whisper {
+        /// A live contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// Only the text is used. Required, but omitted from the audit log.
+        #[prost(message, optional, tag = "2")]
+        pub content: ::core::option::Option<super::MessageContent>,
+    }
+    /// Gives live or pending conversations to an agent. Administrative. Since feature level 6.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Assign {
+        /// At most 200.
+        #[prost(string, repeated, tag = "1")]
+        pub contacts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+        /// The new owner. Supervisors who name themselves take over at once, as far as they have capacity.
+        #[prost(string, tag = "2")]
+        pub agent: ::prost::alloc::string::String,
+    }
+    /// Closes live or pending conversations. Administrative. Since feature level 6.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Close {
+        /// At most 200.
+        #[prost(string, repeated, tag = "1")]
+        pub contacts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    }
+    /// Closes a conversation, and blocks its sender. Administrative. Since feature level 6.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Block {
+        /// A live, pending or recently closed conversation.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+    }
+    /// Ends a sender's block. Administrative. Since feature level 6.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Unblock {
+        /// The contact with which the sender was blocked.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+    }
+    /// Sets the `name` attribute of the calling agent's contact. Administrative. Since feature level 6.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct NameCustomer {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// 1-200 bytes. Required, but omitted from the audit log.
+        #[prost(string, optional, tag = "2")]
+        pub name: ::core::option::Option<::prost::alloc::string::String>,
+    }
+    /// Links the customer of the calling agent's contact to another customer id. Administrative. Since feature level 6.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct LinkCustomer {
+        /// The contact, of any channel.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// A number, address or other id. Required, but omitted from the audit log.
+        #[prost(string, optional, tag = "2")]
+        pub customer: ::core::option::Option<::prost::alloc::string::String>,
+    }
+    /// Removes a link between customer ids. Administrative. Since feature level 6.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct UnlinkCustomer {
+        /// The contact during which the link was made.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+    }
     /// Required.
     #[derive(Clone, PartialEq, ::prost::Oneof)]
     pub enum Command {
@@ -9350,6 +9525,30 @@ pub mod conversation_command {
         Release(Release),
         #[prost(message, tag = "12")]
         ReportBounce(ReportBounce),
+        #[prost(message, tag = "13")]
+        Park(Park),
+        #[prost(message, tag = "14")]
+        Pick(Pick),
+        #[prost(message, tag = "15")]
+        StartMail(StartMail),
+        #[prost(message, tag = "16")]
+        AddNote(AddNote),
+        #[prost(message, tag = "17")]
+        Whisper(Whisper),
+        #[prost(message, tag = "18")]
+        Assign(Assign),
+        #[prost(message, tag = "19")]
+        Close(Close),
+        #[prost(message, tag = "20")]
+        Block(Block),
+        #[prost(message, tag = "21")]
+        Unblock(Unblock),
+        #[prost(message, tag = "22")]
+        NameCustomer(NameCustomer),
+        #[prost(message, tag = "23")]
+        LinkCustomer(LinkCustomer),
+        #[prost(message, tag = "24")]
+        UnlinkCustomer(UnlinkCustomer),
     }
 }
 /// The parameters of a contact that continues a closed conversation.
@@ -9396,6 +9595,12 @@ pub struct ConversationRoute {
     /// An automatic reply to the conversation's first message, if any.
     #[prost(message, optional, tag = "4")]
     pub acknowledgement: ::core::option::Option<MessageContent>,
+    /// 0-9. Ignored below feature level 6.
+    #[prost(uint32, tag = "5")]
+    pub priority: u32,
+    /// The skills that the agent needs. Ignored below feature level 6.
+    #[prost(message, repeated, tag = "6")]
+    pub requirements: ::prost::alloc::vec::Vec<Requirement>,
 }
 /// An inbox's read position, fenced by its lease.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -9455,6 +9660,24 @@ pub struct MessageContent {
     /// message if its customer was erased and has had no contact since. Since release 0.1.6.
     #[prost(bool, tag = "14")]
     pub is_echo: bool,
+    /// The From address of a received e-mail. This and the following fields exist since feature level 6.
+    #[prost(string, tag = "15")]
+    pub from: ::prost::alloc::string::String,
+    /// The To addresses of an e-mail. A reply without any goes to the participant who wrote last.
+    #[prost(string, repeated, tag = "16")]
+    pub to: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The Cc addresses. A reply has at most 20 recipients in all.
+    #[prost(string, repeated, tag = "17")]
+    pub cc: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether an agent's e-mail forwards the thread with its received attachments.
+    #[prost(bool, tag = "18")]
+    pub is_forward: bool,
+    /// Whether the message is an internal note. Set by the cluster.
+    #[prost(bool, tag = "19")]
+    pub is_note: bool,
+    /// The address of the mailbox that received the e-mail.
+    #[prost(string, tag = "20")]
+    pub own_address: ::prost::alloc::string::String,
 }
 /// A file attached to a message.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -9468,7 +9691,8 @@ pub struct MessageAttachment {
     /// The size.
     #[prost(uint64, tag = "3")]
     pub bytes: u64,
-    /// The content of an agent's file, which is kept while the reply is in the outbox. Customers' files stay at their source.
+    /// The content of an agent's file, which is kept while the reply is in the outbox, or of a chat visitor's screenshot.
+    /// Other customers' files stay at their source.
     #[prost(message, optional, tag = "4")]
     pub asset: ::core::option::Option<Asset>,
 }
@@ -9555,6 +9779,9 @@ pub struct ConversationSummary {
     /// When the conversation ended, before any wrap-up.
     #[prost(uint64, tag = "4")]
     pub ended_ms: u64,
+    /// Absent below feature level 6.
+    #[prost(message, optional, tag = "5")]
+    pub times: ::core::option::Option<ConversationTimes>,
 }
 /// The state of an inbox.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -9577,6 +9804,9 @@ pub struct Inbox {
     /// The time of the last lease renewal or message.
     #[prost(uint64, tag = "6")]
     pub used_ms: u64,
+    /// Whether a gateway has read an e-mail from the inbox. Since feature level 6.
+    #[prost(bool, tag = "7")]
+    pub is_mailbox: bool,
 }
 /// The conversation of a live contact.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -9641,6 +9871,21 @@ pub struct Conversation {
     /// The earlier contact whose undelivered reply last returned to this conversation.
     #[prost(string, optional, tag = "20")]
     pub returned_from: ::core::option::Option<::prost::alloc::string::String>,
+    /// Absent if the conversation began below feature level 6.
+    #[prost(message, optional, tag = "21")]
+    pub clock: ::core::option::Option<ThreadClock>,
+    /// The thread's previous contact, if this conversation continues it.
+    #[prost(string, optional, tag = "22")]
+    pub continues: ::core::option::Option<::prost::alloc::string::String>,
+    /// The agent to whom the waiting conversation belongs.
+    #[prost(string, optional, tag = "23")]
+    pub owner: ::core::option::Option<::prost::alloc::string::String>,
+    /// The time until which the thread was parked before this conversation.
+    #[prost(uint64, optional, tag = "24")]
+    pub parked_until_ms: ::core::option::Option<u64>,
+    /// Whether replies can name their recipients.
+    #[prost(bool, tag = "25")]
+    pub has_envelope: bool,
 }
 /// A reference to a reply that awaits delivery.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -9689,6 +9934,151 @@ pub struct MessageReceipt {
     #[prost(uint32, tag = "4")]
     pub seq: u32,
 }
+/// Measures a customer's request over all its contacts, until one ends without being parked.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ThreadClock {
+    /// The arrival of the first contact.
+    #[prost(uint64, tag = "1")]
+    pub opened_ms: u64,
+    /// The time in opening hours so far, without the time spent waiting for the customer.
+    #[prost(uint64, tag = "2")]
+    pub open_ms: u64,
+    /// The time up to which `open_ms` is counted.
+    #[prost(uint64, tag = "3")]
+    pub counted_until_ms: u64,
+    /// `open_ms` at the first reply.
+    #[prost(uint64, optional, tag = "4")]
+    pub open_first_response_ms: ::core::option::Option<u64>,
+    /// Whether an earlier contact had the first reply.
+    #[prost(bool, tag = "5")]
+    pub was_answered: bool,
+    /// Whether an agent wrote first. Such a thread has no response or resolution time.
+    #[prost(bool, tag = "6")]
+    pub is_outbound: bool,
+}
+/// The times that a closed contact contributes to reports. They count from the request's first contact.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ConversationTimes {
+    /// Present if this contact had the first reply.
+    #[prost(uint64, optional, tag = "1")]
+    pub first_response_ms: ::core::option::Option<u64>,
+    /// The same in opening hours, without the time spent waiting for the customer.
+    #[prost(uint64, optional, tag = "2")]
+    pub open_first_response_ms: ::core::option::Option<u64>,
+    /// Present if this contact was handled and ended an answered request.
+    #[prost(uint64, optional, tag = "3")]
+    pub resolution_ms: ::core::option::Option<u64>,
+    /// The same in opening hours, without the time spent waiting for the customer.
+    #[prost(uint64, optional, tag = "4")]
+    pub open_resolution_ms: ::core::option::Option<u64>,
+    /// Whether the thread stayed pending.
+    #[prost(bool, tag = "5")]
+    pub is_parked: bool,
+}
+/// A pending or recently closed thread. Since feature level 6.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct InactiveThread {
+    /// The thread's latest contact.
+    #[prost(string, tag = "1")]
+    pub contact: ::prost::alloc::string::String,
+    /// The inbox.
+    #[prost(string, tag = "2")]
+    pub inbox: ::prost::alloc::string::String,
+    /// The thread.
+    #[prost(string, tag = "3")]
+    pub thread: ::prost::alloc::string::String,
+    /// Required.
+    #[prost(message, optional, tag = "4")]
+    pub route: ::core::option::Option<ReturnRoute>,
+    /// The ids of further participants, as an encoded Attributes message.
+    #[prost(bytes = "bytes", tag = "5")]
+    pub about: ::prost::bytes::Bytes,
+    /// The contact's priority.
+    #[prost(uint32, tag = "6")]
+    pub priority: u32,
+    /// The contact's skills.
+    #[prost(message, repeated, tag = "7")]
+    pub requirements: ::prost::alloc::vec::Vec<Requirement>,
+    /// The last or assigned agent.
+    #[prost(string, optional, tag = "8")]
+    pub owner: ::core::option::Option<::prost::alloc::string::String>,
+    /// When the contact ended.
+    #[prost(uint64, tag = "9")]
+    pub since_ms: u64,
+    /// When a pending thread next tries to return, or a closed one leaves the state.
+    #[prost(uint64, tag = "10")]
+    pub deadline_ms: u64,
+    /// Present if the thread is pending.
+    #[prost(message, optional, tag = "11")]
+    pub parking: ::core::option::Option<Parking>,
+}
+/// The terms of a pending thread.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Parking {
+    /// When the thread is due.
+    #[prost(uint64, tag = "1")]
+    pub until_ms: u64,
+    /// Whether the clock is paused.
+    #[prost(bool, tag = "2")]
+    pub awaits_customer: bool,
+    /// Required. Unless paused, it is counted in advance up to `until_ms`.
+    #[prost(message, optional, tag = "3")]
+    pub clock: ::core::option::Option<ThreadClock>,
+}
+/// A customer whose messages are set aside, and whose chats are rejected. Since feature level 6.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BlockedSender {
+    /// The contact with which the sender was blocked.
+    #[prost(string, tag = "1")]
+    pub contact: ::prost::alloc::string::String,
+    /// The canonical customer id.
+    #[prost(string, tag = "2")]
+    pub customer: ::prost::alloc::string::String,
+    /// The contact's queue.
+    #[prost(string, tag = "3")]
+    pub queue: ::prost::alloc::string::String,
+    /// When the sender was blocked.
+    #[prost(uint64, tag = "4")]
+    pub since_ms: u64,
+}
+/// Two ids of one customer. Since feature level 6.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CustomerLink {
+    /// The contact during which the link was made.
+    #[prost(string, tag = "1")]
+    pub contact: ::prost::alloc::string::String,
+    /// That contact's customer id.
+    #[prost(string, tag = "2")]
+    pub alias: ::prost::alloc::string::String,
+    /// The other id.
+    #[prost(string, tag = "3")]
+    pub customer: ::prost::alloc::string::String,
+    /// The contact's queue.
+    #[prost(string, tag = "4")]
+    pub queue: ::prost::alloc::string::String,
+    /// The agent who made the link.
+    #[prost(string, tag = "5")]
+    pub agent: ::prost::alloc::string::String,
+}
+/// Keeps the asset of a chat visitor's image. Since feature level 6.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Screenshot {
+    /// The message's contact and sequence number, separated by a space.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// Required.
+    #[prost(message, optional, tag = "2")]
+    pub asset: ::core::option::Option<Asset>,
+    /// The customer's ids, as an encoded Attributes message.
+    #[prost(bytes = "bytes", tag = "3")]
+    pub about: ::prost::bytes::Bytes,
+    /// When the entry leaves the state.
+    #[prost(uint64, tag = "4")]
+    pub expires_ms: u64,
+    /// Whether nodes are to delete the asset.
+    #[prost(bool, tag = "5")]
+    pub is_discarded: bool,
+}
 /// Why an incoming message needs no agent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -9703,6 +10093,8 @@ pub enum SetAsideReason {
     OwnMessage = 3,
     /// Any other reason.
     Other = 4,
+    /// A supervisor has blocked the sender.
+    Blocked = 5,
 }
 impl SetAsideReason {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -9716,6 +10108,7 @@ impl SetAsideReason {
             Self::DeliveryReport => "SET_ASIDE_REASON_DELIVERY_REPORT",
             Self::OwnMessage => "SET_ASIDE_REASON_OWN_MESSAGE",
             Self::Other => "SET_ASIDE_REASON_OTHER",
+            Self::Blocked => "SET_ASIDE_REASON_BLOCKED",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -9726,6 +10119,7 @@ impl SetAsideReason {
             "SET_ASIDE_REASON_DELIVERY_REPORT" => Some(Self::DeliveryReport),
             "SET_ASIDE_REASON_OWN_MESSAGE" => Some(Self::OwnMessage),
             "SET_ASIDE_REASON_OTHER" => Some(Self::Other),
+            "SET_ASIDE_REASON_BLOCKED" => Some(Self::Blocked),
             _ => None,
         }
     }
@@ -11212,6 +11606,8 @@ pub enum ServiceKind {
     Transcription = 7,
     /// The PBX's recording directory.
     RecordingFiles = 8,
+    /// The folder to which a mailbox copies its replies.
+    SentFolder = 9,
 }
 impl ServiceKind {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -11229,6 +11625,7 @@ impl ServiceKind {
             Self::Webhook => "SERVICE_KIND_WEBHOOK",
             Self::Transcription => "SERVICE_KIND_TRANSCRIPTION",
             Self::RecordingFiles => "SERVICE_KIND_RECORDING_FILES",
+            Self::SentFolder => "SERVICE_KIND_SENT_FOLDER",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -11243,6 +11640,7 @@ impl ServiceKind {
             "SERVICE_KIND_WEBHOOK" => Some(Self::Webhook),
             "SERVICE_KIND_TRANSCRIPTION" => Some(Self::Transcription),
             "SERVICE_KIND_RECORDING_FILES" => Some(Self::RecordingFiles),
+            "SERVICE_KIND_SENT_FOLDER" => Some(Self::SentFolder),
             _ => None,
         }
     }
@@ -12021,7 +12419,7 @@ pub struct SnapshotItem {
     /// Required.
     #[prost(
         oneof = "snapshot_item::Item",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 43, 44, 45, 49, 50, 51, 52, 53, 54, 55, 56, 57, 58, 59, 60, 61, 62, 63, 64, 65, 66, 67, 70, 85, 90, 78, 95, 96, 97, 98, 14"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 43, 44, 45, 49, 50, 51, 52, 53, 54, 55, 56, 57, 58, 59, 60, 61, 62, 63, 64, 65, 66, 67, 70, 85, 90, 78, 95, 96, 97, 98, 99, 100, 101, 102, 14"
     )]
     pub item: ::core::option::Option<snapshot_item::Item>,
 }
@@ -12228,6 +12626,18 @@ pub mod snapshot_item {
         /// By queue. Since feature level 6.
         #[prost(message, tag = "98")]
         TemporaryRouting(super::TemporaryRouting),
+        /// By contact. Since feature level 6.
+        #[prost(message, tag = "99")]
+        InactiveThread(super::InactiveThread),
+        /// By contact. Since feature level 6.
+        #[prost(message, tag = "100")]
+        BlockedSender(super::BlockedSender),
+        /// By contact. Since feature level 6.
+        #[prost(message, tag = "101")]
+        CustomerLink(super::CustomerLink),
+        /// By id. Since feature level 6.
+        #[prost(message, tag = "102")]
+        Screenshot(super::Screenshot),
         /// Last, once.
         #[prost(message, tag = "14")]
         Trailer(super::SnapshotTrailer),

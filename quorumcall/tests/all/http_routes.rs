@@ -106,6 +106,9 @@ const EXPECTED_ROLES: &str = "
     GET    /v1/contacts/{contact}/messages viewer supervisor operator admin gateway
     GET    /v1/contacts/{contact}/original viewer supervisor operator admin gateway
     POST   /v1/contacts/{contact}/release  supervisor
+    GET    /v1/contacts/{contact}/thread   viewer supervisor operator admin gateway
+    GET    /v1/conversations               viewer supervisor operator admin gateway
+    POST   /v1/conversations/actions       supervisor
     GET    /v1/messages                    viewer supervisor operator admin gateway
     POST   /v1/inboxes/{inbox}/messages    ingress gateway
     GET    /v1/inboxes/{inbox}/outbox      ingress gateway
@@ -527,6 +530,9 @@ fn every_route_admits_only_its_intended_roles() {
                     r#"{"thread":"1","id":"1","text":"Hello","queue":"support"}"#
                 }
                 "POST" if path.ends_with("/deliveries") => r#"{"contact":"c","seq":1}"#,
+                "POST" if path == "/v1/conversations/actions" => {
+                    r#"{"action":"close","contacts":["c"]}"#
+                }
                 "POST" if path.ends_with("/lease") => r#"{"holder":"a"}"#,
                 "POST" if path == "/v1/score-cards" => {
                     r#"{"id":"a","name":"A","items":[{"id":"a","name":"A","weight":1}]}"#

@@ -675,7 +675,7 @@ impl Centre {
         }
     }
 
-    fn complete(
+    pub(crate) fn complete(
         &mut self,
         slot: Slot<Contact>,
         disposition: Option<Label>,

@@ -294,7 +294,10 @@ impl Centre {
         let contacts = self.contacts.iter().filter(|c| needs(&c.requirements));
         let contacts = contacts.map(|c| alloc::format!("contact {}", c.id));
         let users = agents.chain(queues).chain(contacts).chain(self.describe_island_calls());
-        check_unused(id.as_str(), users)?;
+        check_unused(
+            id.as_str(),
+            users.chain(object_kind::describe_users(self, "skill", id.as_str())),
+        )?;
         self.skills.remove(slot);
         self.emit_deleted(ObjectKind::Skill, id.as_str())
     }
@@ -325,6 +328,7 @@ impl Centre {
                 if !config.agrees_with(&old.config, self.clocks.now) {
                     self.mark_timetable_outdated(Some(id.clone()));
                 }
+                self.advance_thread_clocks();
                 let entry = self.calendars.get_mut(slot);
                 entry.config = config;
                 entry.alarm = alarm;

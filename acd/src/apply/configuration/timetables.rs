@@ -64,6 +64,7 @@ impl Centre {
         check_revision(id.as_str(), Some(revision), Some(entry.revision))?;
         let config = Calendar { open, covers_until, ..entry.config.clone() }.normalise()?;
         let alarm = self.calendar_alarm_time(&config);
+        self.advance_thread_clocks();
         let entry = self.calendars.get_mut(slot);
         (entry.config, entry.alarm) = (config, alarm);
         self.review_calendar(id);

@@ -41,7 +41,7 @@ impl Centre {
         let contact = self.contacts.remove(slot);
         self.calls.remove(slot, &contact);
         dispatch::on_contact_closed(self, &contact.id);
-        let conversation = self.close_conversation(&contact);
+        let conversation = self.close_conversation(&contact, outcome);
         let others = match self.supports_level(level::CUSTOMER_BUSY) {
             true => self.other_calls(slot, &contact),
             false => Vec::new(),

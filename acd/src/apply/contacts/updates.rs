@@ -64,7 +64,7 @@ impl Centre {
     ///
     /// Rejects a change of the customer's identifiers, which would evade erasure, do-not-call
     /// screening and the detection of double calls.
-    fn changed_attributes(
+    pub(crate) fn changed_attributes(
         &self,
         contact: &Contact,
         patch: &Attributes,

@@ -207,6 +207,8 @@ texts! {
     inbox_receive_failing(inbox, why) = "inbox {inbox} cannot receive messages: {why}";
     /// Alarm text for an inbox whose replies cannot be delivered.
     inbox_send_failing(inbox, why) = "inbox {inbox} cannot send replies: {why}";
+    /// Replies are delivered, but not copied to the mailbox's Sent folder.
+    sent_folder_failing(inbox, why) = "inbox {inbox} cannot copy replies to its Sent folder: {why}";
     /// Alarm text for a CRM that does not answer a site's lookups.
     crm_failing(site, why) = "CRM lookups at site {site} are failing: {why}";
     /// Alarm text for a webhook whose receiver does not accept events.

@@ -2,6 +2,7 @@
 
 use alloc::format;
 
+use super::mail_rules::{queues_of, skills_of};
 use super::validation::{contact_type, require};
 use super::{
     ChannelConfig, ChannelKind, ConfiguredChannel, PhoneChannel, SealedSecret, dialled_digits,
@@ -55,7 +56,7 @@ impl Centre {
     pub(super) fn delete_channel(&mut self, id: &str, expected: Option<Revision>) -> Outcome {
         if dialled_digits(&self.find_channel(id, expected)?.config).is_none() {
             let inbox = InboxId::new(id)?;
-            let open = self.conversations().filter(|it| it.inbox == inbox).map(|it| &it.contact);
+            let open = self.unfinished_contacts(&inbox);
             let contacts = open.chain(self.outbox(&inbox).map(|reply| &reply.contact));
             check_unused(id, contacts.map(|contact| format!("contact {contact}")))?;
         }
@@ -67,17 +68,24 @@ impl Centre {
         if let Some(ChannelKind::Phone(PhoneChannel { flow: Some(flow), .. })) = &config.kind {
             self.flow(&FlowId::new(flow)?).ok_or_else(|| unknown_object("flow", flow))?;
         }
-        let queue = self.queues.get(self.find_queue(&QueueId::new(&config.queue)?)?);
-        require(
-            queue.config.channels.contains(contact_type(config)),
-            "the queue does not accept this type of contact; enable it in the queue first",
-        )
+        if let Some(skill) = skills_of(config).find(|skill| self.skills.find(skill).is_none()) {
+            return Err(unknown_object("skill", skill));
+        }
+        queues_of(config).try_for_each(|id| {
+            let queue = self.queues.get(self.find_queue(&QueueId::new(id)?)?);
+            require(
+                queue.config.channels.contains(contact_type(config)),
+                "the queue does not accept this type of contact; enable it in the queue first",
+            )
+        })
     }
 
     /// Rejects a queue that would no longer accept the contacts of one of its channels.
     pub(crate) fn check_queue_channels(&self, queue: &QueueConfig) -> Result<(), Rejection> {
-        let mut own =
-            self.channels().map(|it| &it.config).filter(|it| it.queue == queue.id.as_str());
+        let mut own = self
+            .channels()
+            .map(|it| &it.config)
+            .filter(|it| queues_of(it).any(|id| id == queue.id.as_str()));
         match own.find(|it| !queue.channels.contains(contact_type(it))) {
             Some(user) => Err(Rejection::InUse {
                 id: contact_type(user).word().into(),

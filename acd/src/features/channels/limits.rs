@@ -10,3 +10,7 @@ pub const TEMPLATE_BYTES_MAX: usize = 4_000;
 pub const SECRET_BYTES_MAX: usize = 1_024;
 /// Maximum length of a dialled number, with any routing prefix of the carrier.
 pub const NUMBER_DIGITS_MAX: usize = 32;
+/// Maximum number of routing rules of a mailbox.
+pub const MAIL_RULES_MAX: usize = 100;
+/// Maximum encoded size of those rules, in bytes.
+pub const MAIL_RULES_BYTES_MAX: usize = 32 << 10;

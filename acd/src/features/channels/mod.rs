@@ -7,6 +7,7 @@
 mod apply;
 mod command;
 pub mod limits;
+mod mail_rules;
 mod object_kind;
 mod validation;
 
@@ -20,7 +21,7 @@ use proto::stored::v1::ChannelEntry;
 pub use proto::stored::v1::channel_config::Kind as ChannelKind;
 use proto::stored::v1::snapshot_item::Item;
 pub use proto::stored::v1::{
-    ChannelConfig, ChatChannel, MailboxChannel, PhoneChannel, TelegramChannel,
+    ChannelConfig, ChatChannel, MailRule, MailboxChannel, PhoneChannel, TelegramChannel,
 };
 
 use crate::apply::Outcome;
@@ -40,7 +41,8 @@ use crate::state::centre::Centre;
 use crate::table::HashMode;
 
 pub use self::command::{ChannelCommand, ChannelId, SealedSecret};
-pub use self::validation::{dialled_digits, secret_scope, validate_channel};
+pub use self::mail_rules::{MailRouting, validate_mail_rules};
+pub use self::validation::{dialled_digits, secret_scope, validate_channel, validate_identity_key};
 
 /// A channel with its revision and secret.
 #[derive(Clone, Debug)]

@@ -1,8 +1,8 @@
 //! Channels as configuration objects.
 
-use alloc::vec;
 use alloc::vec::Vec;
 
+use super::mail_rules::{queues_of, skills_of};
 use super::{ChannelCommand, ChannelConfig, ChannelId, ChannelKind};
 use crate::apply::Outcome;
 use crate::command::Command;
@@ -29,7 +29,8 @@ impl FeatureObject for ChannelConfig {
     }
 
     fn references(&self) -> Vec<ObjectRef<'_>> {
-        let mut references = vec![ObjectRef::new("queue", &self.queue)];
+        let mut references = Vec::from_iter(queues_of(self).map(|id| ObjectRef::new("queue", id)));
+        references.extend(skills_of(self).map(|id| ObjectRef::new("skill", id)));
         if let Some(ChannelKind::Phone(phone)) = &self.kind {
             references.extend(phone.flow.iter().map(|id| ObjectRef::new("flow", id)));
         }

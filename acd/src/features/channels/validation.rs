@@ -5,6 +5,7 @@ use alloc::string::String;
 use core::net::IpAddr;
 
 use super::limits::{NUMBER_DIGITS_MAX, ORIGINS_MAX, TEMPLATE_BYTES_MAX};
+use super::validate_mail_rules;
 use super::{
     ChannelConfig, ChannelId, ChannelKind, ChatChannel, MailboxChannel, PhoneChannel,
     TelegramChannel,
@@ -68,16 +69,36 @@ pub(super) fn require(is_valid: bool, what: &'static str) -> Result<(), Rejectio
 }
 
 fn validate_chat(
-    ChatChannel { origins, offline_mailbox, survey }: &ChatChannel,
+    ChatChannel { origins, offline_mailbox, survey, form: _, identity_key }: &ChatChannel,
 ) -> Result<(), Rejection> {
     limit("web sites of a widget", origins.len(), ORIGINS_MAX)?;
     require(
         origins.iter().all(|origin| is_server_url(origin, "http")),
         "a web site must be a URL without a path, such as https://shop.example",
     )?;
+    identity_key.as_deref().map(validate_identity_key).transpose()?;
     offline_mailbox.as_deref().map(ChannelId::new).transpose()?;
     let known = ["csat", "nps"].into_iter().filter(|name| survey.iter().any(|it| it == name));
     require(known.count() == survey.len(), "a survey may list csat and nps, once each")
+}
+
+/// Checks that `key` is an Ed25519 public key, as the base64 line of its PEM file.
+///
+/// # Errors
+///
+/// Fails for any other text, such as a private key.
+pub fn validate_identity_key(key: &str) -> Result<(), Rejection> {
+    /// The encoded start of an Ed25519 `SubjectPublicKeyInfo` (RFC 8410).
+    const PREFIX: &str = "MCowBQYDK2VwAyEA";
+    let digits =
+        key.strip_prefix(PREFIX).and_then(|rest| rest.strip_suffix('=')).unwrap_or_default();
+    let is_digit = |c: char| c.is_ascii_alphanumeric() || "+/".contains(c);
+    // The last digit has two bits of padding.
+    let is_padded = digits.ends_with(|c| "AEIMQUYcgkosw048".contains(c));
+    require(
+        digits.len() == 43 && digits.chars().all(is_digit) && is_padded,
+        "identity_key must be the base64 line of an Ed25519 public key in PEM format",
+    )
 }
 
 fn validate_mailbox(mailbox: &MailboxChannel) -> Result<(), Rejection> {
@@ -90,8 +111,16 @@ fn validate_mailbox(mailbox: &MailboxChannel) -> Result<(), Rejection> {
         signature,
         acknowledgement,
         private_addresses,
+        rules,
+        sent_folder,
     } = mailbox;
-    for text in [address].into_iter().chain(user).chain(folder) {
+    validate_mail_rules(rules)?;
+    for text in [address]
+        .into_iter()
+        .chain(user)
+        .chain(folder)
+        .chain(sent_folder.iter().filter(|name| !name.is_empty()))
+    {
         Label::new(text)?;
     }
     require(address.contains('@'), "a mailbox needs an e-mail address")?;

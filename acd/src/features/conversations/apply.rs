@@ -3,6 +3,7 @@
 use super::receive::InboundMessage;
 use super::{ConversationCommand, limits};
 use crate::apply::Outcome;
+use crate::codec::stored::missing;
 use crate::config::limit;
 use crate::ids::PrincipalId;
 use crate::reply::Reply;
@@ -70,6 +71,38 @@ impl Centre {
                 let slots = self.find_own_conversation(principal, &contact, token)?;
                 self.mark_messages_read(slots, seq)
             }
+            C::Park { contact, token, until, awaits_customer } => {
+                self.park(principal, &contact, token, until, awaits_customer)
+            }
+            C::Pick { contact } => self.pick(principal, &contact),
+            C::StartMail { id, inbox, queue, to } => {
+                self.start_mail(principal, &id, inbox, queue, &to)
+            }
+            C::AddNote { contact, token, id, content } => {
+                self.add_note(principal, &contact, token, id, &content.text)
+            }
+            C::Whisper { contact, content } => self.whisper(
+                principal,
+                &contact,
+                &content.ok_or_else(|| missing("Whisper.content"))?.text,
+            ),
+            C::Assign { contacts, agent } => {
+                self.assign_conversations(principal, &contacts, &agent)
+            }
+            C::Close { contacts } => self.close_conversations(&contacts),
+            C::Block { contact } => self.block_sender(contact),
+            C::Unblock { contact } => self.unblock_sender(&contact),
+            C::NameCustomer { contact, name } => self.name_customer(
+                principal,
+                &contact,
+                &name.ok_or_else(|| missing("NameCustomer.name"))?,
+            ),
+            C::LinkCustomer { contact, customer } => self.link_customer(
+                principal,
+                contact,
+                &customer.ok_or_else(|| missing("LinkCustomer.customer"))?,
+            ),
+            C::UnlinkCustomer { contact } => self.unlink_customer(principal, &contact),
         }
     }
 }

@@ -7,8 +7,10 @@ use proto::stored::v1;
 use super::{MessageContent, MessageOrigin};
 use crate::channel::Channel;
 use crate::codec::stored::{Stored, stored_commands, stored_messages};
-use crate::ids::{ContactId, InboxId, OfferToken, QueueId, ThreadKey};
+use crate::config::{Priority, Requirements};
+use crate::ids::{AgentId, ContactId, InboxId, OfferToken, QueueId, ThreadKey};
 use crate::text::{Attributes, Label};
+use crate::time::LogTime;
 
 /// A command about an inbox or one of its conversations.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -126,6 +128,92 @@ pub enum ConversationCommand {
         /// The reply's thread.
         origin: Box<MessageOrigin>,
     },
+    /// Closes an e-mail or messenger contact, and keeps its thread pending.
+    Park {
+        /// The conversation's contact.
+        contact: ContactId,
+        /// The token of the agent's offer.
+        token: OfferToken,
+        /// When the thread returns, unless the customer writes first.
+        until: LogTime,
+        /// Whether the time until then is excluded from the times in opening hours.
+        awaits_customer: bool,
+    },
+    /// Connects the sending agent to a waiting, pending or recently closed conversation.
+    Pick {
+        /// The thread's latest contact.
+        contact: ContactId,
+    },
+    /// Connects the sending agent to a new e-mail thread.
+    StartMail {
+        /// The idempotency key.
+        id: Label,
+        /// The mailbox.
+        inbox: InboxId,
+        /// One of the agent's queues.
+        queue: QueueId,
+        /// The customer's address.
+        to: Label,
+    },
+    /// Appends an agent's internal note, which is never sent.
+    AddNote {
+        /// The conversation's contact.
+        contact: ContactId,
+        /// The token of the agent's offer.
+        token: OfferToken,
+        /// The idempotency key within the offer.
+        id: Label,
+        /// The note's text.
+        content: MessageContent,
+    },
+    /// Appends a supervisor's internal note.
+    Whisper {
+        /// A live contact.
+        contact: ContactId,
+        /// The note's text. `None` only in the audit log.
+        content: Option<MessageContent>,
+    },
+    /// Gives live or pending conversations to an agent. Sent by supervisors.
+    Assign {
+        /// The threads' latest contacts.
+        contacts: Vec<ContactId>,
+        /// The new owner. Supervisors who name themselves take over without an offer.
+        agent: AgentId,
+    },
+    /// Closes live or pending conversations. Sent by supervisors.
+    Close {
+        /// The threads' latest contacts.
+        contacts: Vec<ContactId>,
+    },
+    /// Closes a conversation, and blocks its sender. Sent by supervisors.
+    Block {
+        /// The thread's latest contact.
+        contact: ContactId,
+    },
+    /// Ends a sender's block. Sent by supervisors.
+    Unblock {
+        /// The contact with which the sender was blocked.
+        contact: ContactId,
+    },
+    /// Sets the `name` attribute of the sending agent's contact.
+    NameCustomer {
+        /// A contact of any channel.
+        contact: ContactId,
+        /// The customer's name. `None` only in the audit log.
+        name: Option<Label>,
+    },
+    /// Links the customer of the sending agent's contact to another customer id.
+    LinkCustomer {
+        /// A contact of any channel.
+        contact: ContactId,
+        /// A number, address or other id. `None` only in the audit log.
+        customer: Option<Label>,
+    },
+    /// Removes a link between customer ids.
+    UnlinkCustomer {
+        /// The contact during which the link was made.
+        contact: ContactId,
+    },
 }
 
 impl ConversationCommand {
@@ -143,7 +231,19 @@ impl ConversationCommand {
             | Self::Release { .. }
             | Self::AgentTyping { .. }
             | Self::MarkRead { .. }
-            | Self::DeleteInbox { .. } => None,
+            | Self::DeleteInbox { .. }
+            | Self::Park { .. }
+            | Self::Pick { .. }
+            | Self::StartMail { .. }
+            | Self::AddNote { .. }
+            | Self::Whisper { .. }
+            | Self::Assign { .. }
+            | Self::Close { .. }
+            | Self::Block { .. }
+            | Self::Unblock { .. }
+            | Self::NameCustomer { .. }
+            | Self::LinkCustomer { .. }
+            | Self::UnlinkCustomer { .. } => None,
         }
     }
 }
@@ -159,6 +259,18 @@ pub struct ConversationRoute {
     pub attributes: Attributes,
     /// An automatic reply to the conversation's first message.
     pub acknowledgement: Option<MessageContent>,
+    /// The contact's priority. Ignored below feature level 6.
+    pub priority: Priority,
+    /// The skills that the agent needs. Ignored below feature level 6.
+    pub requirements: Requirements,
+}
+
+impl ConversationRoute {
+    /// Creates a route with normal priority, and without skills or an acknowledgement.
+    pub fn new(queue: QueueId, channel: Channel, attributes: Attributes) -> Self {
+        let (priority, requirements) = Default::default();
+        Self { queue, channel, attributes, acknowledgement: None, priority, requirements }
+    }
 }
 
 /// An inbox's read position, fenced by its lease.
@@ -184,11 +296,23 @@ stored_commands! {
         DeleteInbox { inbox }
         Release { contact, origin, content }
         ReportBounce { contact, seq, failure, origin }
+        Park { contact, token, awaits_customer; until as until_ms }
+        Pick { contact }
+        StartMail { id, inbox, queue, to }
+        AddNote { contact, token, id, content }
+        Whisper { contact, content }
+        Assign { contacts, agent }
+        Close { contacts }
+        Block { contact }
+        Unblock { contact }
+        NameCustomer { contact, name }
+        LinkCustomer { contact, customer }
+        UnlinkCustomer { contact }
     }
 }
 
 stored_messages! {
-    ConversationRoute { queue, channel, attributes, acknowledgement }
+    ConversationRoute { queue, channel, attributes, acknowledgement, priority, requirements }
     InboxProgress { holder, cursor }
 }
 

@@ -3,10 +3,11 @@
 use prost::Message;
 use proto::stored::v1;
 
+use super::ThreadClock;
 use crate::codec::stored::{Stored, stored_messages};
 use crate::collections::digest::Digest;
 use crate::features::ItemKind;
-use crate::ids::{ContactId, InboxId, ThreadKey};
+use crate::ids::{AgentId, ContactId, InboxId, ThreadKey};
 use crate::table::Entity;
 use crate::time::{AttendedTime, LogTime};
 
@@ -55,6 +56,16 @@ pub struct Conversation {
     pub is_extra_offer: bool,
     /// The earlier contact whose undelivered reply last returned to this conversation.
     pub returned_from: Option<ContactId>,
+    /// The time that the request has taken. `None` if it began below feature level 6.
+    pub clock: Option<ThreadClock>,
+    /// The thread's previous contact, if this conversation continues it.
+    pub continues: Option<ContactId>,
+    /// The agent to whom the waiting conversation belongs.
+    pub owner: Option<AgentId>,
+    /// The time until which the thread was parked before this conversation.
+    pub parked_until: Option<LogTime>,
+    /// Whether replies can name their recipients.
+    pub has_envelope: bool,
 }
 
 impl Conversation {
@@ -80,6 +91,11 @@ impl Conversation {
             ended_unread: false,
             is_extra_offer: false,
             returned_from: None,
+            clock: None,
+            continues: None,
+            owner: None,
+            parked_until: None,
+            has_envelope: false,
         }
     }
 
@@ -88,6 +104,13 @@ impl Conversation {
         self.read_seq = self.read_seq.max(seq.min(self.last_seq));
         if seq >= self.failed_seq {
             self.failed_seq = 0;
+        }
+    }
+
+    /// Excludes a conversation that an agent began from the response and resolution times.
+    pub(super) fn mark_outbound(&mut self) {
+        if let Some(clock) = &mut self.clock {
+            clock.is_outbound = true;
         }
     }
 
@@ -127,7 +150,8 @@ stored_messages! {
     Conversation {
         contact, inbox, thread, last_seq, customer_seq, read_seq, replied_seq, accepted_seq,
         deliveries, customer_left, first_index, seen_seq, failed_seq, ended_unread, is_extra_offer,
-        returned_from;
+        returned_from, clock, continues, owner, has_envelope;
+        parked_until as parked_until_ms,
         first_reply as first_reply_at_ms,
         customer_typing_until as customer_typing_until_ms,
         agent_typing_until as agent_typing_until_ms,

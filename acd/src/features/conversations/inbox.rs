@@ -7,7 +7,7 @@ use super::{OutboxEntry, limits};
 use crate::apply::{Outcome, unknown_object};
 use crate::codec::stored::stored_messages;
 use crate::config::limit;
-use crate::ids::{InboxId, PrincipalId};
+use crate::ids::{ContactId, InboxId, PrincipalId};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::roles::{Role, Roles};
@@ -30,10 +30,12 @@ pub struct Inbox {
     pub cursor: Option<Label>,
     /// The time of the last lease renewal or received message.
     pub used: LogTime,
+    /// Whether a gateway has read an e-mail from the inbox, at feature level 6.
+    pub is_mailbox: bool,
 }
 
 stored_messages! {
-    Inbox { id, owner, holder, cursor; leased_until as leased_until_ms, used as used_ms }
+    Inbox { id, owner, holder, cursor, is_mailbox; leased_until as leased_until_ms, used as used_ms }
 }
 
 /// An inbox with its collections, which snapshots share until the next write.
@@ -83,11 +85,17 @@ impl Centre {
         limit("inboxes", count + usize::from(self.inbox(id).is_none()), limits::INBOXES_MAX)
     }
 
+    /// Iterates over the contacts of the live and pending conversations of inbox `id`.
+    pub(crate) fn unfinished_contacts(&self, id: &InboxId) -> impl Iterator<Item = &ContactId> {
+        let live = self.conversations().map(|it| (&it.inbox, &it.contact));
+        let pending = self.pending_threads().map(|it| (&it.inbox, &it.contact));
+        live.chain(pending).filter(move |(inbox, _)| *inbox == id).map(|(_, contact)| contact)
+    }
+
     pub(super) fn delete_inbox(&mut self, id: &InboxId) -> Outcome {
         let inbox = self.inbox(id).ok_or_else(|| unknown_object("inbox", id.as_str()))?;
         let holder = inbox.holder.as_ref().filter(|_| self.clocks.now < inbox.leased_until);
-        let contacts = self.conversations().filter(|it| it.inbox == *id);
-        let contact = contacts.map(|it| it.contact.as_str()).min();
+        let contact = self.unfinished_contacts(id).map(ContactId::as_str).min();
         if let Some(by) = holder.map(Label::as_str).or(contact) {
             return Err(Rejection::InUse { id: id.as_str().into(), by: by.into() });
         }
@@ -110,8 +118,16 @@ impl Centre {
         let is_gateway = self.has_any_role(principal, Roles::of(&[Role::Gateway]));
         let (used, leased_until) = (self.clocks.now, LogTime(0));
         let state = self.features.conversations.inboxes.entry(id.clone()).or_insert_with(|| {
-            Inbox { id: id.clone(), owner: None, holder: None, leased_until, cursor: None, used }
-                .into()
+            Inbox {
+                id: id.clone(),
+                owner: None,
+                holder: None,
+                leased_until,
+                cursor: None,
+                used,
+                is_mailbox: false,
+            }
+            .into()
         });
         state.inbox.owner = (!is_gateway).then(|| principal.clone());
         state.inbox.used = used;

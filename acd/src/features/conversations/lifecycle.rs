@@ -2,6 +2,7 @@
 
 use alloc::{boxed::Box, collections::BTreeSet, sync::Arc};
 
+use super::customer_table::ErasedIds;
 use super::{ConversationSummary, limits};
 use crate::agent::Agent;
 use crate::channel::{Channel, Medium};
@@ -69,6 +70,7 @@ impl Centre {
     pub(crate) fn close_conversation(
         &mut self,
         contact: &Contact,
+        outcome: Ending,
     ) -> Option<Box<ConversationSummary>> {
         if contact.channel.needs_bridging() {
             return None;
@@ -79,19 +81,48 @@ impl Centre {
         let conversation = state.live.remove(slot);
         state.changes.push(conversation.to_change());
         // During wrap-up, the thread may have opened its next conversation.
-        let thread = (conversation.inbox.clone(), conversation.thread);
+        let thread = (conversation.inbox.clone(), conversation.thread.clone());
         if state.threads.get(&thread) == Some(&contact.id) {
             state.threads.remove(&thread);
         }
+        let is_parked = state.pending.get(contact.id.as_str()).is_some();
+        let wrap_up_since = match contact.stage {
+            Stage::WrapUp { since, .. } => Some(since),
+            _ => None,
+        };
+        if wrap_up_since.is_none() && outcome != Ending::Discarded {
+            self.remember_closed_thread(self.to_closed_thread(contact, &conversation));
+        }
+        let (ended, first_reply) =
+            (wrap_up_since.unwrap_or(self.clocks.now), conversation.first_reply);
+        let times = self.supports_level(level::SHARED_INBOX).then(|| {
+            self.thread_clock(contact, &conversation, ended).to_times(
+                first_reply,
+                outcome == Ending::Handled,
+                is_parked,
+            )
+        });
         Some(Box::new(ConversationSummary {
             inbox: conversation.inbox,
             messages: conversation.last_seq,
-            first_reply: conversation.first_reply,
-            ended: match contact.stage {
-                Stage::WrapUp { since, .. } => since,
-                _ => self.clocks.now,
-            },
+            first_reply,
+            ended,
+            times,
         }))
+    }
+
+    /// Remembers the threads whose wrap-up has begun, according to the events from position `first`
+    /// on. The customer's next message may arrive before the contact closes.
+    pub(super) fn remember_wrapping_threads(&mut self, first: usize) {
+        for at in first..self.events.len() {
+            if let Event::Contact { contact: id, what: ContactEvent::WrapUpStarted { .. } } =
+                &self.events[at]
+                && let Some(conversation) = self.conversation(id)
+                && let Some(contact) = self.contact(id)
+            {
+                self.remember_closed_thread(self.to_closed_thread(contact, conversation));
+            }
+        }
     }
 
     /// Updates the conversations whose contacts have events from position `first` on.
@@ -105,6 +136,7 @@ impl Centre {
             match what {
                 ContactEvent::Connected { .. } => {
                     conversation.accepted_seq = conversation.last_seq;
+                    conversation.owner = None;
                     // The new agent decides, so that a failure requeues the contact only once.
                     conversation.failed_seq = 0;
                 }
@@ -124,20 +156,47 @@ impl Centre {
         }
     }
 
+    /// Closes a conversation in any stage. `outcome` and `end` apply if it is unanswered.
+    pub(super) fn remove_conversation(
+        &mut self,
+        slot: Slot<Contact>,
+        outcome: Ending,
+        end: OfferEnd,
+    ) {
+        match self.contacts.get(slot).stage {
+            Stage::Connected { .. } | Stage::Held { .. } => {
+                self.finish_talk(slot);
+                self.close(slot, Ending::Removed);
+            }
+            Stage::WrapUp { .. } => self.close(slot, Ending::Handled),
+            _ => self.close_before_answer(slot, outcome, end),
+        }
+    }
+
+    /// Removes the pending and closed threads, blocks, links and screenshots of erased customers.
+    pub(super) fn erase_thread_data(&mut self, erased: ErasedIds<'_>) {
+        let state = &mut self.features.conversations;
+        state.pending.erase(erased);
+        state.closed.erase(erased);
+        state.blocked.erase(erased);
+        state.links.erase(erased);
+        for screenshot in state.screenshots.erase(erased) {
+            state.discard_screenshot(screenshot, self.clocks.now);
+        }
+    }
+
+    /// Removes the pending and closed threads, blocks, links and screenshots of the customers with an
+    /// identifier that matches `is_erased`. Used while restoring a backup.
+    pub fn discard_threads_of(&mut self, is_erased: impl Fn(&str) -> bool) {
+        self.erase_thread_data(ErasedIds::Matching(&is_erased));
+    }
+
     /// Closes an erased customer's conversations and drops their undelivered replies, so that no
     /// message is recorded or sent after the erasure.
     pub(super) fn erase_conversations(&mut self, contacts: &[ContactId]) {
         for id in contacts {
-            let Some(slot) = self.conversation_slots(id).map(|slots| slots.contact) else {
-                continue;
-            };
-            match self.contacts.get(slot).stage {
-                Stage::Connected { .. } | Stage::Held { .. } => {
-                    self.finish_talk(slot);
-                    self.close(slot, Ending::Removed);
-                }
-                Stage::WrapUp { .. } => self.close(slot, Ending::Handled),
-                _ => self.close_before_answer(slot, Ending::Withdrawn, OfferEnd::Abandoned),
+            if let Some(slots) = self.conversation_slots(id) {
+                self.remove_conversation(slots.contact, Ending::Withdrawn, OfferEnd::Abandoned);
             }
         }
         let erased: BTreeSet<_> = contacts.iter().collect();

@@ -32,3 +32,30 @@ pub const REPLY_EXPIRES_AFTER: Millis = Millis::hours(25);
 pub const SOURCE_WAIT_MAX: Millis = Millis::days(365);
 /// The longest cool-down after an offer that an agent missed during other work.
 pub const EXTRA_OFFER_COOL_DOWN_MAX: Millis = Millis::seconds(5);
+
+/// Maximum number of pending threads. They do not count as contacts.
+pub const PENDING_MAX: usize = 200_000;
+/// The longest time for which a thread can be parked.
+pub const PARKING_MAX: Millis = Millis::days(90);
+/// Maximum number of closed threads that the state remembers. The oldest make room.
+pub const CLOSED_THREADS_MAX: usize = 50_000;
+/// How long the state keeps a closed thread or a screenshot, unless contacts expire sooner.
+pub const RECENT_FOR: Millis = Millis::days(30);
+/// The longest wait of an assigned e-mail or message for a busy agent.
+pub const ASSIGNED_WAIT_MAX: Millis = Millis::hours(8);
+/// Maximum number of conversations in one bulk command.
+pub const BULK_MAX: usize = 200;
+/// Maximum number of recipients of a reply.
+pub const RECIPIENTS_MAX: usize = 20;
+/// Maximum number of blocked senders.
+pub const BLOCKED_MAX: usize = 50_000;
+/// Maximum number of links between customer ids.
+pub const LINKS_MAX: usize = 500_000;
+/// Maximum number of links between the ids of one customer.
+pub const CUSTOMER_LINKS_MAX: usize = 20;
+/// Maximum size of a chat visitor's screenshot, in bytes.
+pub const SCREENSHOT_BYTES_MAX: usize = 2 << 20;
+/// Maximum number of screenshots in one chat.
+pub const CHAT_SCREENSHOTS_MAX: usize = 10;
+/// Maximum number of stored screenshots. The oldest make room.
+pub const SCREENSHOTS_MAX: usize = 1_000;

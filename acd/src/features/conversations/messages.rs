@@ -2,6 +2,7 @@
 
 use alloc::sync::Arc;
 
+use super::recipients::check_recipients;
 use super::{
     Conversation, ConversationSlots, MessageAuthor, MessageBody, MessageContent, MessageRecord,
     OutboxEntry, PostedMessage, ReturnRoute, limits,
@@ -29,12 +30,24 @@ pub(super) struct NewMessage {
     pub(super) receipt: Option<u128>,
 }
 
+impl NewMessage {
+    /// Creates a message that only agents and supervisors see.
+    pub(super) fn notice(id: Label, content: MessageContent) -> Self {
+        Self { author: MessageAuthor::System, id, content, is_outbound: false, receipt: None }
+    }
+}
+
 impl Centre {
     /// Numbers and records a message, and adds it to the outbox if its inbox must deliver it.
     pub(super) fn post_message(&mut self, slots: ConversationSlots, message: NewMessage) -> Reply {
         let NewMessage { author, id, content, is_outbound, receipt } = message;
         let (at, live) = (self.clocks.now, self.contacts.get(slots.contact));
         let is_tracked = self.supports_level(level::RELIABLE_MESSAGES);
+        let before = self.features.conversations.live.get(slots.conversation);
+        let is_timed = author == MessageAuthor::Agent
+            && before.first_reply.is_none()
+            && before.clock.is_some();
+        let clock = is_timed.then(|| self.thread_clock(live, before, at).with_reply());
         let state = &mut self.features.conversations;
         let conversation = state.change(slots.conversation);
         let seq = conversation.last_seq.saturating_add(1);
@@ -44,12 +57,13 @@ impl Centre {
                 conversation.customer_seq = seq;
                 conversation.customer_typing_until = LogTime(0);
             }
-            MessageAuthor::Agent => {
+            MessageAuthor::Agent if !content.is_forward => {
+                conversation.clock = clock.or(conversation.clock);
                 conversation.replied_seq = conversation.replied_seq.max(conversation.read_seq);
                 conversation.first_reply.get_or_insert(at);
                 conversation.agent_typing_until = LogTime(0);
             }
-            MessageAuthor::System => {}
+            MessageAuthor::Agent | MessageAuthor::System => {}
         }
         let Conversation { contact, inbox, thread, .. } = conversation.clone();
 
@@ -117,6 +131,21 @@ impl Centre {
         self.conversation_slots(id).ok_or_else(|| unknown_object("conversation", id.as_str()))
     }
 
+    /// Returns the receipt key of an agent's message, and the first reply if the message is a retry.
+    pub(super) fn agent_receipt(
+        &mut self,
+        contact: &ContactId,
+        token: OfferToken,
+        id: &Label,
+    ) -> (u128, Option<Reply>) {
+        self.digest.clear();
+        let key =
+            self.digest.str("reply").str(contact.as_str()).u64(token.0).str(id.as_str()).finish();
+        // The contact of a retry may have closed, so its inbox is unknown.
+        let mut inboxes = self.features.conversations.inboxes.values();
+        (key, inboxes.find_map(|state| state.receipts.reply(key)))
+    }
+
     pub(super) fn send_reply(
         &mut self,
         principal: &PrincipalId,
@@ -126,12 +155,8 @@ impl Centre {
         content: MessageContent,
         read: Option<u32>,
     ) -> Outcome {
-        self.digest.clear();
-        let key =
-            self.digest.str("reply").str(contact.as_str()).u64(token.0).str(id.as_str()).finish();
-        // The contact of a retry may have closed, so its inbox is unknown.
-        let mut inboxes = self.features.conversations.inboxes.values();
-        if let Some(reply) = inboxes.find_map(|state| state.receipts.reply(key)) {
+        let (key, first_reply) = self.agent_receipt(contact, token, &id);
+        if let Some(reply) = first_reply {
             return Ok(reply);
         }
         let slots = self.find_own_conversation(principal, contact, token)?;
@@ -139,10 +164,14 @@ impl Centre {
         let (Stage::Connected { with, .. } | Stage::Held { with, .. }) = live.stage else {
             return Err(self.wrong_state(slots.contact));
         };
-        let Conversation { inbox, ended_unread, .. } =
+        let conversation @ Conversation { inbox, ended_unread, .. } =
             self.features.conversations.live.get(slots.conversation);
         if *ended_unread {
             return Err(self.wrong_state(slots.contact));
+        }
+        check_recipients(conversation, &content)?;
+        if content.is_note && self.supports_level(level::SHARED_INBOX) {
+            return Err(malformed("an internal note must be added with AddNote".into()));
         }
         if content.assets().count() != content.attachments.len() {
             return Err(malformed("an attachment of a reply has no content".into()));
@@ -154,7 +183,8 @@ impl Centre {
             return Err(malformed("a chat message cannot have attachments".into()));
         }
         let name = self.agents.get(with.agent).config.name.as_str();
-        let content = content.without_marks(None).with_sender_name(name)?;
+        let content =
+            content.without_marks(None).for_level(self.feature_level).with_sender_name(name)?;
 
         let conversation = self.features.conversations.live.get_mut(slots.conversation);
         conversation.mark_read(read.unwrap_or(u32::MAX));

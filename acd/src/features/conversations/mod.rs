@@ -16,20 +16,32 @@
 //!   until an agent takes them.
 //! - No timer closes unread messages (`unread`), a failed reply returns to an agent (`returns`), and
 //!   a notice without a conversation is kept for supervisors (`set_aside`).
+//! - Between its contacts, a thread is pending or closed (`inactive`, `pending`). Agents can take
+//!   such a thread, or a waiting one, without an offer (`picking`).
 
 mod apply;
+mod clock;
 mod command;
 mod conversation;
+mod customer_table;
 mod extra_offers;
+mod inactive;
 mod inbox;
 mod lifecycle;
 pub mod limits;
+mod links;
 mod messages;
+mod metadata;
+mod notes;
+mod opening;
 mod outbox;
 mod partitions;
+mod pending;
+mod picking;
 mod presence;
 mod receipts;
 mod receive;
+mod recipients;
 mod record_kind;
 pub(crate) mod rejections;
 mod reopening;
@@ -37,8 +49,10 @@ mod restored;
 mod returns;
 #[cfg(test)]
 mod samples;
+mod screenshots;
 mod set_aside;
 mod snapshot;
+mod supervision;
 mod unread;
 
 use alloc::collections::{BTreeMap, BTreeSet};
@@ -46,35 +60,43 @@ use alloc::{string::String, vec::Vec};
 
 use proto::stored::v1::snapshot_item::Item;
 
+use self::customer_table::{CustomerTable, ErasedIds};
 use self::inbox::InboxState;
-use self::snapshot::ConversationsFork;
+use self::screenshots::Screenshot;
 use crate::apply::Outcome;
 use crate::asset::Asset;
 use crate::collections::digest::Digest;
-use crate::command::metadata::{centre_wide_metadata, scoped_admin_metadata, unaudited_metadata};
-use crate::command::{Command, CommandMetadata, Subject};
+use crate::command::{Command, CommandMetadata};
 use crate::contact::{Contact, Stage};
 use crate::event::ObjectKind;
 use crate::features::dispatch::misrouted;
 use crate::features::{Feature, ItemKey, ItemKind, Merged, Sender};
 use crate::ids::{ContactId, NodeId, PrincipalId};
 use crate::island::Island;
-use crate::level;
 use crate::rejection::Rejection;
-use crate::roles::{AGENT_ACTION_ROLES, CUSTOMER_ACTION_ROLES, Role};
 use crate::scope::Scope;
 use crate::state::centre::Centre;
 use crate::table::{HashMode, Slot, Table};
 use crate::time::{AttendedTime, LogTime};
 
+pub use self::clock::ThreadClock;
 pub use self::command::{ConversationCommand, ConversationRoute, InboxProgress};
 pub use self::conversation::{Conversation, ConversationChange};
+pub use self::inactive::InactiveThread;
 pub use self::inbox::Inbox;
+pub use self::links::CustomerLink;
+pub(crate) use self::links::LinksFork;
+pub use self::notes::WHISPER_ID;
 pub use self::outbox::OutboxEntry;
+pub use self::pending::{Parking, REMINDER_ID};
+pub use self::recipients::is_email_address;
 pub use self::reopening::{MessageOrigin, ReturnRoute};
 pub use self::restored::POSSIBLY_ANSWERED_ID;
 pub use self::returns::undelivered_notice_id;
+pub use self::snapshot::ConversationsFork;
+pub use self::supervision::BlockedSender;
 pub use crate::ids::{InboxId, ThreadKey};
+pub use crate::output::message_record::ConversationTimes;
 pub use crate::record::{
     ConversationSummary, MessageAuthor, MessageBody, MessageContent, MessageDelivery,
     MessageRecord, PostedMessage,
@@ -82,8 +104,11 @@ pub use crate::record::{
 
 /// The contact attribute that names a conversation's inbox.
 pub const INBOX_ATTRIBUTE: &str = "inbox";
+/// The contact attribute with the address that a chat visitor has entered. Export and erasure find
+/// the chat by this address, but it reveals no history.
+pub const CLAIMED_EMAIL_ATTRIBUTE: &str = "claimed_email";
 
-/// The inboxes and live conversations.
+/// The inboxes, the conversations, and what the state knows of their customers.
 #[derive(Clone, Default)]
 pub(crate) struct Conversations {
     inboxes: BTreeMap<InboxId, InboxState>,
@@ -92,10 +117,31 @@ pub(crate) struct Conversations {
     threads: BTreeMap<(InboxId, ThreadKey), ContactId>,
     /// Index of `live`: the expiries of visitors' presence.
     presence: BTreeSet<(AttendedTime, ContactId)>,
+    pending: CustomerTable<InactiveThread>,
+    closed: CustomerTable<InactiveThread>,
+    blocked: CustomerTable<BlockedSender>,
+    links: CustomerTable<CustomerLink>,
+    screenshots: CustomerTable<Screenshot>,
+    /// The screenshots whose assets nodes are to delete.
+    discarded: CustomerTable<Screenshot>,
     /// Output of the current log entry, which is neither hashed nor part of snapshots.
     records: Vec<MessageRecord>,
     /// Output of the current log entry, like `records`.
     changes: Vec<ConversationChange>,
+}
+
+/// Evaluates `body` for each [`CustomerTable`] of the state, and returns the results as an array.
+macro_rules! for_customer_tables {
+    ($state:expr, |$table:ident| $body:expr) => {
+        for_customer_tables!($state, $table, $body; pending closed blocked links screenshots discarded)
+    };
+    ($state:expr, $table:ident, $body:expr; $($field:ident)+) => {{
+        let Conversations { $($field,)+ .. } = $state;
+        [$({
+            let $table = $field;
+            $body
+        }),+]
+    }};
 }
 
 /// The table slots of a conversation and of its contact.
@@ -154,6 +200,17 @@ impl Centre {
         &self.features.conversations.records
     }
 
+    /// Returns an immutable copy of the conversations, which another thread can read.
+    pub fn fork_conversations(&self) -> ConversationsFork {
+        self.features.conversations.fork()
+    }
+
+    /// Keeps the indexes of customers under the key of erasures.
+    fn update_customer_indexes(&mut self) {
+        let key = self.erasures.key().unwrap_or_default();
+        for_customer_tables!(&mut self.features.conversations, |table| table.set_hash_key(key));
+    }
+
     fn conversation_slots(&self, id: &ContactId) -> Option<ConversationSlots> {
         let conversation = self.features.conversations.live.find(id.as_str())?;
         Some(ConversationSlots { contact: self.contacts.find(id.as_str())?, conversation })
@@ -172,33 +229,7 @@ impl Feature for Conversations {
 
     fn metadata(command: &Command) -> CommandMetadata<'_> {
         let Command::Conversation(command) = command else { misrouted() };
-        let roles =
-            if command.inbox().is_some() { CUSTOMER_ACTION_ROLES } else { AGENT_ACTION_ROLES };
-        let metadata = unaudited_metadata(level::CONVERSATIONS, roles);
-        match command {
-            ConversationCommand::Receive { .. } => CommandMetadata { is_arrival: true, ..metadata },
-            ConversationCommand::Send { content, .. } if !content.attachments.is_empty() => {
-                metadata.via_dedicated_method(
-                    "a reply with attachments must be sent to the Messages service",
-                )
-            }
-            ConversationCommand::DeleteInbox { inbox } => {
-                centre_wide_metadata("inbox delete", level::CONVERSATIONS, &[Role::Admin])
-                    .with_subject(Subject::Other(inbox.as_str()))
-            }
-            ConversationCommand::Release { contact, .. } => scoped_admin_metadata(
-                "message release",
-                level::RELIABLE_MESSAGES,
-                &[Role::Supervisor],
-            )
-            .with_subject(Subject::Contact(contact))
-            .via_dedicated_method("this command must be sent to the Inboxes service"),
-            ConversationCommand::ReportBounce { .. } => {
-                unaudited_metadata(level::RELIABLE_MESSAGES, roles)
-                    .nodes_only("report a failed reply with ReportDelivery")
-            }
-            _ => metadata,
-        }
+        metadata::of(command)
     }
 
     fn apply(centre: &mut Centre, sender: Sender<'_>, command: Command) -> Outcome {
@@ -206,22 +237,19 @@ impl Feature for Conversations {
         centre.conversation_command(sender.principal, command)
     }
 
-    fn undo(_: &Centre, _: &Command) -> Option<Command> {
-        None
+    fn undo(_: &Centre, command: &Command) -> Option<Command> {
+        let Command::Conversation(command) = command else { misrouted() };
+        metadata::undo(command).map(Command::from)
     }
 
     fn redact(command: &mut Command, _: u32) {
-        if let Command::Conversation(ConversationCommand::Release { origin, content, .. }) = command
-        {
-            (*origin, *content) = (None, None);
-        }
+        let Command::Conversation(command) = command else { misrouted() };
+        metadata::redact(command);
     }
 
-    fn is_in_scope(_: &Centre, scope: &Scope, command: &Command) -> bool {
-        let Command::Conversation(ConversationCommand::Release { origin, .. }) = command else {
-            misrouted()
-        };
-        origin.as_ref().is_none_or(|origin| scope.has_queue(&origin.route.queue))
+    fn is_in_scope(centre: &Centre, scope: &Scope, command: &Command) -> bool {
+        let Command::Conversation(command) = command else { misrouted() };
+        metadata::is_in_scope(centre, scope, command)
     }
 
     #[cfg(test)]
@@ -230,17 +258,24 @@ impl Feature for Conversations {
     }
 
     fn hash(&self, mode: HashMode, digest: &mut Digest) -> u128 {
-        snapshot::hash(self, mode, digest)
+        let tables = for_customer_tables!(self, |table| table.hash(mode, digest));
+        tables.into_iter().fold(snapshot::hash(self, mode, digest), u128::wrapping_add)
     }
 
     fn update_cached_hashes(&mut self, digest: &mut Digest) {
         self.live.update_cached_hash(digest);
+        for_customer_tables!(self, |table| table.update_cached_hash(digest));
     }
 
     fn fork(&self) -> ConversationsFork {
         ConversationsFork {
             inboxes: self.inboxes.values().cloned().collect(),
             live: self.live.fork(),
+            pending: self.pending.fork(),
+            closed: self.closed.fork(),
+            blocked: self.blocked.fork(),
+            links: self.links.fork(),
+            screenshots: [self.screenshots.fork(), self.discarded.fork()],
         }
     }
 
@@ -249,6 +284,7 @@ impl Feature for Conversations {
     }
 
     fn restore(centre: &mut Centre, item: Item) -> Result<ItemKey, Rejection> {
+        centre.update_customer_indexes();
         snapshot::restore(centre, item)
     }
 
@@ -259,6 +295,7 @@ impl Feature for Conversations {
     fn add_assets(&self, assets: &mut BTreeSet<Asset>) {
         let entries = self.inboxes.values().flat_map(|state| state.outbox.iter());
         assets.extend(entries.flat_map(|entry| &entry.assets));
+        assets.extend(self.screenshots.iter().map(|screenshot| screenshot.asset));
     }
 
     fn is_allowed_on_island(_: &Command) -> bool {
@@ -267,7 +304,9 @@ impl Feature for Conversations {
     }
 
     fn on_island_start(centre: &mut Centre) {
-        centre.features.conversations = Self::default();
+        // The screen pops of calls follow the links.
+        let links = core::mem::take(&mut centre.features.conversations.links);
+        centre.features.conversations = Self { links, ..Self::default() };
     }
 
     fn on_island_merge(_: &mut Centre, _: &Island, _: Merged<'_>) {
@@ -276,6 +315,8 @@ impl Feature for Conversations {
 
     fn on_erasure(centre: &mut Centre, customers: &[u128], contacts: &[ContactId]) {
         centre.erase_conversations(contacts);
+        centre.update_customer_indexes();
+        centre.erase_thread_data(ErasedIds::Hashes(customers));
         if let Some(key) = centre.erasures.key() {
             centre.discard_replies_to(|id| customers.contains(&proto::erased::hashed(key, id)));
         }
@@ -288,8 +329,11 @@ impl Feature for Conversations {
         }
     }
 
-    fn on_deletion(_: &mut Centre, _: ObjectKind, _: &str) {
+    fn on_deletion(centre: &mut Centre, kind: ObjectKind, id: &str) {
         // A deleted adapter's inbox stays reserved for its name, so no other adapter can read it.
+        if kind == ObjectKind::Agent {
+            centre.features.conversations.remove_owner(id);
+        }
     }
 
     fn on_revocation(_: &mut Centre, _: &PrincipalId) -> bool {
@@ -298,7 +342,9 @@ impl Feature for Conversations {
     }
 
     fn next_deadline(&self) -> Option<LogTime> {
-        self.next_expiring_reply()?.expires
+        let reply = self.next_expiring_reply().and_then(|reply| reply.expires);
+        let tables = for_customer_tables!(self, |table| table.next_deadline());
+        tables.into_iter().flatten().chain(reply).min()
     }
 
     fn next_attended_deadline(&self) -> Option<AttendedTime> {
@@ -307,10 +353,13 @@ impl Feature for Conversations {
 
     fn on_deadline(centre: &mut Centre) {
         centre.expire_replies();
+        centre.on_thread_deadlines();
+        centre.features.conversations.expire_screenshots(centre.clocks.now);
         centre.expire_presence();
     }
 
     fn on_entry(centre: &mut Centre) {
+        centre.update_customer_indexes();
         let state = &mut centre.features.conversations;
         state.records.clear();
         state.changes.clear();
@@ -320,6 +369,7 @@ impl Feature for Conversations {
         if centre.conversation_count() > 0 {
             centre.on_conversation_events(first);
             centre.mark_extra_offers(first);
+            centre.remember_wrapping_threads(first);
         }
     }
 }

@@ -1,35 +1,28 @@
-//! Customers' messages, and the contacts that they open.
+//! Customers' messages, and where they belong.
 
-use alloc::{boxed::Box, format};
+use alloc::boxed::Box;
 
 use proto::stored::v1::SetAsideReason;
 
 use super::messages::NewMessage;
+use super::screenshots::misplaced_asset;
 use super::{
-    Conversation, ConversationRoute, ConversationSlots, INBOX_ATTRIBUTE, InboxProgress,
-    MessageAuthor, MessageContent, limits,
+    CLAIMED_EMAIL_ATTRIBUTE, ConversationRoute, ConversationSlots, InboxProgress, MessageAuthor,
+    MessageContent, limits,
 };
 use crate::apply::Outcome;
-use crate::apply::contacts::admission::Admission;
 use crate::apply::contacts::enqueue::NewContact;
 use crate::channel::Channel;
-use crate::codec::stored::malformed;
-use crate::config::{Priority, Requirements, limit};
-use crate::event::OverflowCause;
-use crate::ids::{ContactId, InboxId, PrincipalId, ThreadKey};
+use crate::config::limit;
+use crate::ids::{InboxId, PrincipalId, ThreadKey};
 use crate::level;
-use crate::record::{Outcome as Ending, RejectReason};
+use crate::record::RejectReason;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
-use crate::site::Site;
 use crate::state::centre::Centre;
-use crate::table::Slot;
-use crate::text::{Attributes, Label};
+use crate::text::Label;
 use crate::time::{LogTime, Millis};
 
-/// The ingress of all conversations. It never attaches a stream, so the loss of a gateway or site
-/// strands none of them.
-pub(super) const INGRESS: &str = "quorumcall.inbox";
 /// The id of a conversation's automatic acknowledgement.
 const ACKNOWLEDGEMENT_ID: &str = "acknowledgement";
 
@@ -58,19 +51,28 @@ impl Centre {
     pub(super) fn receive_message(
         &mut self,
         principal: &PrincipalId,
-        inbound: InboundMessage,
+        mut inbound: InboundMessage,
     ) -> Outcome {
         self.check_inbox_limit(&inbound.inbox)?;
         if let Some(progress) = &inbound.progress {
             self.check_inbox_lease(&inbound.inbox, &progress.holder)?;
         }
+        if let Some(route) = inbound.route.as_ref().filter(|route| self.is_blocked(route)) {
+            if route.channel == Channel::Chat {
+                return Ok(Reply::TurnedAway { why: RejectReason::Full });
+            }
+            inbound.content = inbound.content.marked_as_blocked()?;
+        }
         let key = self.inbound_key(&inbound.thread, &inbound.id);
         let destination = self.find_destination(principal, &inbound, key)?;
 
         let InboundMessage { inbox, thread, id, content, route, progress } = inbound;
+        let is_mail = route.as_ref().is_some_and(|it| it.channel == Channel::Email)
+            && self.supports_level(level::SHARED_INBOX);
         let used = self.use_inbox(principal, &inbox);
         if let Some(progress) = progress {
             used.cursor = Some(progress.cursor);
+            used.is_mailbox |= is_mail && used.owner.is_none();
         }
         let is_notice = route.is_none() || self.is_marked_as_notice(&content);
         let (slots, acknowledgement) = match destination {
@@ -93,12 +95,20 @@ impl Centre {
         let is_customers_notice =
             self.is_marked_as_notice(&content) && content.set_aside() == SetAsideReason::Other;
         let arrived_at_ms = self.source_arrival(&content);
-        let content = content.without_marks(arrived_at_ms);
+        let content = content.without_marks(arrived_at_ms).for_level(self.feature_level);
+        let screenshot = content.assets().next();
         if author == MessageAuthor::Customer {
             self.renew_presence(slots);
+            let name = if is_mail { "from" } else { CLAIMED_EMAIL_ATTRIBUTE };
+            if let Some(address) = route.and_then(|route| route.attributes.value(name)) {
+                self.add_participant(slots.contact, &address);
+            }
         }
         let message = NewMessage { author, id, content, is_outbound: false, receipt: Some(key) };
         let reply = self.post_message(slots, message);
+        if let Some(asset) = screenshot {
+            self.keep_screenshot(slots, asset)?;
+        }
         if is_customers_notice {
             let conversation = self.features.conversations.live.get_mut(slots.conversation);
             conversation.customer_seq = conversation.last_seq;
@@ -147,10 +157,13 @@ impl Centre {
             return Ok(Destination::Dropped(Reply::Done));
         }
         let acknowledgement = route.as_ref().and_then(|route| route.acknowledgement.clone());
-        if acknowledgement.iter().chain([content]).any(|it| it.assets().next().is_some()) {
-            return Err(malformed("only an agent's reply can refer to assets".into()));
+        if acknowledgement.iter().any(|it| it.assets().next().is_some()) {
+            return Err(misplaced_asset());
         }
-        if let Some(slots) = self.find_thread(inbox, thread) {
+        self.check_inbound_assets(inbox, thread, content)?;
+        let is_blocked =
+            self.is_marked_as_notice(content) && content.set_aside() == SetAsideReason::Blocked;
+        if let Some(slots) = self.find_thread(inbox, thread).filter(|_| !is_blocked) {
             if self.contacts.get(slots.contact).channel == Channel::Chat {
                 let count = self.features.conversations.live.get(slots.conversation).last_seq;
                 limit("messages in a chat", count as usize + 1, limits::CHAT_MESSAGES_MAX)?;
@@ -168,110 +181,15 @@ impl Centre {
         // Acknowledgements leave half of the outbox to agents' replies.
         let has_room = self.outbox(inbox).len() < limits::OUTBOX_MAX / 2;
         let (author, id) = (MessageAuthor::System, Label::new(ACKNOWLEDGEMENT_ID)?);
-        let acknowledgement = acknowledgement.filter(|_| has_room).map(|content| NewMessage {
-            author,
-            id,
-            content,
-            is_outbound: true,
-            receipt: None,
-        });
+        let is_pending = self.inactive_thread(inbox, thread).is_some_and(|it| it.parking.is_some());
+        let acknowledgement =
+            acknowledgement.filter(|_| has_room && !is_pending).map(|content| NewMessage {
+                author,
+                id,
+                content: content.for_level(self.feature_level),
+                is_outbound: true,
+                receipt: None,
+            });
         Ok(Destination::New { contact, acknowledgement })
-    }
-
-    /// Validates `route`, and returns the parameters of its contact.
-    pub(super) fn prepare_conversation(
-        &self,
-        principal: &PrincipalId,
-        inbox: &InboxId,
-        route: &ConversationRoute,
-    ) -> Result<NewContact, Rejection> {
-        if route.channel.needs_bridging() {
-            return Err(malformed("a conversation's channel is chat, email or message".into()));
-        }
-        self.check_ingress_scope(principal, &route.queue)?;
-        let queue = self.find_queue(&route.queue)?;
-        let config = &self.queues.get(queue).config;
-        if !config.channels.contains(route.channel) {
-            return Err(Rejection::ChannelNotTaken { queue: route.queue.as_str().into() });
-        }
-        self.check_contact_limit()?;
-        let source = Attributes::default().with_appended(INBOX_ATTRIBUTE, inbox.as_str())?;
-        let priority = Priority::default();
-        Ok(NewContact {
-            id: self.unused_contact_id(inbox)?,
-            channel: route.channel,
-            priority,
-            queue,
-            site: self.conversation_site(principal).ok_or(Rejection::NoSite)?,
-            ingress: PrincipalId::new(INGRESS)?,
-            requirements: Requirements::default(),
-            attributes: route.attributes.patched(&source)?,
-            // Retries are recognised by their receipts instead.
-            fingerprint: 0,
-            effective_arrival: self
-                .arrival_now()
-                .saturating_sub_unsigned(config.head_start(priority).0),
-            consult_of: None,
-        })
-    }
-
-    /// Derives a contact id from the next sequence number, which even a recovery does not reuse.
-    fn unused_contact_id(&self, inbox: &InboxId) -> Result<ContactId, Rejection> {
-        let stem = format!("{inbox}.c{}", self.last_seq.0.saturating_add(1));
-        let (mut id, mut attempt) = (ContactId::new(&stem)?, 0);
-        // Other ingresses choose their ids freely.
-        while self.contact(&id).is_some() || self.closed.find(&id).is_some() {
-            attempt += 1;
-            id = ContactId::new(&format!("{stem}.{attempt}"))?;
-        }
-        Ok(id)
-    }
-
-    /// Returns the site that local-first routing and reports use for the conversations that
-    /// `principal` opens: its own site, or else the oldest site in service.
-    pub(crate) fn conversation_site(&self, principal: &PrincipalId) -> Option<Slot<Site>> {
-        let own = self.manual_principal(principal).and_then(|own| own.site.as_ref());
-        self.sites.slots().min_by_key(|slot| {
-            let site = self.sites.get(*slot);
-            (Some(site.id()) != own, site.state.is_out(), site.seq)
-        })
-    }
-
-    /// Creates and enqueues a conversation's contact. A chat that its queue does not admit is closed
-    /// at once; the other channels wait regardless. The arrival is backdated by `waited`.
-    pub(super) fn open_conversation(
-        &mut self,
-        mut new: NewContact,
-        inbox: InboxId,
-        thread: ThreadKey,
-        waited: Millis,
-    ) -> Result<ConversationSlots, RejectReason> {
-        let (id, channel) = (new.id.clone(), new.channel);
-        let admission = self.admit(new.queue, channel);
-        new.effective_arrival = new.effective_arrival.saturating_sub_unsigned(waited.0);
-        let age = core::mem::replace(&mut self.entry.late.age, waited);
-        let (contact, _) = self.create_contact(new);
-        self.entry.late.age = age;
-        match admission {
-            Admission::Admitted => {}
-            Admission::Overflow(other, cause) => self.enter_queue(contact, other, cause),
-            _ if channel != Channel::Chat => {}
-            // A visitor has no number to call back.
-            Admission::NotAdmitted(RejectReason::Full)
-            | Admission::AsCallback(OverflowCause::Full) => {
-                self.close_unanswered(contact, Ending::TurnedAwayFull);
-                return Err(RejectReason::Full);
-            }
-            Admission::NotAdmitted(RejectReason::Closed) | Admission::AsCallback(_) => {
-                self.close_unanswered(contact, Ending::TurnedAwayClosed);
-                return Err(RejectReason::Closed);
-            }
-        }
-        let state = &mut self.features.conversations;
-        state.threads.insert((inbox.clone(), thread.clone()), id.clone());
-        let conversation =
-            state.live.insert(Conversation::new(id, inbox, thread, self.entry.index));
-        self.start_waiting(contact);
-        Ok(ConversationSlots { contact, conversation })
     }
 }

@@ -11,6 +11,13 @@ macro_rules! conversation_rejections {
             /// An agent cannot end a conversation before reading the customer's latest message.
             #[error("the customer has sent a new message")]
             UnreadMessages = "unread-messages",
+            /// Another agent has taken the conversation, its thread has moved on, or the agent may
+            /// not pick it.
+            #[error("conversation {contact} has been taken or has changed; refresh the list")]
+            ConversationTaken {
+                /// The requested contact.
+                contact: ContactId,
+            } = "conversation-taken",
         }
     };
 }

@@ -2,7 +2,7 @@
 
 use alloc::{string::String, vec::Vec};
 
-use super::receive::INGRESS;
+use super::opening::INGRESS;
 use super::{ConversationRoute, ConversationSlots};
 use crate::apply::contacts::enqueue::NewContact;
 use crate::channel::Channel;
@@ -85,7 +85,7 @@ impl Centre {
         let suitable = self.queues.iter().filter(|it| it.config.channels.contains(channel));
         let found = suitable.map(|it| it.id()).min_by_key(|id| (**id != queue, id.as_str()));
         let queue = found.cloned().unwrap_or(queue);
-        let route = ConversationRoute { queue, channel, attributes, acknowledgement: None };
+        let route = ConversationRoute::new(queue, channel, attributes);
         self.prepare_conversation(&PrincipalId::new(INGRESS)?, inbox, &route)
     }
 

@@ -7,7 +7,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::messages::NewMessage;
-use super::{ConversationRoute, MessageAuthor, MessageContent, OutboxEntry, ReturnRoute, limits};
+use super::{ConversationRoute, MessageContent, OutboxEntry, ReturnRoute, limits};
 use crate::channel::Channel;
 use crate::contact::Stage;
 use crate::ids::ContactId;
@@ -26,13 +26,7 @@ const UNDATED_MAIL_WINDOW: Millis = Millis::hours(1);
 pub(super) fn possibly_answered_notice() -> Option<NewMessage> {
     let text = "Restored from a backup: this conversation may already have been answered.";
     let (id, content) = (Label::new(POSSIBLY_ANSWERED_ID).ok()?, MessageContent::plain(text).ok()?);
-    Some(NewMessage {
-        author: MessageAuthor::System,
-        id,
-        content,
-        is_outbound: false,
-        receipt: None,
-    })
+    Some(NewMessage::notice(id, content))
 }
 
 impl Centre {

@@ -8,8 +8,10 @@ use super::{
 };
 use crate::channel::Channel;
 use crate::command::Command;
-use crate::ids::{ContactId, InboxId, OfferToken, QueueId, ThreadKey};
+use crate::config::Priority;
+use crate::ids::{AgentId, ContactId, InboxId, OfferToken, QueueId, ThreadKey};
 use crate::text::{Attributes, Label};
+use crate::time::LogTime;
 
 pub(super) fn commands() -> Vec<Command> {
     let inbox = || InboxId::new("support").unwrap();
@@ -23,6 +25,8 @@ pub(super) fn commands() -> Vec<Command> {
         channel: Channel::Email,
         attributes: Attributes::default().with_appended("from", "a@example.com").unwrap(),
         acknowledgement: Some(content()),
+        priority: Priority::new(3).unwrap(),
+        requirements: Default::default(),
     };
     let back = ReturnRoute::new(route.queue.clone(), route.channel, route.attributes.clone());
     let origin = || Box::new(MessageOrigin::new(inbox(), thread(), back.clone(), 9));
@@ -34,9 +38,21 @@ pub(super) fn commands() -> Vec<Command> {
         C::AgentTyping { contact: contact(), token },
         C::MarkRead { contact: contact(), token, seq: 3 },
         C::DeleteInbox { inbox: inbox() },
+        C::Park { contact: contact(), token, until: LogTime(9), awaits_customer: true },
+        C::Pick { contact: contact() },
+        C::StartMail { id: label(), inbox: inbox(), queue: route.queue.clone(), to: label() },
+        C::AddNote { contact: contact(), token, id: label(), content: content() },
+        C::Assign { contacts: vec![contact()], agent: AgentId::new("anna").unwrap() },
+        C::Close { contacts: vec![contact()] },
+        C::Block { contact: contact() },
+        C::Unblock { contact: contact() },
+        C::UnlinkCustomer { contact: contact() },
     ];
     for full in [false, true] {
         commands.extend([
+            C::Whisper { contact: contact(), content: full.then(content) },
+            C::NameCustomer { contact: contact(), name: full.then(label) },
+            C::LinkCustomer { contact: contact(), customer: full.then(label) },
             C::Release {
                 contact: contact(),
                 origin: full.then(origin),

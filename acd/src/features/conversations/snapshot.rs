@@ -5,7 +5,10 @@ use alloc::{format, string::String, sync::Arc, vec::Vec};
 use prost::Message;
 use proto::stored::v1::{self, snapshot_item::Item};
 
+use super::customer_table::{CustomerEntry, CustomerFork};
 use super::inbox::InboxState;
+use super::screenshots::Screenshot;
+use super::{BlockedSender, CustomerLink, InactiveThread, LinksFork};
 use super::{Conversation, Conversations, Inbox, OutboxEntry, limits};
 use crate::apply::unknown_object;
 use crate::codec::stored::{Stored, malformed};
@@ -20,9 +23,47 @@ use crate::state::centre::Centre;
 use crate::table::{Fork, HashMode};
 
 /// An immutable copy of the inboxes and conversations.
-pub(crate) struct ConversationsFork {
+#[non_exhaustive]
+pub struct ConversationsFork {
     pub(super) inboxes: Vec<InboxState>,
     pub(super) live: Fork<Conversation>,
+    pub(super) pending: CustomerFork<InactiveThread>,
+    pub(super) closed: CustomerFork<InactiveThread>,
+    pub(super) blocked: CustomerFork<BlockedSender>,
+    pub(super) links: LinksFork,
+    pub(super) screenshots: [CustomerFork<Screenshot>; 2],
+}
+
+impl ConversationsFork {
+    /// Iterates over the live conversations, in no particular order.
+    pub fn live(&self) -> impl Iterator<Item = &Conversation> {
+        self.live.iter()
+    }
+
+    /// Iterates over the pending threads, in no particular order.
+    pub fn pending(&self) -> impl Iterator<Item = &InactiveThread> {
+        self.pending.iter()
+    }
+
+    /// Iterates over the recently closed threads, in no particular order.
+    pub fn closed(&self) -> impl Iterator<Item = &InactiveThread> {
+        self.closed.iter()
+    }
+
+    /// Iterates over the blocked senders, in no particular order.
+    pub fn blocked(&self) -> impl Iterator<Item = &BlockedSender> {
+        self.blocked.iter()
+    }
+}
+
+fn write_sorted<'a, T: CustomerEntry + Stored<M> + 'a, M>(
+    entries: impl Iterator<Item = &'a T>,
+    item: fn(M) -> Item,
+    out: &mut impl FnMut(Item),
+) {
+    let mut entries = Vec::from_iter(entries);
+    entries.sort_unstable_by_key(|entry| entry.key());
+    entries.into_iter().for_each(|entry| out(item(entry.to_stored())));
 }
 
 pub(super) fn hash(state: &Conversations, mode: HashMode, digest: &mut Digest) -> u128 {
@@ -49,6 +90,16 @@ pub(super) fn write(fork: &ConversationsFork, kind: ItemKind, out: &mut impl FnM
             live.sort_by_key(|conversation| &conversation.contact);
             live.into_iter().for_each(|conversation| out(Item::Conversation(conversation.into())));
         }
+        ItemKind::InactiveThread => {
+            write_sorted(fork.pending().chain(fork.closed()), Item::InactiveThread, out)
+        }
+        ItemKind::BlockedSender => write_sorted(fork.blocked(), Item::BlockedSender, out),
+        ItemKind::CustomerLink => write_sorted(fork.links.iter(), Item::CustomerLink, out),
+        ItemKind::Screenshot => write_sorted(
+            fork.screenshots.iter().flat_map(CustomerFork::iter),
+            Item::Screenshot,
+            out,
+        ),
         ItemKind::OutboxEntry => {
             let entries = inboxes.flat_map(|state| state.outbox.iter());
             entries.for_each(|entry| out(Item::OutboxEntry(entry.into())));
@@ -82,6 +133,33 @@ pub(super) fn restore(centre: &mut Centre, item: Item) -> Result<ItemKey, Reject
         Item::Conversation(stored) => {
             let key = stored.contact.clone();
             restore_conversation(centre, Conversation::from_stored(stored, "Conversation")?)?;
+            key
+        }
+        Item::InactiveThread(stored) => {
+            let key = stored.contact.clone();
+            state.insert_inactive(InactiveThread::from_stored(stored, "InactiveThread")?);
+            limit("pending conversations", state.pending.len(), limits::PENDING_MAX)?;
+            key
+        }
+        Item::BlockedSender(stored) => {
+            let key = stored.contact.clone();
+            state.blocked.insert(BlockedSender::from_stored(stored, "BlockedSender")?);
+            limit("blocked senders", state.blocked.len(), limits::BLOCKED_MAX)?;
+            key
+        }
+        Item::CustomerLink(stored) => {
+            let key = stored.contact.clone();
+            state.links.insert(CustomerLink::from_stored(stored, "CustomerLink")?);
+            limit("customer links", state.links.len(), limits::LINKS_MAX)?;
+            key
+        }
+        Item::Screenshot(stored) => {
+            let key = stored.id.clone();
+            let screenshot = Screenshot::from_stored(stored, "Screenshot")?;
+            let table =
+                if screenshot.is_discarded { &mut state.discarded } else { &mut state.screenshots };
+            table.insert(screenshot);
+            limit("screenshots", table.len(), limits::SCREENSHOTS_MAX)?;
             key
         }
         Item::OutboxEntry(stored) => {
@@ -141,9 +219,19 @@ pub(super) fn check_invariants(centre: &Centre) -> Result<(), String> {
         if is_open != is_indexed {
             return Err(format!("conversation {id} disagrees with its thread"));
         }
+        if is_open && centre.inactive_thread(inbox, thread).is_some() {
+            return Err(format!("the thread of conversation {id} is also pending or closed"));
+        }
         if present_until.is_some_and(|until| !state.presence.contains(&(until, id.clone()))) {
             return Err(format!("conversation {id} has no presence timer"));
         }
+    }
+    if let Some(pending) = state
+        .pending
+        .iter()
+        .find(|it| it.owner.as_ref().is_some_and(|id| centre.agent(id).is_none()))
+    {
+        return Err(format!("the owner of pending conversation {} was deleted", pending.contact));
     }
     let present = state.live.iter().filter(|it| it.present_until.is_some()).count();
     let has_stale_thread = state.threads.values().any(|id| centre.conversation(id).is_none());

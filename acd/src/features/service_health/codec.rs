@@ -11,7 +11,9 @@ use crate::rejection::Rejection;
 stored_text!(ServiceName);
 
 stored_words! {
-    ServiceKind { Pbx, Trunk, InboxReceive, InboxSend, Crm, Webhook, Transcription, RecordingFiles }
+    ServiceKind {
+        Pbx, Trunk, InboxReceive, InboxSend, Crm, Webhook, Transcription, RecordingFiles, SentFolder
+    }
     ServiceState { Unknown, Healthy, Unreachable, Timeout, Credentials, Throttled, Rejected }
 }
 

@@ -42,6 +42,8 @@ pub enum ServiceKind {
     Transcription,
     /// The PBX's recording directory.
     RecordingFiles,
+    /// The folder to which a mailbox copies its replies.
+    SentFolder,
 }
 
 impl ServiceKind {
@@ -52,6 +54,7 @@ impl ServiceKind {
             Self::Trunk => "trunk",
             Self::InboxReceive => "inbox-receive",
             Self::InboxSend => "inbox-send",
+            Self::SentFolder => "sent-folder",
             Self::Crm => "crm",
             Self::Webhook => "webhook",
             Self::Transcription => "transcription",

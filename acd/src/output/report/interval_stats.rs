@@ -331,6 +331,10 @@ impl IntervalStats {
                 digest.u64s([responses.responded, responses.first_response_sum_ms]);
                 digest.u64s([responses.resolved, responses.resolution_sum_ms]);
             }
+            if responses.open_responded > 0 || responses.open_resolved > 0 {
+                digest.u64s([responses.open_responded, responses.open_first_response_sum_ms]);
+                digest.u64s([responses.open_resolved, responses.open_resolution_sum_ms]);
+            }
             sum = sum.wrapping_add(digest.finish());
         }
         for (key, count) in self.ivr.iter() {

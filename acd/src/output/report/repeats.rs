@@ -90,11 +90,12 @@ const CHANNEL_BITS: u32 = 6;
 impl QueueVisit {
     /// Summarises a closed contact for repeat-contact detection; the summary applies to every queue
     /// that the contact passed through. Returns `None` for a consultation, an outbound call or a
-    /// discarded contact.
+    /// discarded or parked contact.
     pub fn of(record: &ContactRecord) -> Option<Self> {
         if record.consult_of.is_some()
             || record.channel == Channel::Outgoing
             || record.outcome == Outcome::Discarded
+            || record.conversation_times().is_some_and(|times| times.is_parked)
         {
             return None;
         }

@@ -29,6 +29,7 @@ use crate::catalogue::{CalendarEntry, Skill};
 use crate::config::{NumberPlan, Settings, recorded_ids};
 use crate::contact::{Contact, Stage};
 use crate::explain::AssignedAgent;
+use crate::features::conversations::LinksFork;
 use crate::ids::{AgentId, ContactId, NodeId, SiteId};
 use crate::queue::Queue;
 use crate::scope::Scope;
@@ -66,6 +67,7 @@ pub struct Board {
     skills: Fork<Skill>,
     calendars: Fork<CalendarEntry>,
     nodes: BTreeMap<NodeId, Node>,
+    pub(crate) links: LinksFork,
 }
 
 impl Centre {
@@ -85,6 +87,7 @@ impl Centre {
             skills: self.skills.fork(),
             calendars: self.calendars.fork(),
             nodes: self.nodes.clone(),
+            links: self.fork_links(),
         }
     }
 

@@ -178,6 +178,14 @@ table! {
     ) => conversations::receive(acd::channel::Channel::Chat, "t", "hello") => [Ingress, Gateway];
     C::Conversation(Cv::Send { .. } | Cv::AgentTyping { .. } | Cv::MarkRead { .. }) =>
         Cv::AgentTyping { contact: contact("c1"), token: TOKEN } => [Agent, Gateway];
+    C::Conversation(Cv::Park { .. } | Cv::Pick { .. } | Cv::StartMail { .. } | Cv::AddNote { .. }) =>
+        Cv::Pick { contact: contact("c1") } => [Agent, Gateway];
+    C::Conversation(Cv::Whisper { .. } | Cv::Assign { .. } | Cv::Close { .. } | Cv::Block { .. } | Cv::Unblock { .. }) =>
+        Cv::Block { contact: contact("c1") } => [Supervisor];
+    C::Conversation(Cv::NameCustomer { .. } | Cv::LinkCustomer { .. }) =>
+        Cv::LinkCustomer { contact: contact("c1"), customer: None } => [Agent];
+    C::Conversation(Cv::UnlinkCustomer { .. }) =>
+        Cv::UnlinkCustomer { contact: contact("c1") } => [Agent, Supervisor, Admin];
     C::Conversation(Cv::Release { .. }) =>
         Cv::Release { contact: contact("c1"), origin: None, content: None } => [Supervisor];
     C::Conversation(Cv::DeleteInbox { .. }) =>

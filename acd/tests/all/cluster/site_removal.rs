@@ -104,12 +104,7 @@ fn connector_stays_while_a_contact_cannot_move() {
 fn written_contacts_move_to_a_remaining_site() {
     for level in [5, SITE_REMOVAL] {
         let mut s = scene(level);
-        let route = ConversationRoute {
-            queue: queue("all"),
-            channel: Channel::Email,
-            attributes: Default::default(),
-            acknowledgement: None,
-        };
+        let route = ConversationRoute::new(queue("all"), Channel::Email, Default::default());
         let receive = ConversationCommand::Receive {
             inbox: InboxId::new("support").unwrap(),
             thread: ThreadKey::new("thread").unwrap(),

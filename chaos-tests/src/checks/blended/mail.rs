@@ -1,9 +1,9 @@
-//! K4: an inbox's lease and cursor. K5: the outbox. K6: set-aside mail.
+//! K4: an inbox's lease and cursor. K5: the outbox. K6: set-aside mail. K8: parking and picking.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use acd::command::Command;
-use acd::event::ContactEvent;
+use acd::event::{ContactEvent, Event};
 use acd::features::conversations::ConversationCommand;
 use acd::features::conversations::limits::LEASE_DURATION;
 use acd::ids::ContactId;
@@ -111,4 +111,43 @@ pub(super) fn check_set_aside(ledger: &CustomerLedger, log: &AgreedLog) -> Verdi
     }
     let has_release = ledger.mailbox.iter().any(|mail| mail.kind == MailKind::Misclassified);
     findings.verdict_if(has_release, "mail to release")
+}
+
+pub(super) fn check_parking(ledger: &CustomerLedger, log: &AgreedLog) -> Verdict {
+    let (mut findings, mut has_pick) = (Findings::default(), false);
+    let threads: BTreeMap<_, _> =
+        ledger.outgoing.iter().map(|mail| (&mail.contact, &mail.thread)).collect();
+    let mut promised = BTreeMap::new();
+    let mut parked = BTreeSet::new();
+    for (_, command, _) in executed(log) {
+        let Command::Conversation(command) = command else { continue };
+        match command {
+            ConversationCommand::Park { contact, .. } if parked.insert(contact) => {
+                promised.insert(threads.get(contact), contact);
+            }
+            ConversationCommand::Send { contact, .. } if !parked.contains(contact) => {
+                promised.remove(&threads.get(contact));
+            }
+            ConversationCommand::Pick { .. } => has_pick = true,
+            _ => {}
+        }
+    }
+    for contact in promised.into_values() {
+        findings.require(false, contact, "a parked conversation was forgotten");
+    }
+    let mut connected = BTreeSet::new();
+    for event in log.entries.values().flat_map(|entry| &entry.events) {
+        let Event::Contact { contact, what } = event else { continue };
+        let Some(thread) = threads.get(contact) else { continue };
+        match what {
+            ContactEvent::Connected { .. } => {
+                findings.require(connected.insert(thread), contact, "a thread has two agents")
+            }
+            ContactEvent::Transferred { .. } | ContactEvent::Closed(_) => {
+                connected.remove(thread);
+            }
+            _ => {}
+        }
+    }
+    findings.verdict_if(has_pick, "picked conversation")
 }

@@ -1,4 +1,4 @@
-//! K1 to K7: the invariants of campaigns, the do-not-call list, e-mail and rebalancing.
+//! K1 to K8: the invariants of campaigns, the do-not-call list, e-mail and rebalancing.
 //!
 //! They compare the customers' ledger with the log. A run in which an invariant's situation never
 //! arose proves nothing, so its verdict is unknown.
@@ -35,7 +35,7 @@ pub struct BlendedRun {
 }
 
 impl BlendedRun {
-    /// Checks K1 to K7, and the general invariants that do not depend on the routing workload.
+    /// Checks K1 to K8, and the general invariants that do not depend on the routing workload.
     pub fn check(&self) -> BTreeMap<Invariant, Verdict> {
         let log = &AgreedLog::of(&self.history);
         let mut verdicts = BTreeMap::from([
@@ -46,6 +46,7 @@ impl BlendedRun {
             (Invariant::K5, mail::check_outbox(&self.ledger, log)),
             (Invariant::K6, mail::check_set_aside(&self.ledger, log)),
             (Invariant::K7, rebalancing::check_moves(self, log)),
+            (Invariant::K8, mail::check_parking(&self.ledger, log)),
         ]);
         let general = [Invariant::I2, Invariant::I3, Invariant::I5, Invariant::I9];
         verdicts.extend(general.map(|it| (it, verdict(it, &self.history, log, Bounds::default()))));

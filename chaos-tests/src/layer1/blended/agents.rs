@@ -1,4 +1,5 @@
-//! Agents who stay ready, accept every offer, and answer every mail.
+//! Agents who stay ready, accept every offer, and answer every mail. They park each answered
+//! question once, and race to pick half of the pending threads.
 
 use acd::Centre;
 use acd::agent::Presence;
@@ -8,12 +9,16 @@ use acd::contact::{Contact, Stage};
 use acd::features::conversations::{ConversationCommand, MessageContent};
 use acd::ids::{AgentId, NodeId};
 use acd::text::Label;
+use acd::time::Millis;
 
 use super::actor::Environment;
 use super::setup::{GATEWAY, valid};
 
+const PARKED_FOR: Millis = Millis::seconds(8);
+
 pub(super) async fn run(environment: &Environment, id: AgentId) {
     let mut actor = environment.actor(id.as_str(), GATEWAY);
+    let mut picker = environment.actor(&format!("{id} picking"), id.as_str());
     loop {
         let node = NodeId(actor.node);
         let Some(command) = actor.read(|centre| next_command(centre, &id, node)).await else {
@@ -23,7 +28,12 @@ pub(super) async fn run(environment: &Environment, id: AgentId) {
         if matches!(command, Command::Work(WorkCommand::End { .. })) {
             actor.pause(1_000, 2_400).await;
         }
-        actor.submit(command).await;
+        if matches!(command, Command::Conversation(ConversationCommand::Pick { .. })) {
+            picker.node = actor.node;
+            picker.submit(command).await;
+        } else {
+            actor.submit(command).await;
+        }
     }
 }
 
@@ -42,17 +52,34 @@ fn next_command(centre: &Centre, id: &AgentId, node: NodeId) -> Option<Command> 
     let is_own = |it: &&Contact| it.engagements().any(|with| tables.agent(with.agent).id() == id);
     let work = tables.contacts().filter(is_own);
     // Offers come first, so that none times out.
-    handle(centre, work.min_by_key(|contact| (contact.stage.is_live(), contact.seq))?)
+    if let Some(next) = work.min_by_key(|contact| (contact.stage.is_live(), contact.seq)) {
+        return handle(centre, next);
+    }
+    let wanted = centre.pending_threads().filter(|it| it.thread.as_str().ends_with(['0', '2']));
+    let contact =
+        wanted.map(|it| it.contact.clone()).filter(|it| centre.can_pick(agent, it)).min()?;
+    Some(ConversationCommand::Pick { contact }.into())
 }
 
 fn handle(centre: &Centre, work: &Contact) -> Option<Command> {
     let (contact, token) = (work.id.clone(), work.stage.engagement()?.token);
     Some(match (work.stage, centre.conversation(&work.id)) {
         (Stage::Offered { .. }, _) => WorkCommand::Accept { contact, token }.into(),
-        (Stage::Connected { .. }, Some(mail)) if mail.customer_seq > mail.replied_seq => {
+        (Stage::Connected { .. }, Some(mail))
+            if mail.customer_seq > mail.replied_seq
+                || mail.parked_until.is_some() && mail.first_reply.is_none() =>
+        {
             let id = valid(Label::new(&format!("after {}", mail.last_seq)));
             let (content, read) = (valid(MessageContent::plain("Thank you")), Some(mail.last_seq));
             ConversationCommand::Send { contact, token, id, content, read }.into()
+        }
+        (Stage::Connected { .. }, Some(mail))
+            if mail.parked_until.is_none()
+                && mail.failed_seq == 0
+                && mail.thread.as_str().starts_with("customer") =>
+        {
+            let until = centre.now().plus(PARKED_FOR);
+            ConversationCommand::Park { contact, token, until, awaits_customer: false }.into()
         }
         (Stage::Connected { .. }, _) => WorkCommand::End { contact, token }.into(),
         _ => return None,

@@ -54,7 +54,9 @@ pub(super) async fn run_correspondence(environment: &Environment) {
         environment.ledger.borrow_mut().mailbox.push(mail);
     }
     actor.wait_until(|centre| cursor_of(centre) == MAILS).await;
-    let is_idle = |centre: &Centre| centre.conversation_count() + centre.outbox_len() == 0;
+    let is_idle = |centre: &Centre| {
+        centre.conversation_count() + centre.pending_count() + centre.outbox_len() == 0
+    };
     let contact = find_misclassified(environment).await;
     let release = &ConversationCommand::Release { contact, origin: None, content: None };
     // The second release is that of a supervisor with an outdated list.
@@ -144,6 +146,8 @@ fn receive(environment: &Environment, position: usize, holder: Option<&Label>) -
         channel: Channel::Email,
         attributes: valid(Attributes::default().with_appended("from", &sender)),
         acknowledgement: Some(valid(MessageContent::plain("We have your mail"))),
+        priority: Default::default(),
+        requirements: Default::default(),
     };
     let command = ConversationCommand::Receive {
         inbox: inbox(),

@@ -6,7 +6,7 @@ use acd::channel::{Channel, Channels};
 use acd::command::{Command, ConfigCommand, Put, SiteCommand};
 use acd::config::{
     AgentConfig, Assignment, Grade, QueueConfig, RebalancingRules, ReturnMode, SiteConfig,
-    WholeSettings,
+    WholeQueue, WholeSettings,
 };
 use acd::ids::{AgentId, PrincipalId, QueueId, SiteId, TeamId};
 use acd::rejection::Rejection;
@@ -29,7 +29,7 @@ pub(super) const INBOUND_INGRESS: &str = "inbound";
 pub(super) const DIALLING_AGENTS: usize = 2;
 /// Each queue, with its number of agents.
 const STAFFING: [(&str, usize); 4] =
-    [(OUTBOUND_QUEUE, DIALLING_AGENTS), (MAIL_QUEUE, 1), (SURGE_QUEUE, 1), (DONOR_QUEUE, 6)];
+    [(OUTBOUND_QUEUE, DIALLING_AGENTS), (MAIL_QUEUE, 2), (SURGE_QUEUE, 1), (DONOR_QUEUE, 6)];
 
 /// Unwraps a value that the workload has built from its own constants.
 pub(super) fn valid<T>(value: Result<T, Rejection>) -> T {
@@ -88,7 +88,9 @@ fn commands() -> Result<Vec<Command>, Rejection> {
             config.channels = Channels::of(&[Channel::Email]);
             config.target.within = Millis::minutes(10);
         }
-        all.push(ConfigCommand::PutQueue { config, expected: None }.into());
+        let mut whole = WholeQueue::from(config);
+        whole.options.pick = queue == MAIL_QUEUE;
+        all.push(Put::replacing(whole).into());
     }
     all.extend(
         roster().map(|config| Command::from(ConfigCommand::PutAgent { config, expected: None })),

@@ -105,7 +105,10 @@ impl Workload<'_, '_> {
                         request("POST /seat/acts", action);
                     }
                     for contact in items(&state["contacts"]).iter().filter(|_| !is_paused) {
-                        advance_conversation(contact, request);
+                        advance_conversation(contact, &state, request);
+                    }
+                    if !is_paused && items(&state["contacts"]).is_empty() {
+                        pick_pending(request);
                     }
                 }
             }
@@ -130,9 +133,22 @@ fn presence_action(state: &Value, is_paused: bool) -> Option<Value> {
     }
 }
 
-/// Accepts an offer, or replies unless the transcript has a reply, and ends the conversation.
+/// Resumes the pending mail of every second customer. The others return when they are due.
+fn pick_pending(request: impl Fn(&str, Value) -> Option<Value>) -> Option<Value> {
+    let page = request("GET /seat/conversations?state=pending", Value::Null)?;
+    let is_even =
+        |address: &str| address.split('@').next().unwrap().ends_with(['0', '2', '4', '6', '8']);
+    let row = items(&page["conversations"])
+        .iter()
+        .find(|row| row["customer"].as_str().is_some_and(is_even))?;
+    request(&format!("POST /seat/contacts/{}/pick", row["contact"].as_str()?), json!({}))
+}
+
+/// Accepts an offer, or parks a new mail, or replies unless the transcript has a reply and ends the
+/// conversation. A forgotten pending mail thus leaves its customer without an answer.
 fn advance_conversation(
     item: &Value,
+    state: &Value,
     request: impl Fn(&str, Value) -> Option<Value>,
 ) -> Option<Value> {
     let (contact, token) = (item["contact"].as_str()?, &item["token"]);
@@ -145,8 +161,14 @@ fn advance_conversation(
         "connected" => {
             let page = request(&format!("GET /v1/contacts/{contact}/messages"), Value::Null)?;
             let messages = items(&page["messages"]);
-            let read = json!({ "token": token, "seq": messages.last()?["seq"] });
+            let read = json!({ "token": token, "seq": messages.len() });
             request(&format!("POST /seat/contacts/{contact}/read"), read)?;
+            let status =
+                items(&state["conversations"]).iter().find(|it| it["contact"] == contact)?;
+            if status["has_envelope"] == true && status["continues"].is_null() {
+                let parking = json!({ "token": token, "until_ms": now_ms() + 3_000, "awaits_customer": false });
+                return request(&format!("POST /seat/contacts/{contact}/park"), parking);
+            }
             if !messages.iter().any(|message| message["author"] == "agent") {
                 let reply = json!({ "token": token, "client_id": format!("reply-{token}"), "text": "Answer" });
                 request(&format!("POST /seat/contacts/{contact}/messages"), reply)?;

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use acd::features::conversations::ConversationCommand;
+use acd::features::conversations::limits::SCREENSHOT_BYTES_MAX;
 use proto::ATTACHMENT_BYTES_MAX;
 use proto::api::v1 as api;
 use proto::api::v1::messages_client::MessagesClient;
@@ -13,6 +14,7 @@ use tonic::{Response, Status, Streaming};
 
 use super::level_5::{explain_missing_service, explain_upgrade, queries, unary_calls};
 use crate::connection::ANSWER_BYTES_MAX;
+use crate::connection::response_freshness::Fresh;
 use crate::secrets::bearer::{Bearer, on_behalf_of};
 use crate::{Client, ClientError, Committed, Question, SessionSection};
 
@@ -93,6 +95,19 @@ unary_calls!(MessagesClient;
     read upload_attachment(api::UploadAttachmentRequest, ATTACHMENT_BYTES_MAX) -> stored::Asset;
     read get_attachment(api::GetAttachmentRequest, ATTACHMENT_BYTES_MAX) -> api::AttachmentContent;
 );
+
+unary_calls!(MessagesClient since 6;
+    read_fresh list_earlier(api::ListEarlierMessagesRequest, 0) -> api::ListMessagesResponse;
+    read_fresh list_conversations(api::ListConversationsRequest, 0) -> api::ListConversationsResponse;
+    read upload_screenshot(api::UploadScreenshotRequest, SCREENSHOT_BYTES_MAX) -> stored::Asset;
+    read get_screenshot(api::GetScreenshotRequest, SCREENSHOT_BYTES_MAX) -> api::AttachmentContent;
+);
+
+impl Fresh for api::ListConversationsResponse {
+    fn freshness(&self) -> Option<&api::Freshness> {
+        self.freshness.as_ref()
+    }
+}
 
 impl Question for api::GetOutboxRequest {
     type Answer = api::GetOutboxResponse;

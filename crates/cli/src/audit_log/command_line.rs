@@ -248,6 +248,12 @@ fn describe_target(command: &Command) -> String {
             let period = tr!("duration-for", duration = duration(ms.0));
             format!("{id}: {} {} {period}", localise_static(audience.kind()), audience.id())
         }
+        Command::Conversation(ConversationCommand::Close { contacts }) => {
+            Vec::from_iter(contacts.iter().map(|id| id.as_str())).join(", ")
+        }
+        Command::Conversation(ConversationCommand::Assign { contacts, agent }) => {
+            format!("{agent}: {}", Vec::from_iter(contacts.iter().map(|id| id.as_str())).join(", "))
+        }
         // The keyed hash links the entries about one number without revealing it.
         Command::DoNotCall(DoNotCallCommand::Add { hash } | DoNotCallCommand::Remove { hash }) => {
             format!("{hash:016x}")
@@ -338,6 +344,7 @@ fn build_line(command: &Command) -> Option<CommandLine> {
         | Command::Campaign(CampaignCommand::SetStatus { .. } | CampaignCommand::Delete { .. })
         | Command::Conversation(ConversationCommand::DeleteInbox { .. })
         | Command::Conversation(ConversationCommand::Release { .. })
+        | Command::Conversation(ConversationCommand::UnlinkCustomer { .. })
         | Command::DoNotCall(DoNotCallCommand::DeleteImport { .. })
         | Command::ServiceHealth(_)
         | Command::Workforce(WorkforceCommand::RestoreRouting { .. })

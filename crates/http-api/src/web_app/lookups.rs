@@ -214,6 +214,10 @@ fn screen_pop_json(pages: &WebAppConfig, screen_pop: &api::Card) -> Value {
         "incomplete": screen_pop.incomplete,
         "page": page.map(|url| json!({ "url": url, "framed": screen_pop.framed, "by_hand": screen_pop.by_hand })),
     });
+    if !screen_pop.links.is_empty() {
+        let links = screen_pop.links.iter();
+        shown["links"] = links.map(|it| json!({ "contact": it.contact, "ids": [it.alias, it.customer], "agent": it.agent })).collect();
+    }
     if let Some(script) = script_json(pages, screen_pop) {
         shown["script"] = script;
     }

@@ -66,6 +66,7 @@ alarm-reporting-days-outdated = the list of reporting days was changed without i
     .released = reporting days were changed without their rules: they will end
 alarm-resolved-shelved = resolved; listed until the shelving period ends
     .released = it is over, and is listed until its shelving ends
+alarm-sent-folder-failing = inbox { $inbox } cannot copy replies to its Sent folder: { $why }
 alarm-site-island = site { $site } is partitioned and in island mode: it serves local callers only
     .released = { $site } is cut off from the other cities: it serves its own callers, and no others
 alarm-site-lost = site { $site } is down: no contacts are routed there

@@ -90,6 +90,7 @@ renewal-no-certificate = the caller has no certificate to renew
 renewal-not-committed = the renewal was not committed
 report-grouping-required = a report must be grouped by queue, agent or site
 report-too-many-dispositions = the report would have more than { $rows } combinations of ID and disposition: request fewer days, or group by queue
+screenshot-expired = the screenshot is no longer stored
 search-counter-unknown = `counted_as` does not name a report counter
 search-repeat-window-unused = the repeat contact window applies only to repeat contact counters
 search-text-too-short = enter at least { $min } letters or digits

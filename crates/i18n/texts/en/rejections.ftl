@@ -16,6 +16,7 @@ rejection-contact-id-reused = contact id { $contact } is already used by another
     .released = contact id { $contact } is another contact's
 rejection-contact-over = contact { $contact } has ended. If this is a retry, no action is needed; for a new customer request, enqueue a contact with a new id
     .released = contact { $contact } is over. If this repeats a request, all is done; if the customer wants something again, put that in under another id
+rejection-conversation-taken = conversation { $contact } has been taken or has changed; refresh the list
 rejection-customer-busy = the customer is already on a call (contact { $contact })
     .released = the customer is on the line already, in contact { $contact }
 rejection-cut-off = site { $site } is in island mode and serves local callers only: retry when it has reconnected

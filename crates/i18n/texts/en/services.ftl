@@ -1,5 +1,6 @@
 ### The health of gateways and external services.
 
+advice-sent-folder-failing = Customers receive the replies, and the transcripts have them. Check the mailbox's quota and `sent_folder`. The next copied reply clears the alarm.
 service-gateway-reporting = sends heartbeats
 service-gateway-silent = NO HEARTBEAT
 service-retire-confirm = Retire the gateway?

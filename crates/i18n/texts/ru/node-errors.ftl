@@ -88,6 +88,7 @@ renewal-no-certificate = у клиента нет сертификата для 
 renewal-not-committed = продление не зафиксировано
 report-grouping-required = отчёт нужно группировать по очереди, оператору или площадке
 report-too-many-dispositions = в отчёте будет больше { $rows } сочетаний идентификатора и результата: выберите меньше дней или сгруппируйте по очередям
+screenshot-expired = снимок экрана больше не хранится
 search-counter-unknown = `counted_as` не является именем счётчика отчёта
 search-repeat-window-unused = окно повторных обращений относится только к счётчикам повторных обращений
 search-text-too-short = введите больше букв или цифр: не меньше { $min }

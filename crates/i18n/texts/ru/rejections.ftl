@@ -8,6 +8,7 @@ rejection-bad-snapshot = некорректный снимок: { $what }
 rejection-channel-not-taken = очередь { $queue } не принимает обращений по этому каналу
 rejection-contact-id-reused = идентификатор { $contact } уже используется другим обращением
 rejection-contact-over = обращение { $contact } завершено. Если это повтор запроса, ничего делать не нужно; для нового запроса клиента создайте обращение с другим id
+rejection-conversation-taken = переписка { $contact } уже взята или изменилась; обновите список
 rejection-customer-busy = клиент уже на линии, в обращении { $contact }
 rejection-cut-off = площадка { $site } в автономном режиме и обслуживает только местных клиентов: повторите после восстановления связи
 rejection-drill-over = фаза сбоя учений { $drill } завершилась; площадка восстанавливается

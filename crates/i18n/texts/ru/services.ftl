@@ -1,5 +1,6 @@
 ### The health of gateways and external services.
 
+advice-sent-folder-failing = Клиенты получают ответы, и они есть в переписке. Проверьте квоту ящика и `sent_folder`. Следующий скопированный ответ снимет тревогу.
 service-gateway-reporting = отправляет отчёты
 service-gateway-silent = НЕТ ОТЧЁТОВ
 service-retire-confirm = Вывести шлюз из эксплуатации?

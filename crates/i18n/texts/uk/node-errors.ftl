@@ -88,6 +88,7 @@ renewal-no-certificate = клієнт не має сертифіката, яки
 renewal-not-committed = поновлення не зафіксовано
 report-grouping-required = звіт треба групувати за чергою, оператором або майданчиком
 report-too-many-dispositions = у звіті буде понад { $rows } поєднань ідентифікатора та результату: виберіть менше днів або згрупуйте за чергами
+screenshot-expired = знімок екрана більше не зберігається
 search-counter-unknown = `counted_as` не є назвою лічильника звіту
 search-repeat-window-unused = вікно повторних звернень стосується лише лічильників повторних звернень
 search-text-too-short = введіть більше літер або цифр: щонайменше { $min }

@@ -8,6 +8,7 @@ rejection-bad-snapshot = некоректний знімок: { $what }
 rejection-channel-not-taken = черга { $queue } не приймає звернень цим каналом
 rejection-contact-id-reused = ідентифікатор { $contact } уже використано для іншого звернення
 rejection-contact-over = звернення { $contact } завершено. Якщо це повтор запиту, нічого робити не потрібно; для нового запиту клієнта створіть звернення з іншим id
+rejection-conversation-taken = листування { $contact } уже взято або воно змінилося; оновіть список
 rejection-customer-busy = клієнт уже на лінії, у зверненні { $contact }
 rejection-cut-off = майданчик { $site } в автономному режимі й обслуговує лише місцевих клієнтів: повторіть після відновлення зв’язку
 rejection-drill-over = фаза збою навчань { $drill } завершилася; майданчик відновлюється

@@ -1,5 +1,6 @@
 ### The health of gateways and external services.
 
+advice-sent-folder-failing = Клієнти отримують відповіді, і вони є в листуванні. Перевірте квоту скриньки та `sent_folder`. Наступна скопійована відповідь зніме тривогу.
 service-gateway-reporting = звітує
 service-gateway-silent = НЕ ЗВІТУЄ
 service-retire-confirm = Вивести шлюз з експлуатації?

@@ -11,6 +11,8 @@ const NAME_BYTES_MAX: usize = 200;
 /// The maximum size of an address or a Message-ID.
 const ADDRESS_BYTES_MAX: usize = 254;
 const REFERENCES_MAX: usize = 12;
+/// The maximum number of addresses that are kept of one header.
+const ADDRESSES_MAX: usize = 50;
 
 /// What produced a mail, according to RFC 3834 and common non-standard headers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -31,7 +33,12 @@ pub(crate) struct MailHeaders {
     pub from: String,
     /// The `Reply-To` address, or else the `From` address.
     pub reply_to: String,
+    /// The first `To` address.
     pub to: String,
+    pub all_to: Vec<String>,
+    pub cc: Vec<String>,
+    /// The envelope's recipients according to the receiving servers, such as an alias in `Bcc`.
+    pub delivered_to: Vec<String>,
     pub sender_name: String,
     pub subject: String,
     /// Without angle brackets, like the references.
@@ -66,6 +73,11 @@ impl MailHeaders {
         let reply_to = first_address(headers.reply_to()).unwrap_or_else(|| from.clone());
         Self {
             to: first_address(headers.to()).unwrap_or_default(),
+            all_to: addresses(headers.to()),
+            cc: addresses(headers.cc()),
+            delivered_to: ["X-Original-To", "Delivered-To"]
+                .map(|name| single_line(raw_header(&headers, name), ADDRESS_BYTES_MAX))
+                .into(),
             sender_name: single_line(name.unwrap_or_default(), NAME_BYTES_MAX),
             subject: single_line(headers.subject().unwrap_or_default(), SUBJECT_BYTES_MAX),
             message_id: headers
@@ -107,6 +119,11 @@ fn is_system_address(address: &str) -> bool {
     ["", "noreply", "donotreply", "postmaster", "mailerdaemon", "maildaemon", "bounce", "bounces"]
         .contains(&user.as_str())
         || user.starts_with("microsoftexchange")
+}
+
+fn addresses(list: Option<&Address<'_>>) -> Vec<String> {
+    let all = list.into_iter().flat_map(Address::iter).filter_map(|it| it.address());
+    all.filter(|text| is_valid_address(text)).take(ADDRESSES_MAX).map(str::to_owned).collect()
 }
 
 fn first_address(list: Option<&Address<'_>>) -> Option<String> {

@@ -80,6 +80,7 @@ pub(super) fn parse(inbox: &InboxId, update: &Value) -> Vec<IncomingMessage> {
     }
     let date = message[if is_edit { "edit_date" } else { "date" }].as_u64();
     split_long_message(IncomingMessage {
+        routing: Default::default(),
         thread: ThreadKey::new(&hex_digest(thread.as_bytes())).expect("a digest is a thread key"),
         id,
         content,

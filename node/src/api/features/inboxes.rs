@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use acd::Centre;
 use acd::ids::ContactId;
-use acd::roles::Role::{Admin, Operator, Supervisor};
+use acd::roles::Role::{Admin, Agent, Operator, Supervisor};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::inboxes_server::{Inboxes, InboxesServer};
@@ -27,7 +27,7 @@ use crate::rpc::Routes;
 use crate::streams::SessionSection;
 
 pub(super) const METHODS: &[Method] = &[
-    Method::new("/quorumcall.api.v1.Inboxes/Submit", AnyOf(&[Supervisor, Admin]), Commands)
+    Method::new("/quorumcall.api.v1.Inboxes/Submit", AnyOf(&[Supervisor, Admin, Agent]), Commands)
         .administrative()
         .api_keys(ApiKeyUse::WithQuorum),
     Method::new("/quorumcall.api.v1.Inboxes/List", AnyOf(&[Operator, Admin]), Denied).read_only(),
@@ -55,7 +55,16 @@ impl<RT: AsyncRuntime> Inboxes for InboxesService<RT> {
         message: Request<api::SubmitInboxRequest>,
     ) -> Result<Response<api::Answer>, Status> {
         let caller = authenticated_caller(&message)?;
-        let api::SubmitInboxRequest { request, reason, command } = message.into_inner();
+        let api::SubmitInboxRequest { request, reason, mut command } = message.into_inner();
+        if let Some(Command::LinkCustomer(link)) =
+            command.as_mut().and_then(|it| it.command.as_mut())
+        {
+            let board = self.reads.node().state().view().centre().board();
+            link.customer = link
+                .customer
+                .take()
+                .map(|id| i18n::numbers::normalise_customer_id(&board, id.trim()));
+        }
         let Some(Command::Release(release)) = command.as_ref().and_then(|it| it.command.as_ref())
         else {
             let command = command.map(Group::Conversation);

@@ -8,7 +8,7 @@ use acd::event::OfferEnd;
 use acd::event_history::{HistoryEntry, HistoryEvent, SimpleEvent};
 use acd::features::scripts::ScriptRevision;
 use acd::ids::{AgentId, ContactId, OfferToken};
-use acd::record::{Amended, ContactRecord, Record, customer};
+use acd::record::{Amended, ContactRecord, Record};
 use acd::time::LogTime;
 use i18n::error_text;
 use openraft_rt::AsyncRuntime;
@@ -77,7 +77,7 @@ impl<RT: AsyncRuntime> WorkspaceService<RT> {
             move |board, _, (agent, contact, of_customer, is_match, cutoffs, script)| {
                 let (forgotten, island_start) = cutoffs;
                 let (contact, of_customer) = (board.contact(contact), board.contact(of_customer));
-                let customer = customer(of_customer.channel, &of_customer.attributes);
+                let customer = of_customer.established_customer();
                 let past = match customer.filter(|_| knows_erased) {
                     Some(customer) => {
                         let names = i18n::numbers::customer_id_variants(board, &customer);
@@ -147,8 +147,12 @@ fn build_screen_pop(
     // A transferred customer starts a new wait.
     let until = contact.answered.filter(|answered| *answered >= since).unwrap_or(board.now());
     let page = board.queue(of_customer.queue).card.page.as_ref();
+    let ids = of_customer
+        .established_customer()
+        .map(|id| i18n::numbers::customer_id_variants(board, &id));
     let Contact { id, channel, attributes, .. } = of_customer;
     api::Card {
+        links: board.customer_links(&ids.unwrap_or_default()).into_iter().map(Into::into).collect(),
         queue_name: board.names_of_queues(&[board.queue(contact.queue).id().to_string()]).concat(),
         why: why(contact).into(),
         waited_ms: until.since(since).0,

@@ -90,6 +90,7 @@ fn service_alarm(
             (name.to_string(), alarm::inbox_receive_failing(name, why), true)
         }
         ServiceKind::InboxSend => (name.to_string(), alarm::inbox_send_failing(name, why), true),
+        ServiceKind::SentFolder => (name.to_string(), alarm::sent_folder_failing(name, why), false),
         // Many queues usually share one CRM.
         ServiceKind::Crm => (site.to_string(), alarm::crm_failing(site, why), false),
         ServiceKind::Webhook => (name.to_string(), alarm::webhook_failing(name, why), false),

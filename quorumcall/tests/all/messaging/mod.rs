@@ -1,5 +1,6 @@
 //! Replication, search and erasure of messages.
 
 mod erasure;
+mod pending_bench;
 pub(crate) mod reads;
 mod unhandled;

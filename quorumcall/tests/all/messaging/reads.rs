@@ -54,12 +54,11 @@ pub(crate) async fn receive(
     customer: &str,
     text: &str,
 ) -> ContactId {
-    let route = ConversationRoute {
-        queue: QueueId::new(inbox).unwrap(),
-        channel: if inbox == "web" { Channel::Chat } else { Channel::Email },
-        attributes: Attributes::default().with_prepended("customer", customer).unwrap(),
-        acknowledgement: None,
-    };
+    let route = ConversationRoute::new(
+        QueueId::new(inbox).unwrap(),
+        if inbox == "web" { Channel::Chat } else { Channel::Email },
+        Attributes::default().with_prepended("customer", customer).unwrap(),
+    );
     let command = ConversationCommand::Receive {
         inbox: InboxId::new(inbox).unwrap(),
         thread: ThreadKey::new(customer).unwrap(),

@@ -21,12 +21,11 @@ pub(super) async fn submit_mail(
     customer: &str,
     content: stored::MessageContent,
 ) -> Option<ContactId> {
-    let route = ConversationRoute {
-        queue: QueueId::new("mail").unwrap(),
-        channel: Channel::Email,
-        attributes: Attributes::default().with_prepended("customer", customer).unwrap(),
-        acknowledgement: None,
-    };
+    let route = ConversationRoute::new(
+        QueueId::new("mail").unwrap(),
+        Channel::Email,
+        Attributes::default().with_prepended("customer", customer).unwrap(),
+    );
     let command = ConversationCommand::Receive {
         inbox: InboxId::new("mail").unwrap(),
         thread: ThreadKey::new(customer).unwrap(),

@@ -166,12 +166,11 @@ impl Customer {
     }
 
     async fn write_conversation(&self, client: &Client) {
-        let route = ConversationRoute {
-            queue: QueueId::new(QUEUE).unwrap(),
-            channel: Channel::Message,
-            attributes: self.attributes(),
-            acknowledgement: None,
-        };
+        let route = ConversationRoute::new(
+            QueueId::new(QUEUE).unwrap(),
+            Channel::Message,
+            self.attributes(),
+        );
         let receive = ConversationCommand::Receive {
             inbox: InboxId::new("sms").unwrap(),
             thread: ThreadKey::new(self.id).unwrap(),

@@ -152,6 +152,10 @@ fn records_and_interval_statistics_agree_on_response_times() {
         first_response_sum_ms: 40_000,
         resolved: 1,
         resolution_sum_ms: 80_000,
+        open_responded: 1,
+        open_first_response_sum_ms: 40_000,
+        open_resolved: 1,
+        open_resolution_sum_ms: 80_000,
     };
     let contacts = [id, spam].map(|id| Record::Contact(s.record(&id).clone().into()));
     for records in [contacts.to_vec(), stats_records(&s)] {

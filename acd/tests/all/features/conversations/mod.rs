@@ -1,12 +1,16 @@
 //! Written conversations: shared commands and fixtures.
 
+mod customers;
 mod inboxes;
 mod messages;
 mod partitions;
+mod pending;
+mod picking;
 mod restores;
 mod returns;
 mod routing;
 mod set_aside;
+mod supervision;
 mod unread;
 
 use acd::channel::Channel;
@@ -18,8 +22,10 @@ use acd::features::conversations::{
 use acd::record::Record;
 use acd::reply::Reply;
 use acd::text::Attributes;
+use acd::time::Millis;
 
 use crate::scene::*;
+use crate::state_machine::snapshots::{bytes_of, restored};
 
 const CUSTOMER: &str = "customer@example.com";
 
@@ -58,8 +64,7 @@ fn answered_at(level: u32, channel: Channel) -> (Scene, String) {
 /// Returns a customer's message whose text is also its id.
 pub fn receive(channel: Channel, key: &str, text: &str) -> C {
     let attributes = Attributes::default().with_appended("from", CUSTOMER).unwrap();
-    let route =
-        ConversationRoute { queue: queue("support"), channel, attributes, acknowledgement: None };
+    let route = ConversationRoute::new(queue("support"), channel, attributes);
     C::Receive {
         inbox: inbox(),
         thread: thread(key),
@@ -127,4 +132,29 @@ fn transcript(s: &Scene, id: &str) -> Vec<String> {
         Some(format!("{} {:?}: {}", record.seq, message.author, message.content.text))
     };
     s.records.iter().filter_map(line).collect()
+}
+
+fn parking(s: &Scene, id: &str, duration: Millis, awaits_customer: bool) -> C {
+    C::Park {
+        contact: contact(id),
+        token: s.token(id),
+        until: s.centre.now().plus(duration),
+        awaits_customer,
+    }
+}
+
+/// Returns a scene in which Anna has parked an e-mail for a day, and the parked contact's id.
+fn parked() -> (Scene, String) {
+    let (mut s, id) = answered(Channel::Email);
+    s.apply_ok("anna", parking(&s, &id, Millis::days(1), false));
+    (s, id)
+}
+
+/// Replaces the state with one that is restored from its snapshot.
+fn reload(s: &mut Scene) {
+    s.centre = restored(&s.centre);
+}
+
+fn is_in_snapshot(s: &Scene, text: &str) -> bool {
+    bytes_of(&s.centre).windows(text.len()).any(|it| it == text.as_bytes())
 }

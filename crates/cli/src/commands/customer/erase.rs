@@ -141,6 +141,12 @@ pub(super) fn run(
         )
     });
     let mut consequences = vec![tr!("plan-irreversible-emphatic").to_owned(), then];
+    if !records.linked_customers.is_empty() {
+        consequences.push(tr!(
+            "customer-erase-linked",
+            ids = sanitise(&records.linked_customers.join(", "))
+        ));
+    }
     // If another node has the records, the erasure finds them there.
     let incomplete_note = records.incomplete.then(|| tr!("customer-erase-damaged-records"));
     consequences.extend(incomplete_note.map(str::to_owned));

@@ -4,6 +4,7 @@ mod erase;
 mod erased;
 mod export;
 mod quality;
+mod unlink;
 
 use std::io::Write;
 use std::iter;
@@ -21,7 +22,9 @@ use self::erase::CustomerEraseArgs;
 use self::erased::CustomerErasedArgs;
 pub(crate) use self::erased::export_erasure_list;
 use self::export::CustomerExport;
+use self::unlink::CustomerUnlinkArgs;
 use super::report::ContactRecords;
+use crate::change::flow::ChangeFlow;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
 use crate::noun::{Effect, Noun};
@@ -52,6 +55,8 @@ pub enum CustomerVerb {
     Erase(CustomerEraseArgs),
     /// Print the erasure list (hashes of erased customers), for storage outside the cluster.
     Erased(CustomerErasedArgs),
+    /// Remove the link between customer ids that an agent made during a contact.
+    Unlink(CustomerUnlinkArgs),
 }
 
 /// Arguments of `quorumcall customer show`.
@@ -83,6 +88,7 @@ impl Noun for CustomerVerb {
     fn effect(&self) -> Effect {
         match self {
             Self::Show(_) | Self::Export(_) | Self::Erased(_) => Effect::Read,
+            Self::Unlink(args) => Effect::for_dry_run(args.consent.dry_run),
             Self::Erase(args) => Effect::for_dry_run(args.consent.dry_run),
         }
     }
@@ -129,6 +135,14 @@ impl Noun for CustomerVerb {
                 to_json(&export)
             }
             Self::Erase(args) => return erase::run(options, args, terminal, out),
+            Self::Unlink(CustomerUnlinkArgs { contact, consent }) => {
+                let connection = ClusterConnection::open(options)?;
+                return unlink::unlink(
+                    ChangeFlow { options, consent, terminal, out },
+                    &connection,
+                    contact,
+                );
+            }
             Self::Erased(args) => erased::run(options, args),
         };
         text.map(CommandOutput::from)
@@ -169,6 +183,9 @@ impl CustomerDetails {
     /// appended, as in the agent workspace.
     fn notes(&self) -> PropertyList {
         let mut facts = PropertyList::default();
+        if !self.records.linked_customers.is_empty() {
+            facts.fact("linked ids", self.records.linked_customers.join(", "));
+        }
         let contacts = serde_json::to_value(&self.records.contacts).unwrap_or_default();
         for contact in contacts.as_array().into_iter().flatten() {
             let later = contact["amendments"].as_array().into_iter().flatten();

@@ -25,6 +25,11 @@ pub(crate) struct MessageRow {
     agent: Option<String>,
     sender_name: Option<String>,
     reply_to: Option<String>,
+    from: Option<String>,
+    to: Vec<String>,
+    cc: Vec<String>,
+    /// Whether the message is an internal note, which was not sent.
+    note: bool,
     subject: Option<String>,
     text: String,
     /// Whether the original's text is longer.
@@ -67,6 +72,10 @@ impl From<api::RecordedMessage> for MessageRow {
             agent: posted.agent.filter(|_| author == MessageAuthor::Agent),
             sender_name: non_empty(content.sender_name),
             reply_to: non_empty(content.reply_to),
+            from: non_empty(content.from),
+            to: content.to,
+            cc: content.cc,
+            note: content.is_note,
             subject: non_empty(content.subject),
             text: content.text,
             truncated: content.truncated,
@@ -88,6 +97,10 @@ impl MessageRow {
     pub(super) fn format(&self) -> String {
         let author = match &self.agent {
             Some(agent) => tr!("transcript-author-agent", agent),
+            None if self.note => tr!(
+                "transcript-author-note",
+                name = self.sender_name.as_deref().unwrap_or_default()
+            ),
             None if self.author == "customer" => tr!("transcript-author-customer").to_owned(),
             None => tr!("transcript-author-system").to_owned(),
         };
@@ -98,6 +111,18 @@ impl MessageRow {
         lines.extend(
             self.undelivered_contact.iter().map(|contact| tr!("transcript-returned", contact)),
         );
+        let reply_to =
+            self.reply_to.clone().filter(|_| self.from.is_some() && self.from != self.reply_to);
+        for (header, addresses) in [
+            ("From", self.from.as_slice()),
+            ("Reply-To", reply_to.as_slice()),
+            ("To", &self.to),
+            ("Cc", &self.cc),
+        ] {
+            lines.extend(
+                (!addresses.is_empty()).then(|| format!("{header}: {}", addresses.join(", "))),
+            );
+        }
         lines.extend(self.subject.iter().map(|subject| tr!("transcript-subject", subject)));
         let text = if self.possibly_answered {
             tr!("transcript-possibly-answered")

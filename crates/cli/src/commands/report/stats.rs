@@ -62,6 +62,9 @@ pub struct StatsArgs {
     /// Report the first-response and resolution times of chats, e-mails and messages instead.
     #[arg(long, conflicts_with_all = ["calls", "quality"])]
     pub responses: bool,
+    /// Count only opening hours, without the time spent waiting for the customer.
+    #[arg(long, requires = "responses")]
+    pub opening_hours: bool,
     /// Only contacts on this channel when they ended.
     #[arg(long, value_name = "CHANNEL", value_parser = parse_channel)]
     pub channel: Option<stored::Channel>,
@@ -115,7 +118,12 @@ pub(super) fn run(
         ..Default::default()
     };
     let (rows, answer) = read_pages(&conversation, request, |page| {
-        Ok(page.rows.drain(..).map(|row| (row.from_ms, Row::of(row, true))).collect())
+        let mut rows: Vec<_> =
+            page.rows.drain(..).map(|row| (row.from_ms, Row::of(row, true))).collect();
+        for (_, row) in rows.iter_mut().filter(|_| args.opening_hours) {
+            row.responses = row.responses.map(|times| times.in_opening_hours());
+        }
+        Ok(rows)
     })?;
     let period = ReportPeriod::of_statistics(from_ms, to_ms, answer.freshness.as_ref());
     let report = StatsReport {

@@ -54,6 +54,7 @@ const LINES: &[(&str, Effect)] = &[
     ("message list c-1", Effect::Read),
     ("message search refund", Effect::Read),
     ("message release support.c7", Effect::Change),
+    ("customer unlink support.c7", Effect::Change),
     ("inbox list", Effect::Read),
     ("inbox delete support", Effect::Change),
     ("identity key add crm --name import", Effect::Change),

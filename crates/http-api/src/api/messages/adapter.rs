@@ -155,12 +155,11 @@ async fn receive(
     identify_customer(&mut attributes, format!("{inbox}:{}", thread.as_str()))?;
     let sender_name = attributes.0.get("name").cloned().unwrap_or_default();
     let content = stored::MessageContent { text, sender_name, ..Default::default() };
-    let route = ConversationRoute {
-        queue: QueueId::new(&queue)?,
-        channel: acd::channel::Channel::Message,
-        attributes: encode_attributes(attributes, &state.numbers)?,
-        acknowledgement: None,
-    };
+    let route = ConversationRoute::new(
+        QueueId::new(&queue)?,
+        acd::channel::Channel::Message,
+        encode_attributes(attributes, &state.numbers)?,
+    );
     let command = ConversationCommand::Receive {
         inbox,
         thread,

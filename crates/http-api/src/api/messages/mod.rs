@@ -1,7 +1,9 @@
 //! The messages of chats, e-mails and messengers.
 
+mod actions;
 mod adapter;
 mod files;
+mod listing;
 mod originals;
 mod release;
 mod transcripts;
@@ -34,6 +36,8 @@ pub(super) fn routes() -> Vec<Route> {
         transcripts::routes(),
         originals::routes(),
         release::routes(),
+        listing::routes(),
+        actions::routes(),
         adapter::routes(),
         workspace::routes(),
     ]

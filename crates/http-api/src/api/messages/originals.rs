@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use axum::extract::State;
 use hyper::{Response, StatusCode};
+use proto::api::v1 as api;
 use serde_json::json;
 use upstream::originals::{OriginalError, OriginalPart};
 
@@ -66,6 +67,14 @@ async fn get_original(
     let missing = || Problem::not_found("the message has no such original or attachment");
     let recorded = page.messages.pop().filter(|found| found.seq == seq).ok_or_else(missing)?;
     let content = recorded.message.and_then(|posted| posted.content).unwrap_or_default();
+    if let (OriginalPart::Attachment(0), [file]) = (part, content.attachments.as_slice())
+        && file.asset.is_some()
+    {
+        let transfer = Transfer::begin(&state, &context)?;
+        let image =
+            context.query(api::GetScreenshotRequest { contact: recorded.contact, seq }).await?;
+        return Ok(transfer.download(&file.name, image.content));
+    }
     let exists = match part {
         OriginalPart::Text | OriginalPart::Raw => true,
         OriginalPart::Html => content.has_html,

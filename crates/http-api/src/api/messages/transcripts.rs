@@ -19,7 +19,7 @@ use crate::routing::{Access, ResourceId, Route};
 use crate::views::{self, Page};
 
 /// The largest page of messages that a node returns.
-const PAGE_SIZE_MAX: u32 = 200;
+pub(super) const PAGE_SIZE_MAX: u32 = 200;
 
 #[derive(Serialize, JsonSchema)]
 #[schemars(inline)]
@@ -41,6 +41,15 @@ struct Matches {
     incomplete: bool,
 }
 
+#[derive(Serialize, JsonSchema)]
+#[schemars(inline)]
+struct EarlierMessages {
+    /// The latest 200, oldest first.
+    messages: Vec<Message>,
+    /// Whether there are older messages, or the node is still copying records.
+    incomplete: bool,
+}
+
 pub(super) fn routes() -> Vec<Route> {
     vec![
         Route::get("/v1/contacts/{contact}/messages", Access::KeyOrSession, list)
@@ -55,7 +64,9 @@ pub(super) fn routes() -> Vec<Route> {
                 LIMIT,
             ])
             .with_response::<Page<Transcript>>(LIVE_STATUSES),
-        Route::get("/v1/messages", Access::KeyOrSession, search)
+        Route::get("/v1/contacts/{contact}/thread", Access::KeyOrSession, list_earlier).calls("Messages/ListEarlier").historical()
+.with_docs("listEarlierMessages", "List the messages that precede a contact in its thread", TRANSCRIPT_ROLES).with_response::<Page<EarlierMessages>>(LIVE_STATUSES),
+Route::get("/v1/messages", Access::KeyOrSession, search)
             .calls("Messages/Search")
             .historical()
             .with_docs(
@@ -102,6 +113,16 @@ async fn list(
         incomplete: page.incomplete,
     };
     Ok(ok(&views::page(transcript, next, page.freshness.as_ref())))
+}
+
+async fn list_earlier(
+    context: RequestContext,
+    ResourceId(contact): ResourceId,
+) -> Result<Response<Body>, Problem> {
+    let page = context.query(api::ListEarlierMessagesRequest { contact }).await?;
+    let messages = page.messages.into_iter().map(Message::from).collect();
+    let earlier = EarlierMessages { messages, incomplete: page.more || page.incomplete };
+    Ok(ok(&views::page(earlier, None, page.freshness.as_ref())))
 }
 
 async fn search(context: RequestContext, query: Query) -> Result<Response<Body>, Problem> {

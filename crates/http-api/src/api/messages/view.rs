@@ -1,6 +1,7 @@
 //! The JSON representation of messages.
 
 use acd::asset::Asset;
+use acd::features::conversations::WHISPER_ID;
 use client::record::Channel;
 use proto::api::v1 as api;
 use proto::api::v1::recorded_message::Delivery;
@@ -43,6 +44,19 @@ pub(super) struct Message {
     subject: Option<String>,
     /// The address to which replies go.
     reply_to: Option<String>,
+    /// The From address of a received e-mail.
+    from: Option<String>,
+    /// The To addresses of an e-mail.
+    to: Vec<String>,
+    cc: Vec<String>,
+    /// The address of the mailbox that received the e-mail.
+    own_address: Option<String>,
+    /// Whether an agent's e-mail forwards the thread.
+    forward: bool,
+    /// Whether this is an internal note by `sender_name`. The customer never receives it.
+    note: bool,
+    /// Whether this is the notice that a pending conversation is due.
+    reminder: bool,
     /// Whether the original's text is longer.
     truncated: bool,
     /// Whether the original and its attachments can be requested from their source.
@@ -72,6 +86,7 @@ enum SetAsideReason {
     DeliveryReport,
     OwnMessage,
     Other,
+    Blocked,
 }
 
 /// The kind of author. `system` marks automatic replies, and notices such as bounces.
@@ -124,9 +139,15 @@ impl From<api::RecordedMessage> for Message {
             stored::SetAsideReason::DeliveryReport => Some(SetAsideReason::DeliveryReport),
             stored::SetAsideReason::OwnMessage => Some(SetAsideReason::OwnMessage),
             stored::SetAsideReason::Other => Some(SetAsideReason::Other),
+            stored::SetAsideReason::Blocked => Some(SetAsideReason::Blocked),
         };
         let possibly_answered = author == Author::System
             && posted.id == acd::features::conversations::POSSIBLY_ANSWERED_ID;
+        let reminder = author == Author::System
+            && !content.is_note
+            && posted.id == acd::features::conversations::REMINDER_ID;
+        let has_screenshot =
+            !is_from_agent && content.attachments.iter().any(|file| file.asset.is_some());
         let files = content.attachments.into_iter();
         Self {
             contact: recorded.contact,
@@ -139,11 +160,19 @@ impl From<api::RecordedMessage> for Message {
             agent: posted.agent.filter(|_| is_from_agent),
             sender_name: non_empty(content.sender_name),
             text: content.text,
-            client_id: is_from_agent.then_some(posted.id),
+            client_id: (is_from_agent || content.is_note && posted.id != WHISPER_ID)
+                .then_some(posted.id),
             subject: non_empty(content.subject),
             reply_to: non_empty(content.reply_to),
+            from: non_empty(content.from),
+            to: content.to,
+            cc: content.cc,
+            own_address: non_empty(content.own_address),
+            forward: content.is_forward,
+            note: content.is_note,
+            reminder,
             truncated: content.truncated,
-            has_original: !content.locator.is_empty(),
+            has_original: has_screenshot || !content.locator.is_empty(),
             has_html: content.has_html,
             attachments: files.map(|it| Attachment { name: it.name, size: it.bytes }).collect(),
             delivery,

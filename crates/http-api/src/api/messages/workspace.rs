@@ -6,8 +6,9 @@ use std::sync::Arc;
 
 use acd::asset::Asset;
 use acd::features::conversations::{ConversationCommand, MessageContent};
-use acd::ids::{ContactId, OfferToken};
+use acd::ids::{ContactId, InboxId, OfferToken, QueueId};
 use acd::text::Label;
+use acd::time::LogTime;
 use axum::extract::State;
 use client::{ATTACHMENT_BYTES_MAX, Sections, SessionSection};
 use hyper::Response;
@@ -36,6 +37,34 @@ struct NewReply {
     read: Option<u32>,
     #[serde(default)]
     attachments: Vec<UploadedFile>,
+    #[serde(default)]
+    envelope: Envelope,
+}
+
+/// The headers of an e-mail. By default, it answers the participant who wrote last.
+#[derive(Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct Envelope {
+    to: Vec<String>,
+    cc: Vec<String>,
+    subject: String,
+    forward: bool,
+}
+
+#[derive(Deserialize)]
+struct Parking {
+    token: u64,
+    until_ms: u64,
+    awaits_customer: bool,
+}
+
+#[derive(Deserialize)]
+struct NewMail {
+    /// The idempotency key.
+    client_id: String,
+    inbox: String,
+    queue: String,
+    to: String,
 }
 
 #[derive(Deserialize)]
@@ -62,6 +91,13 @@ pub(super) fn routes() -> Vec<Route> {
     vec![
         Route::post("/seat/contacts/{contact}/messages", Access::User, send)
             .calls("Messages/Submit"),
+        // Release 0.1.5 would send a note or a forwarded mail on the route above to the customer.
+        Route::post("/seat/contacts/{contact}/mail", Access::User, send).calls("Messages/Submit"),
+        Route::post("/seat/contacts/{contact}/note", Access::User, add_note)
+            .calls("Messages/Submit"),
+        Route::post("/seat/contacts/{contact}/park", Access::User, park).calls("Messages/Submit"),
+        Route::post("/seat/contacts/{contact}/pick", Access::User, pick).calls("Messages/Submit"),
+        Route::post("/seat/conversations", Access::User, start_mail).calls("Messages/Submit"),
         Route::post("/seat/contacts/{contact}/typing", Access::User, report_typing)
             .calls("Messages/Submit"),
         Route::post("/seat/contacts/{contact}/read", Access::User, mark_read)
@@ -91,6 +127,9 @@ pub(crate) fn session_section(sections: &Sections) -> (&'static str, Value) {
             "failed_seq": conversation.failed_seq,
             "ended_unread": conversation.ended_unread,
             "returned_from": conversation.returned_from,
+            "continues": conversation.continues,
+            "parked_until": conversation.parked_until_ms.and_then(format_time),
+            "has_envelope": conversation.has_envelope,
         })
     });
     (api::AgentConversations::NAME, views.collect())
@@ -101,8 +140,11 @@ async fn send(
     ResourceId(contact): ResourceId,
     body: Body,
 ) -> Result<Response<Body>, Problem> {
-    let NewReply { token, client_id, text, read, attachments } = parse_message(body).await?;
-    let mut content = stored::MessageContent { text, ..Default::default() };
+    let NewReply { token, client_id, text, read, attachments, envelope } =
+        parse_message(body).await?;
+    let Envelope { to, cc, subject, forward: is_forward } = envelope;
+    let mut content =
+        stored::MessageContent { text, to, cc, subject, is_forward, ..Default::default() };
     for UploadedFile { asset, name, size: bytes, media_type } in attachments {
         let asset = Some(parse_asset(&asset, bytes)?);
         content.attachments.push(stored::MessageAttachment { name, media_type, bytes, asset });
@@ -113,6 +155,46 @@ async fn send(
         id: Label::new(&client_id)?,
         content: MessageContent::new(content)?,
         read,
+    };
+    append(&context, command).await
+}
+
+async fn add_note(
+    context: RequestContext,
+    ResourceId(contact): ResourceId,
+    body: Body,
+) -> Result<Response<Body>, Problem> {
+    let NewReply { token, client_id, text, .. } = parse_message(body).await?;
+    let (contact, token) = (ContactId::new(&contact)?, OfferToken(token));
+    let (id, content) = (Label::new(&client_id)?, MessageContent::plain(&text)?);
+    append(&context, ConversationCommand::AddNote { contact, token, id, content }).await
+}
+
+async fn park(
+    context: RequestContext,
+    ResourceId(contact): ResourceId,
+    Json(Parking { token, until_ms, awaits_customer }): Json<Parking>,
+) -> Result<Response<Body>, Problem> {
+    let (contact, token, until) = (ContactId::new(&contact)?, OfferToken(token), LogTime(until_ms));
+    execute(&context, ConversationCommand::Park { contact, token, until, awaits_customer }).await
+}
+
+async fn pick(
+    context: RequestContext,
+    ResourceId(contact): ResourceId,
+) -> Result<Response<Body>, Problem> {
+    append(&context, ConversationCommand::Pick { contact: ContactId::new(&contact)? }).await
+}
+
+async fn start_mail(
+    context: RequestContext,
+    Json(mail): Json<NewMail>,
+) -> Result<Response<Body>, Problem> {
+    let command = ConversationCommand::StartMail {
+        id: Label::new(&mail.client_id)?,
+        inbox: InboxId::new(&mail.inbox)?,
+        queue: QueueId::new(&mail.queue)?,
+        to: Label::new(mail.to.trim())?,
     };
     append(&context, command).await
 }

@@ -133,6 +133,8 @@ fn is_mocked(path: &str) -> bool {
         "/recordings",
         "/transcripts",
         "/score-cards",
+        "/conversations",
+        "/thread",
         "/quality",
         "/reviews",
     ];

@@ -15,12 +15,11 @@ fn automatic_reply() -> Result<ConversationCommand, Rejection> {
         set_aside: stored::SetAsideReason::AutomaticReply.into(),
         ..Default::default()
     })?;
-    let route = ConversationRoute {
-        queue: QueueId::new("website")?,
-        channel: Channel::Email,
-        attributes: Attributes::default().with_prepended("from", "customer@example.com")?,
-        acknowledgement: None,
-    };
+    let route = ConversationRoute::new(
+        QueueId::new("website")?,
+        Channel::Email,
+        Attributes::default().with_prepended("from", "customer@example.com")?,
+    );
     Ok(ConversationCommand::Receive {
         inbox: InboxId::new("mail")?,
         thread: ThreadKey::new("out-of-office")?,

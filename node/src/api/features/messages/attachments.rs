@@ -1,7 +1,7 @@
-//! The files that agents attach to replies, which are assets until they have been delivered.
+//! The files that are assets: agents' attachments until their delivery, and visitors' screenshots.
 
 use acd::channel::Channel;
-use acd::ids::{ContactId, InboxId, PrincipalId};
+use acd::ids::{ContactId, InboxId, PrincipalId, ThreadKey};
 use i18n::error_text;
 use openraft_rt::AsyncRuntime;
 use proto::ATTACHMENT_BYTES_MAX;
@@ -9,10 +9,11 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use tonic::Status;
 
-use super::transcript::is_assigned;
+use super::access::is_assigned;
 use super::{MessagesService, check_current, check_inbox_access};
 use crate::api::reads::service::{Viewer, malformed, not_found_status};
 use crate::errors;
+use crate::rpc::Caller;
 
 impl<RT: AsyncRuntime> MessagesService<RT> {
     pub(super) async fn store_attachment(
@@ -40,6 +41,43 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
         });
         check.await?;
         Ok(self.node.assets().publish(request.content).await?.into())
+    }
+
+    pub(super) async fn store_screenshot(
+        &self,
+        caller: &PrincipalId,
+        request: api::UploadScreenshotRequest,
+    ) -> Result<stored::Asset, Status> {
+        let inbox = InboxId::new(&request.inbox).map_err(malformed)?;
+        let thread = ThreadKey::new(&request.thread).map_err(malformed)?;
+        check_current(&self.node)?;
+        let check = self.reads.read_state(Viewer::Unscoped, true, |centre, _| {
+            check_inbox_access(centre, caller, &inbox)?;
+            centre
+                .check_screenshot(&inbox, &thread, request.content.len() as u64)
+                .map_err(malformed)
+        });
+        check.await?;
+        Ok(self.node.assets().publish(request.content).await?.into())
+    }
+
+    pub(super) async fn screenshot(
+        &self,
+        caller: &Caller,
+        api::GetScreenshotRequest { contact, seq }: api::GetScreenshotRequest,
+    ) -> Result<api::AttachmentContent, Status> {
+        // This read authorises and audits the request.
+        let message = api::ListMessagesRequest {
+            contact: contact.clone(),
+            after_seq: seq.saturating_sub(1),
+            limit: 1,
+            linearizable: true,
+        };
+        let is_readable = !self.transcript(caller, message).await?.messages.is_empty();
+        let asset =
+            self.node.state().view().centre().screenshot(&contact, seq).filter(|_| is_readable);
+        let asset = asset.ok_or_else(|| errors::not_found(error_text!("screenshot-expired")))?;
+        Ok(api::AttachmentContent { content: self.node.assets().read(asset).await? })
     }
 
     pub(super) async fn attachment(

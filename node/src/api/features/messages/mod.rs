@@ -4,9 +4,11 @@
 //! number, and clients then read the messages that they lack. A reconnection uses the same read, so
 //! it can neither lose nor repeat a message.
 
+mod access;
 mod attachments;
 mod echoes;
 mod feed;
+mod listing;
 mod origins;
 mod outbox;
 mod records;
@@ -67,16 +69,21 @@ const FOLLOW_THREADS: Method =
     Method::new("/quorumcall.api.v1.Messages/FollowThreads", AnyOf(&[Gateway]), Irrelevant)
         .read_only();
 
+/// Declares a read for agents, and for readers within their scope.
+const fn user_read(path: &'static str) -> Method {
+    Method::new(path, AnyOf(&[Viewer, Supervisor, Operator, Admin, Agent, Gateway]), Filtered)
+        .read_only()
+        .api_keys(ApiKeyUse::WithQuorum)
+}
+
 pub(super) const METHODS: &[Method] = &[
     Method::new("/quorumcall.api.v1.Messages/Submit", AnyOf(&[Ingress, Agent, Gateway]), Commands)
         .api_keys(ApiKeyUse::WithQuorum),
-    Method::new(
-        "/quorumcall.api.v1.Messages/List",
-        AnyOf(&[Viewer, Supervisor, Operator, Admin, Agent, Gateway]),
-        Filtered,
-    )
-    .read_only()
-    .api_keys(ApiKeyUse::WithQuorum),
+    user_read("/quorumcall.api.v1.Messages/List"),
+    user_read("/quorumcall.api.v1.Messages/ListEarlier"),
+    user_read("/quorumcall.api.v1.Messages/ListConversations"),
+    user_read("/quorumcall.api.v1.Messages/GetScreenshot"),
+    Method::new("/quorumcall.api.v1.Messages/UploadScreenshot", AnyOf(&[Gateway]), Irrelevant),
     Method::new("/quorumcall.api.v1.Messages/Search", READERS, Filtered)
         .read_only()
         .api_keys(ApiKeyUse::WithQuorum),
@@ -101,6 +108,16 @@ pub(super) const GAUGES: &[StateGauge] = &[
         name: "quorumcall_conversations",
         help: "Number of chat, e-mail and messenger conversations that are waiting or being handled.",
         read: Centre::conversation_count,
+    },
+    StateGauge {
+        name: "quorumcall_pending_conversations",
+        help: "Number of conversations that agents have parked.",
+        read: Centre::pending_count,
+    },
+    StateGauge {
+        name: "quorumcall_overdue_conversations",
+        help: "Number of pending conversations that are due, but for which no queue has had room.",
+        read: Centre::overdue_count,
     },
     StateGauge {
         name: "quorumcall_outbox_replies",
@@ -247,8 +264,10 @@ impl<RT: AsyncRuntime> Messages for MessagesService<RT> {
                 Err(status) => return Ok(retry_later_response(status.message())),
             }
         }
-        if let Command::Conversation(ConversationCommand::Send { content, .. }) =
-            &submission.command
+        if let Command::Conversation(
+            ConversationCommand::Send { content, .. }
+            | ConversationCommand::Receive { content, .. },
+        ) = &submission.command
         {
             for asset in Vec::from_iter(content.assets()) {
                 match self.node.assets().replicate(asset).await {
@@ -269,6 +288,38 @@ impl<RT: AsyncRuntime> Messages for MessagesService<RT> {
     ) -> Result<Response<api::ListMessagesResponse>, Status> {
         let caller = authenticated_caller(&request)?;
         self.transcript(&caller, request.into_inner()).await.map(Response::new)
+    }
+
+    async fn list_earlier(
+        &self,
+        request: Request<api::ListEarlierMessagesRequest>,
+    ) -> Result<Response<api::ListMessagesResponse>, Status> {
+        let caller = authenticated_caller(&request)?;
+        self.earlier_messages(&caller, request.into_inner()).await.map(Response::new)
+    }
+
+    async fn list_conversations(
+        &self,
+        request: Request<api::ListConversationsRequest>,
+    ) -> Result<Response<api::ListConversationsResponse>, Status> {
+        let caller = authenticated_caller(&request)?;
+        self.conversation_page(&caller, request.into_inner()).await.map(Response::new)
+    }
+
+    async fn upload_screenshot(
+        &self,
+        request: Request<api::UploadScreenshotRequest>,
+    ) -> Result<Response<stored::Asset>, Status> {
+        let caller = caller(&request)?;
+        self.store_screenshot(&caller, request.into_inner()).await.map(Response::new)
+    }
+
+    async fn get_screenshot(
+        &self,
+        request: Request<api::GetScreenshotRequest>,
+    ) -> Result<Response<api::AttachmentContent>, Status> {
+        let caller = authenticated_caller(&request)?;
+        self.screenshot(&caller, request.into_inner()).await.map(Response::new)
     }
 
     async fn get_thread(

@@ -34,33 +34,45 @@ pub(super) fn oldest_reply_seconds(centre: &Centre) -> usize {
     oldest.min().map_or(0, |at| (centre.now().since(at).0 / 1_000) as usize)
 }
 
+fn names_recipients(reply: &api::RecordedMessage) -> bool {
+    reply.message.iter().flat_map(|posted| &posted.content).any(|content| !content.to.is_empty())
+}
+
 impl<RT: AsyncRuntime> MessagesService<RT> {
     pub(super) async fn outbox(
         &self,
         caller: &Caller,
         request: api::GetOutboxRequest,
     ) -> Result<api::GetOutboxResponse, Status> {
+        // Gateways of release 0.1.5 name no holder, and would send a forwarded mail to the customer.
+        let supports_envelopes = request.holder.is_some();
         let (entries, total) = self.wait_for_replies(caller, request).await?;
         let read = self.read_records(&self.read_permits, move |reader| {
-            let (mut replies, mut missing) = (Vec::new(), Vec::new());
+            let (mut replies, mut failed) = (Vec::new(), Vec::new());
             for entry in entries {
                 let (mut found, _) =
                     read_messages(reader, &entry.contact, entry.at, entry.seq - 1, 1)?;
                 match found.pop().filter(|reply| reply.seq == entry.seq) {
-                    Some(reply) => replies.push(reply),
-                    None => missing.push(entry),
+                    Some(reply) if supports_envelopes || !names_recipients(&reply) => {
+                        replies.push(reply)
+                    }
+                    Some(_) => {
+                        failed.push((entry, "the gateway that runs this mailbox must be upgraded"))
+                    }
+                    None => failed.push((entry, "the message is no longer stored")),
                 }
             }
-            let is_incomplete = missing.iter().any(|entry| reader.is_incomplete_since(entry.at));
-            Ok((replies, missing, is_incomplete))
+            let is_incomplete =
+                failed.iter().any(|(entry, _)| reader.is_incomplete_since(entry.at));
+            Ok((replies, failed, is_incomplete))
         });
-        let (replies, missing, is_incomplete) = read.await?;
+        let (replies, failed, is_incomplete) = read.await?;
         if is_incomplete && peer_may_have_more(&self.node) {
             return Err(retry_later_error(still_replicating()));
         }
-        // A reply whose text has expired or was erased would block the outbox.
-        for OutboxEntry { inbox, contact, seq, .. } in missing {
-            let failure = Some(Label::new("the message is no longer stored").map_err(malformed)?);
+        // These replies would block the outbox.
+        for (OutboxEntry { inbox, contact, seq, .. }, why) in failed {
+            let failure = Some(Label::new(why).map_err(malformed)?);
             let report = ConversationCommand::ReportDelivery { inbox, contact, seq, failure };
             // If this fails, the next poll repeats it.
             self.node.call(&Submission::new(caller.principal.clone(), report.into())).await;

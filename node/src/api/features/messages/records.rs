@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use acd::ids::ContactId;
+use acd::ids::{ContactId, InboxId, ThreadKey};
 use acd::record::{ContactRecord, MessageRecord, Record};
 use acd::time::LogTime;
 use proto::api::v1 as api;
@@ -12,6 +12,7 @@ use storage::StorageError;
 use storage::records::{ErasedCustomers, LoggedRecord, RecordStore, SearchKey, cursor_of};
 
 use crate::api::reads::live::contacts::latest_records;
+use crate::api::reads::service::pagination::{PageRequest, read_page};
 use crate::replica::ReplicaState;
 
 /// One request's access to the records. Its methods block.
@@ -47,6 +48,54 @@ impl MessageReader {
         let recent = self.state.recent_of_contact(id);
         let found = latest_records(&self.store, &recent, id, &self.erased, |_| true)?;
         Ok(found.latest().map(|(record, _)| record.clone()))
+    }
+
+    /// Returns up to `limit` of a thread's messages that satisfy `is_wanted`, newest first.
+    pub fn latest_of_thread(
+        &self,
+        (inbox, thread): &(InboxId, ThreadKey),
+        limit: usize,
+        is_wanted: impl Fn(&MessageRecord) -> bool,
+    ) -> Result<Vec<MessageRecord>, StorageError> {
+        let recent = self.state.recent_of_thread(thread);
+        let by = SearchKey::Feature(MessageRecord::thread_key(inbox, thread));
+        let page = PageRequest {
+            by,
+            from: LogTime(0),
+            to: LogTime(u64::MAX),
+            limit,
+            after: None,
+            newest_first: true,
+        };
+        let (messages, _) = read_page(&self.store, &recent, page, |logged| {
+            let message =
+                self.message(logged).filter(|it| it.inbox == *inbox && it.thread == *thread);
+            message.filter(|it| it.posted().is_some() && is_wanted(it)).cloned()
+        })?;
+        Ok(messages)
+    }
+
+    /// Returns the inbox and thread of a contact, if it is a conversation.
+    pub fn thread_of(
+        &self,
+        contact: &ContactId,
+    ) -> Result<Option<(InboxId, ThreadKey)>, StorageError> {
+        let mut found = {
+            let view = self.state.view();
+            let live =
+                view.centre().conversation(contact).map(|it| (it.inbox.clone(), it.thread.clone()));
+            live.or_else(|| {
+                view.centre()
+                    .inactive_contact(contact)
+                    .map(|it| (it.inbox.clone(), it.thread.clone()))
+            })
+        };
+        if found.is_none() {
+            self.visit_transcript(contact, |_, it| {
+                found = Some((it.inbox.clone(), it.thread.clone()))
+            })?;
+        }
+        Ok(found)
     }
 
     /// Visits a contact's messages and delivery results in log order.

@@ -56,7 +56,9 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
                 (SearchKey::Feature(MessageRecord::thread_key(&inbox, &thread)), after.is_none());
             let page = PageRequest { by, from, to: LogTime(u64::MAX), limit, after, newest_first };
             let (mut messages, next) = read_page(&reader.store, &recent, page, |logged| {
-                reader.message(logged).filter(|it| it.inbox == inbox && it.thread == thread)?;
+                let message =
+                    reader.message(logged).filter(|it| it.inbox == inbox && it.thread == thread)?;
+                message.posted().filter(|posted| !posted.content.is_note)?;
                 message_to_wire(logged)
             })?;
             if newest_first {

@@ -1,30 +1,31 @@
-//! A contact's messages, and who may read them.
+//! A contact's messages, and those that precede it in its thread.
 
-use acd::Centre;
-use acd::agent::Agent;
-use acd::contact::Contact;
+use std::collections::BTreeMap;
+
 use acd::features::conversations::MessageBody;
-use acd::ids::{AgentId, ContactId, PrincipalId};
-use acd::record::{ContactRecord, customer};
-use acd::roles::Role;
+use acd::ids::{ContactId, PrincipalId};
 use acd::time::LogTime;
-use i18n::numbers::customer_id_variants;
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::recorded_message::Delivery;
 use storage::StorageError;
 use tonic::Status;
 
+use super::access::read_access;
 use super::records::{MessageReader, message_to_wire};
 use super::{MessagesService, PAGE_MESSAGES_MAX, page_size};
-use crate::api::auth::permissions::{READER_ROLES, scope_of};
-use crate::api::auth::visibility::{VisibleScope, is_live_contact_in_scope};
 use crate::api::common::missing_records::not_found;
 use crate::api::reads::audit_customer_read;
 use crate::api::reads::service::{Viewer, malformed, not_found_status};
 use crate::errors;
-use crate::replica::ReplicaState;
 use crate::rpc::Caller;
+
+/// The messages to read.
+#[derive(Clone, Copy)]
+enum MessageRange {
+    Own { after_seq: u32, limit: usize },
+    Earlier,
+}
 
 impl<RT: AsyncRuntime> MessagesService<RT> {
     pub(super) async fn transcript(
@@ -33,95 +34,83 @@ impl<RT: AsyncRuntime> MessagesService<RT> {
         request: api::ListMessagesRequest,
     ) -> Result<api::ListMessagesResponse, Status> {
         let api::ListMessagesRequest { contact, after_seq, limit, linearizable } = request;
-        let id = ContactId::new(&contact).map_err(malformed)?;
-        let limit = page_size(limit, PAGE_MESSAGES_MAX)?;
-        let principal = caller.principal.clone();
-        let unknown = || not_found_status("contact", &contact);
+        let range = MessageRange::Own { after_seq, limit: page_size(limit, PAGE_MESSAGES_MAX)? };
+        self.read_range(caller, &contact, range, linearizable).await
+    }
+
+    pub(super) async fn earlier_messages(
+        &self,
+        caller: &Caller,
+        request: api::ListEarlierMessagesRequest,
+    ) -> Result<api::ListMessagesResponse, Status> {
+        self.read_range(caller, &request.contact, MessageRange::Earlier, true).await
+    }
+
+    async fn read_range(
+        &self,
+        caller: &Caller,
+        contact: &str,
+        range: MessageRange,
+        linearizable: bool,
+    ) -> Result<api::ListMessagesResponse, Status> {
+        let (id, principal) =
+            (ContactId::new(contact).map_err(malformed)?, caller.principal.clone());
         let live = self.reads.read_state(Viewer::Unscoped, linearizable, |centre, _| {
-            let is_own =
-                is_assigned(centre, &principal, &id) || has_returned_to(centre, &principal, &id);
-            let Some(live) = centre.contact(&id) else { return Ok((None, None, is_own)) };
-            let is_allowed = is_own
-                || scope_of(centre, &principal, READER_ROLES)
-                    .is_ok_and(|scope| is_live_contact_in_scope(&scope, centre, live));
-            let conversation = centre.conversation(&id).map(Into::into);
-            is_allowed.then_some((Some(live.arrived), conversation, is_own)).ok_or_else(unknown)
+            Ok(centre.conversation(&id).map(Into::into))
         });
-        let (freshness, (mut arrived, conversation, is_own)) = live.await?;
+        let (freshness, conversation) = live.await?;
         let read = self.read_records(&self.read_permits, move |reader| {
-            if arrived.is_none() {
-                let is_allowed =
-                    |it: &ContactRecord| is_own || can_read_closed(&reader.state, &principal, it);
-                arrived = reader.closed_contact(&id)?.filter(is_allowed).map(|it| it.arrived);
-            }
-            let page = arrived
-                .map(|since| read_messages(reader, &id, since, after_seq, limit))
-                .transpose()?;
-            Ok((page, reader.is_incomplete_since(arrived.unwrap_or(LogTime(0)))))
+            let Some(access) = read_access(reader, &principal, &id)? else {
+                return Ok((None, reader.is_incomplete_since(LogTime(0))));
+            };
+            let (page, since) = match range {
+                MessageRange::Own { after_seq, limit } => {
+                    (read_messages(reader, &id, access.arrived, after_seq, limit)?, access.arrived)
+                }
+                MessageRange::Earlier => (read_earlier(reader, &principal, &id)?, LogTime(0)),
+            };
+            Ok((Some((page, access.is_own)), reader.is_incomplete_since(since)))
         });
         let (page, incomplete) = read.await?;
-        let (messages, more) =
-            page.ok_or_else(|| not_found(&self.node, errors::text_of(&unknown()), incomplete))?;
+        let ((messages, more), is_own) = page.ok_or_else(|| {
+            not_found(
+                &self.node,
+                errors::text_of(&not_found_status("contact", contact)),
+                incomplete,
+            )
+        })?;
         if !is_own && !messages.is_empty() {
-            audit_customer_read(&self.node, caller, Some(&contact), None).await?;
+            audit_customer_read(&self.node, caller, Some(contact), None).await?;
         }
         let freshness = Some(freshness);
         Ok(api::ListMessagesResponse { freshness, messages, more, incomplete, conversation })
     }
 }
 
-fn agent_of<'a>(centre: &'a Centre, principal: &PrincipalId) -> Option<&'a Agent> {
-    let agent = centre.agent(&AgentId::new(principal.as_str()).ok()?)?;
-    centre.roles_of(principal).contains(Role::Agent).then_some(agent)
-}
-
-/// Returns the ids of the contacts that `agent` is offered, handles or is consulted about.
-fn current_contacts<'a>(
-    centre: &'a Centre,
-    agent: &'a Agent,
-) -> impl Iterator<Item = &'a ContactId> {
-    centre.tables().work_of(agent).map(|contact| contact.consult_of().unwrap_or(&contact.id))
-}
-
-/// Returns whether contact `id` is in the workspace of the agent `principal`.
-pub(super) fn is_assigned(centre: &Centre, principal: &PrincipalId, id: &ContactId) -> bool {
-    agent_of(centre, principal).is_some_and(|agent| {
-        let transferred = agent.passed_on.iter().map(|wrap_up| &wrap_up.contact);
-        current_contacts(centre, agent).chain(transferred).any(|own| own == id)
-    })
-}
-
-/// Returns whether an undelivered reply of contact `id` has returned to the agent `principal`.
-fn has_returned_to(centre: &Centre, principal: &PrincipalId, id: &ContactId) -> bool {
-    agent_of(centre, principal).is_some_and(|agent| {
-        let mut own = current_contacts(centre, agent).filter_map(|own| centre.conversation(own));
-        own.any(|conversation| conversation.returned_from.as_ref() == Some(id))
-    })
-}
-
-/// Returns whether a closed contact is in `principal`'s scope, or in the history that the agent
-/// workspace shows: the agent's own contacts, and those of the agent's current customers.
-fn can_read_closed(state: &ReplicaState, principal: &PrincipalId, record: &ContactRecord) -> bool {
-    let scope = VisibleScope::for_principal(principal, READER_ROLES, state);
-    if scope.is_ok_and(|scope| scope.is_record_visible(record)) {
-        return true;
+/// Returns the latest messages before contact `id` in its thread that `principal` may read, and
+/// whether there are older ones.
+fn read_earlier(
+    reader: &MessageReader,
+    principal: &PrincipalId,
+    id: &ContactId,
+) -> Result<(Vec<api::RecordedMessage>, bool), StorageError> {
+    let Some(thread) = reader.thread_of(id)? else { return Ok((Vec::new(), false)) };
+    let first = read_messages(reader, id, LogTime(0), 0, 1)?.0.pop();
+    let (began, limit) = (first.map_or(u64::MAX, |first| first.at_ms), PAGE_MESSAGES_MAX as usize);
+    let latest =
+        reader.latest_of_thread(&thread, limit + 1, |it| it.contact != *id && it.at.0 <= began)?;
+    let mut first_seqs = BTreeMap::new();
+    first_seqs.extend(latest.iter().take(limit).map(|it| (&it.contact, it.seq)));
+    let mut messages = Vec::new();
+    for (contact, seq) in first_seqs {
+        if let Some(access) = read_access(reader, principal, contact)? {
+            messages.extend(read_messages(reader, contact, access.arrived, seq - 1, limit)?.0);
+        }
     }
-    let (board, agent, current) = {
-        let view = state.view();
-        let centre = view.centre();
-        let Some(agent) = agent_of(centre, principal) else { return false };
-        let current = current_contacts(centre, agent).filter_map(|id| centre.contact_slot(id));
-        (centre.board(), agent.clone(), current.collect::<Vec<_>>())
-    };
-    let is_visible =
-        |current: Option<&Contact>| board.past_seen(&agent, current).has(&record.queue);
-    let is_same_customer = |current: &Contact| {
-        let both = customer(current.channel, &current.attributes).zip(record.customer());
-        both.is_some_and(|(current, past)| customer_id_variants(&board, &current).contains(&past))
-    };
-    let mut current = current.into_iter().map(|slot| board.contact(slot));
-    record.agents().contains(&agent.id()) && is_visible(None)
-        || current.any(|contact| is_same_customer(contact) && is_visible(Some(contact)))
+    // A released message is in the thread twice.
+    messages.retain(|message| !message.released);
+    messages.sort_by(|a, b| a.cursor.cmp(&b.cursor));
+    Ok((messages, latest.len() > limit))
 }
 
 /// Returns up to `limit` messages after `after_seq` with their delivery status, and whether more

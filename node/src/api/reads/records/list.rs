@@ -265,6 +265,11 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                     deleted_before_ms: deleted.map(|before| before.0),
                     live: live.transpose()?.unwrap_or_default(),
                     has_looked: true,
+                    linked_customers: request
+                        .customer
+                        .iter()
+                        .flat_map(|id| i18n::numbers::linked_customer_ids(board, id))
+                        .collect(),
                 })
             },
         );

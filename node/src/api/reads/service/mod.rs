@@ -76,6 +76,8 @@ pub(crate) enum ScanPool {
     General,
     Searches,
     ScreenPops,
+    /// The lists of agents' and supervisors' inboxes.
+    Inboxes,
 }
 
 /// Serves reads of the contact centre and the cluster. Clones share the concurrency limits.
@@ -85,7 +87,7 @@ pub struct ReadsService<RT: AsyncRuntime> {
     /// The islands that this node may have to merge.
     pub(super) islands: Option<Islands<RT>>,
     /// The permits of each [`ScanPool`].
-    scan_permits: [Arc<Semaphore>; 3],
+    scan_permits: [Arc<Semaphore>; 4],
     pub(super) report_permits: Arc<Semaphore>,
     pub(super) preview_permits: Arc<Semaphore>,
 }
@@ -107,8 +109,13 @@ impl<RT: AsyncRuntime> Clone for ReadsService<RT> {
 impl<RT: AsyncRuntime> ReadsService<RT> {
     pub fn new(node: Node<RT>, records: Arc<RecordStore>) -> Self {
         let turns = |count| Arc::new(Semaphore::new(count));
-        let scan_permits =
-            [CONCURRENT_SCANS_MAX, CONCURRENT_SEARCHES_MAX, CONCURRENT_SCREEN_POPS_MAX].map(turns);
+        let scan_permits = [
+            CONCURRENT_SCANS_MAX,
+            CONCURRENT_SEARCHES_MAX,
+            CONCURRENT_SCREEN_POPS_MAX,
+            CONCURRENT_SCANS_MAX,
+        ]
+        .map(turns);
         let (report_permits, preview_permits) = (turns(1), turns(1));
         Self { node, records, islands: None, scan_permits, report_permits, preview_permits }
     }

@@ -238,6 +238,9 @@ pub(crate) struct ContactRecords {
     /// Whether earlier matches may have been cut off by the limit.
     more: bool,
     pub contacts: Vec<RecordRow>,
+    /// The other ids of the requested customer, whose contacts are included.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub linked_customers: Vec<String>,
     /// The period of a report. Other searches have none.
     #[serde(skip_serializing_if = "Option::is_none")]
     period: Option<ReportPeriod>,
@@ -405,6 +408,7 @@ impl ContactRecords {
                     freshness: Freshness::of(page.freshness)?,
                     incomplete,
                     deleted_before_ms: page.deleted_before_ms,
+                    linked_customers: page.linked_customers,
                     more,
                     contacts,
                     live,

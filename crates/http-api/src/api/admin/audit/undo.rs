@@ -113,6 +113,7 @@ pub(super) fn is_supported_inverse(inverse: &Command) -> bool {
             S::CancelDrain { .. } | S::SetNodeRole { .. } | S::KeepNode { .. } | S::MoveNode { .. },
         )
         | Command::Announcement(_)
+        | Command::Conversation(_)
         | Command::Prompt(_)
         | Command::Campaign(_)
         | Command::Workforce(_)

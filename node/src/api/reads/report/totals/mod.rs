@@ -43,7 +43,7 @@ use super::{AggregationError, StateFork};
 
 /// The version of the totals' encoding and rules. Raise it with any change, so that stored totals
 /// are recomputed.
-const FORMAT: u128 = 1;
+const FORMAT: u128 = 2;
 /// The repeat-contact windows that have totals, in days: the defaults of the web app and the CLI.
 pub(super) const REPEAT_WINDOWS: [u8; 2] = [3, 7];
 /// The [kind](TotalKey::kind) of the totals other than repeat contacts, whose kind is their window.

@@ -29,7 +29,7 @@ fn channel_number(channel: Option<Channel>) -> u64 {
 struct RowCounters<'a> {
     counts: [&'a mut u32; 23],
     histogram: &'a mut [u32],
-    sums: [&'a mut u64; 18],
+    sums: [&'a mut u64; 22],
     maximum: &'a mut u64,
 }
 
@@ -51,6 +51,7 @@ impl<'a> RowCounters<'a> {
         let QualityCounters { packets, lost: lost_packets, jitter_sum_ms } = quality;
         let ResponseCounters {
             responded, first_response_sum_ms, resolved: resolutions, resolution_sum_ms,
+            open_responded, open_first_response_sum_ms, open_resolved, open_resolution_sum_ms,
         } = responses;
         let AgentTime { handling, available } = time;
         let RepeatCounters { repeats, first_contacts, resolved, undecided, unknown } = repeats;
@@ -67,6 +68,7 @@ impl<'a> RowCounters<'a> {
                 unanswered_wait_ms, packets, lost_packets, jitter_sum_ms, responded,
                 first_response_sum_ms, resolutions, resolution_sum_ms, &mut ready.0,
                 &mut unreachable.0, &mut handling.0, &mut available.0,
+                open_responded, open_first_response_sum_ms, open_resolved, open_resolution_sum_ms,
             ],
             maximum: wait_max_ms,
         }

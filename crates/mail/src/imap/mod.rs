@@ -1,7 +1,9 @@
-//! A read-only IMAP connection to one folder, with a time limit on every command.
+//! An IMAP connection that reads one folder, with a time limit on every command.
 //!
 //! After the login, responses are read here instead of through `async_imap`'s helpers. Those report
 //! a rejected or interrupted `FETCH` or `SEARCH` as an empty result, which would skip mail.
+
+mod folders;
 
 use std::io;
 use std::pin::Pin;
@@ -425,7 +427,7 @@ pub(crate) fn quote(text: &str) -> String {
 }
 
 /// Encodes a folder's name in modified UTF-7 (RFC 3501, section 5.1.3).
-fn encode_folder(name: &str) -> String {
+pub(crate) fn encode_folder(name: &str) -> String {
     let is_printable = |unit: &u16| (0x20..0x7f).contains(unit);
     let units: Vec<u16> = name.encode_utf16().collect();
     let encode = |run: &[u16]| {

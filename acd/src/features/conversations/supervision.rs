@@ -1,0 +1,186 @@
+//! Supervisors' commands: assigning and closing conversations, and blocking senders.
+
+use alloc::{string::String, vec, vec::Vec};
+
+use super::customer_table::{CustomerEntry, stored_entity};
+use super::{ConversationRoute, ConversationSlots, limits};
+use crate::agent::Agent;
+use crate::apply::{Outcome, unknown_object};
+use crate::channel::Channel;
+use crate::codec::stored::{malformed, stored_messages};
+use crate::config::limit;
+use crate::contact::{Contact, Stage};
+use crate::event::OfferEnd;
+use crate::ids::{AgentId, ContactId, PrincipalId, QueueId};
+use crate::record::{Outcome as Ending, customer};
+use crate::rejection::Rejection;
+use crate::reply::Reply;
+use crate::scope::Scope;
+use crate::state::centre::Centre;
+use crate::table::Slot;
+use crate::text::Label;
+use crate::time::LogTime;
+
+/// A customer whose messages are set aside, and whose chats are rejected.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct BlockedSender {
+    /// The contact with which the sender was blocked. The audit log names only this contact.
+    pub contact: ContactId,
+    /// The canonical customer id.
+    pub customer: Label,
+    /// The contact's queue.
+    pub queue: QueueId,
+    /// When the sender was blocked.
+    pub since: LogTime,
+}
+
+stored_messages! { BlockedSender { contact, customer, queue; since as since_ms } }
+stored_entity!(BlockedSender by contact);
+
+impl CustomerEntry for BlockedSender {
+    fn ids(&self) -> Vec<String> {
+        vec![self.customer.as_str().into()]
+    }
+}
+
+impl Centre {
+    /// Returns whether a conversation is within `scope`. An unknown one is, so that the command's
+    /// handler can report it.
+    pub(super) fn covers_conversation(&self, scope: &Scope, id: &ContactId) -> bool {
+        if let Some(contact) = self.contact(id) {
+            self.covers(scope, contact)
+        } else if let Some(thread) = self.inactive_contact(id) {
+            scope.has_contact(
+                &thread.route.queue,
+                thread.owner.as_ref().and_then(|id| self.agent(id)),
+            )
+        } else {
+            self.features
+                .conversations
+                .blocked
+                .get(id.as_str())
+                .is_none_or(|it| scope.has_queue(&it.queue))
+        }
+    }
+
+    /// Checks that each contact is the latest of its thread, so that a command from an outdated list
+    /// cannot overlook a new message.
+    fn check_bulk(&mut self, contacts: &[ContactId]) -> Result<(), Rejection> {
+        limit("conversations in one command", contacts.len(), limits::BULK_MAX)?;
+        for id in contacts {
+            self.find_contact(id);
+            if self.conversation(id).is_none() && self.inactive_contact(id).is_none() {
+                return Err(Rejection::ConversationTaken { contact: id.clone() });
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn assign_conversations(
+        &mut self,
+        principal: &PrincipalId,
+        contacts: &[ContactId],
+        owner: &AgentId,
+    ) -> Outcome {
+        self.check_bulk(contacts)?;
+        let (agent, is_takeover) = (self.find_agent(owner)?, principal.as_str() == owner.as_str());
+        for slots in contacts.iter().filter_map(|id| self.conversation_slots(id)) {
+            let Contact { stage, channel, .. } = *self.contacts.get(slots.contact);
+            if matches!(stage, Stage::WrapUp { .. } | Stage::Stranded { .. }) {
+                return Err(self.wrong_state(slots.contact));
+            } else if is_takeover {
+                self.check_can_take(agent, channel)?;
+            } else if !self.media_waited_for(agent).contains(channel.medium()) {
+                return Err(malformed("a live conversation can be assigned only to an agent who is available for its channel".into()));
+            }
+        }
+        for id in contacts {
+            if let Some(slots) = self.conversation_slots(id) {
+                self.reassign_conversation(slots, agent, is_takeover)?;
+            } else if let Some(mut thread) = self.inactive_contact(id).cloned() {
+                thread.owner = Some(owner.clone());
+                self.features.conversations.insert_inactive(thread);
+            }
+        }
+        Ok(Reply::Done)
+    }
+
+    fn reassign_conversation(
+        &mut self,
+        slots: ConversationSlots,
+        agent: Slot<Agent>,
+        is_takeover: bool,
+    ) -> Outcome {
+        let Contact { stage, channel, queue, .. } = *self.contacts.get(slots.contact);
+        match stage.engagement() {
+            Some(with) if with.agent == agent => return Ok(Reply::Done),
+            Some(with) if stage.is_live() => self.detach_for_transfer(slots.contact, with, queue),
+            Some(with) => self.end_offer(slots.contact, with, OfferEnd::Withdrawn),
+            None => self.stop_waiting(slots.contact),
+        }
+        if is_takeover && self.check_can_take(agent, channel).is_ok() {
+            return self.connect_conversation(slots, agent);
+        }
+        let owner = self.agents.get(agent).id().clone();
+        let past_offers = self.contacts.get_mut(slots.contact).past_offers.iter_mut();
+        past_offers.filter(|it| it.agent == owner).for_each(|it| it.excluded_until = None);
+        let wait = match channel {
+            Channel::Chat => self.queues.get(queue).config.preferred_wait,
+            _ => limits::ASSIGNED_WAIT_MAX,
+        };
+        self.set_preferred_agent(slots.contact, owner.clone(), self.now().plus(wait));
+        self.features.conversations.change(slots.conversation).owner = Some(owner);
+        self.return_to_queue(slots.contact);
+        Ok(Reply::Done)
+    }
+
+    pub(super) fn close_conversations(&mut self, contacts: &[ContactId]) -> Outcome {
+        self.check_bulk(contacts)?;
+        for id in contacts {
+            if let Some(slots) = self.conversation_slots(id) {
+                self.remove_conversation(slots.contact, Ending::Removed, OfferEnd::Withdrawn);
+            } else if let Some(mut thread) = self.features.conversations.pending.remove(id.as_str())
+            {
+                (thread.parking, thread.since, thread.deadline) =
+                    (None, self.now(), self.recent_until());
+                self.features.conversations.insert_inactive(thread);
+            }
+        }
+        Ok(Reply::Done)
+    }
+
+    pub(super) fn is_blocked(&self, route: &ConversationRoute) -> bool {
+        let blocked = &self.features.conversations.blocked;
+        customer(route.channel, &route.attributes)
+            .is_some_and(|id| blocked.with_id(&id).next().is_some())
+    }
+
+    pub(super) fn block_sender(&mut self, contact: ContactId) -> Outcome {
+        let contacts = [contact.clone()];
+        self.check_bulk(&contacts)?;
+        let live = self
+            .contact(&contact)
+            .map(|it| (self.queues.get(it.queue).id(), it.channel, &it.attributes));
+        let ended = self
+            .inactive_contact(&contact)
+            .map(|it| (&it.route.queue, it.route.channel, &it.route.attributes));
+        let sender = live
+            .or(ended)
+            .and_then(|(queue, channel, all)| Some((queue.clone(), customer(channel, all)?)));
+        let (queue, id) = sender.ok_or_else(super::links::no_customer)?;
+        let (since, blocked) = (self.now(), &mut self.features.conversations.blocked);
+        if blocked.with_id(&id).next().is_none() {
+            limit("blocked senders", blocked.len() + 1, limits::BLOCKED_MAX)?;
+            blocked.insert(BlockedSender { contact, customer: Label::new(&id)?, queue, since });
+        }
+        self.close_conversations(&contacts)
+    }
+
+    pub(super) fn unblock_sender(&mut self, contact: &ContactId) -> Outcome {
+        let removed = self.features.conversations.blocked.remove(contact.as_str());
+        removed
+            .map(|_| Reply::Done)
+            .ok_or_else(|| unknown_object("blocked sender", contact.as_str()))
+    }
+}

@@ -1,0 +1,81 @@
+//! Internal notes, and supervisors' actions on conversations.
+
+use acd::record::Outcome;
+use acd::roles::Role;
+
+use super::*;
+
+fn assign(id: &str, to: &str) -> C {
+    C::Assign { contacts: vec![contact(id)], agent: agent(to) }
+}
+
+#[test]
+fn notes_are_neither_sent_nor_audited_with_their_text() {
+    let (mut s, id) = answered(Channel::Email);
+    let content = MessageContent::plain("careful").unwrap();
+    let note = C::AddNote {
+        contact: contact(&id),
+        token: s.token(&id),
+        id: label("n"),
+        content: content.clone(),
+    };
+    assert_eq!(s.apply_ok("anna", note.clone()), s.apply_ok("anna", note));
+    s.apply_ok("olena", C::Whisper { contact: contact(&id), content: Some(content) });
+    assert_eq!(transcript(&s, &id)[1..], ["2 System: careful", "3 System: careful"]);
+    assert_eq!((s.centre.outbox_len(), conversation(&s, &id).first_reply), (0, None));
+    assert_eq!(
+        s.audit().last().unwrap().command,
+        C::Whisper { contact: contact(&id), content: None }.into()
+    );
+}
+
+#[test]
+fn takeover_fences_the_previous_agent() {
+    let (mut s, id) = answered(Channel::Chat);
+    let late = reply(&s, &id, "late", None);
+    s.put_agent(roster_entry("lead", "lviv", &[]));
+    s.grant("lead", &[Role::Supervisor], None);
+    assert_eq!(s.refused("lead", assign(&id, "lead")).code(), "malformed");
+    s.log_in("lead", "lviv");
+    s.apply_ok("lead", assign(&id, "lead"));
+    assert_eq!((s.state(&id), s.with(&id).as_deref()), ("connected", Some("lead")));
+    assert_eq!(s.refused("anna", late).code(), "stale-token");
+    s.apply_ok("lead", assign(&id, "anna"));
+    assert_eq!((s.state(&id), s.with(&id).as_deref()), ("offered", Some("anna")));
+}
+
+#[test]
+fn reassigned_thread_returns_to_its_new_owner() {
+    let (mut s, id) = parked();
+    s.add_ready_agent("boris", "lviv", &[("support", 1)]);
+    s.apply_ok("olena", assign(&id, "boris"));
+    let (next, _) = post(&mut s, receive(Channel::Email, "t", "again"));
+    assert_eq!(s.with(&next).as_deref(), Some("boris"));
+}
+
+#[test]
+fn bulk_close_from_an_outdated_list_closes_nothing() {
+    let (mut s, old) = parked();
+    let (other, _) = post(&mut s, receive(Channel::Email, "other", "hello"));
+    let (next, _) = post(&mut s, receive(Channel::Email, "t", "again"));
+    let close = |id: &str| C::Close { contacts: vec![contact(&other), contact(id)] };
+    assert_eq!(s.refused("olena", close(&old)).code(), "conversation-taken");
+    s.apply_ok("olena", close(&next));
+    assert_eq!(s.centre.conversation_count(), 0);
+}
+
+#[test]
+fn blocked_senders_mail_is_set_aside_until_the_block_ends() {
+    let (mut s, id) = parked();
+    s.apply_ok("olena", C::Block { contact: contact(&id) });
+    reload(&mut s);
+    let (aside, _) = post(&mut s, receive(Channel::Email, "other", "spam"));
+    assert_eq!((s.record(&aside).outcome, s.centre.pending_count()), (Outcome::Discarded, 0));
+    assert!(matches!(
+        s.apply_ok("desk", receive(Channel::Chat, "chat", "spam")),
+        Reply::TurnedAway { .. }
+    ));
+    s.apply_ok("olena", C::Unblock { contact: contact(&id) });
+    let (next, _) = post(&mut s, receive(Channel::Email, "other", "sorry"));
+    assert_eq!(s.state(&next), "offered");
+}
