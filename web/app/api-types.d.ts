@@ -1361,6 +1361,37 @@ export type ContactWrapUpStartedEvent = {
   type: "quorumcall.contact.wrap-up-started"
 }
 
+/** An action on conversations, which are named by their threads' latest contacts. */
+export type ConversationAction = {
+  action: "assign"
+  agent: string
+  contacts: string[]
+} | {
+  action: "close"
+  contacts: string[]
+} | {
+  action: "block"
+  contact: string
+} | {
+  action: "unblock"
+  contact: string
+} | {
+  action: "whisper"
+  contact: string
+  text: string
+} | {
+  action: "name"
+  contact: string
+  name: string
+} | {
+  action: "link"
+  contact: string
+  customer: string
+} | {
+  action: "unlink"
+  contact: string
+}
+
 /** Contact counters and derived ratios. */
 export type Counters = {
   /** (Abandoned − short abandons) / offered. */
@@ -1770,7 +1801,7 @@ export type ExternalService = {
   cause: string | null
   /** The gateway's principal. */
   gateway: string
-  /** `pbx`, `trunk`, `inbox-receive`, `inbox-send`, `crm`, `webhook`, `transcription` or `recording-files`. */
+  /** `pbx`, `trunk`, `inbox-receive`, `inbox-send`, `sent-folder`, `crm`, `webhook`, `transcription` or `recording-files`. */
   kind: string
   /** The latest error, even if the service has recovered. Plain text. */
   last_error: string | null
@@ -2163,6 +2194,30 @@ export type ListReport = {
   unusable: number
 }
 
+/** A live, pending or recently closed conversation, or a blocked sender. */
+export type ListedConversation = {
+  /** Whether a pending conversation waits for the customer. */
+  awaits_customer: boolean
+  /** Null for a blocked sender. */
+  channel: "voice" | "chat" | "email" | "message" | "callback" | "outgoing" | null
+  /** The thread's latest contact. */
+  contact: string
+  /** The customer's id. */
+  customer: string | null
+  /** When a pending conversation is due. */
+  due_at: string | null
+  name: string | null
+  /** The current, last or assigned agent. */
+  owner: string | null
+  queue: string
+  /** When a live contact arrived, or any other ended. */
+  since: string | null
+  /** `waiting`, `open`, `pending`, `closed` or `blocked`. */
+  state: string
+  /** The latest subject, or the start of the customer's last message. */
+  subject: string | null
+}
+
 /** A mean of percentages, with its margin of error. */
 export type MeanScore = {
   /** Number of values. */
@@ -2182,6 +2237,7 @@ export type Message = {
   attachments: Attachment[]
   /** The kind of author. `system` marks automatic replies, and notices such as bounces. */
   author: "customer" | "agent" | "system"
+  cc: string[]
   /** Channel of a contact. `callback` is a call back to the customer; `outgoing` is an outbound call made by an agent. */
   channel: "voice" | "chat" | "email" | "message" | "callback" | "outgoing"
   /** The idempotency key of an agent's message. */
@@ -2191,16 +2247,26 @@ export type Message = {
   delivery: "pending" | "sent" | "failed" | null
   /** Why the delivery failed. */
   failure: string | null
+  /** Whether an agent's e-mail forwards the thread. */
+  forward: boolean
+  /** The From address of a received e-mail. */
+  from: string | null
   /** Whether the original has an HTML version. */
   has_html: boolean
   /** Whether the original and its attachments can be requested from their source. */
   has_original: boolean
+  /** Whether this is an internal note by `sender_name`. The customer never receives it. */
+  note: boolean
+  /** The address of the mailbox that received the e-mail. */
+  own_address: string | null
   /** Whether this is the notice that the conversation may have been answered before a restore. */
   possibly_answered: boolean
   /** The contact's queue at the time. */
   queue: string
   /** Whether a supervisor has released the set-aside message. */
   released: boolean
+  /** Whether this is the notice that a pending conversation is due. */
+  reminder: boolean
   /** The address to which replies go. */
   reply_to: string | null
   /** The author's display name. Customers choose their own. */
@@ -2208,12 +2274,14 @@ export type Message = {
   /** The message's number within the contact, from 1. */
   seq: number
   /** Why the message was set aside instead of being routed to an agent. */
-  set_aside: "automatic-reply" | "delivery-report" | "own-message" | "other" | null
+  set_aside: "automatic-reply" | "delivery-report" | "own-message" | "other" | "blocked" | null
   /** When the cluster stored the message. A search's period refers to this time. */
   stored_at: string | null
   subject: string | null
   /** Plain text. Escape it before inserting it into HTML. */
   text: string
+  /** The To addresses of an e-mail. */
+  to: string[]
   /** Whether the original's text is longer. */
   truncated: boolean
   /** In a notice about an undelivered reply: the reply's contact. `text` is the failure. */
@@ -2480,6 +2548,22 @@ export type Offer = {
   screen_pop: ScreenPop
   /** Site at which the agent works. */
   site: string
+}
+
+/** Response times in the queue's opening hours, without the time spent waiting for the customer. */
+export type OpeningHoursTimes = {
+  /** Their total time. */
+  first_response_sum_ms: number
+  /** `first_response_sum_ms` / `responded`. */
+  mean_first_response_ms: number | null
+  /** `resolution_sum_ms` / `resolved`. */
+  mean_resolution_ms: number | null
+  /** Their total time. */
+  resolution_sum_ms: number
+  /** Number of resolutions that were measured in opening hours. */
+  resolved: number
+  /** Number of first responses that were measured in opening hours. */
+  responded: number
 }
 
 /** An inbox's undelivered replies. */
@@ -3049,6 +3133,8 @@ export type ResponseTimes = {
   mean_first_response_ms: number | null
   /** `resolution_sum_ms` / `resolved`. */
   mean_resolution_ms: number | null
+  /** The same figures in opening hours. Absent if none were measured, as below feature level 6. */
+  opening_hours?: OpeningHoursTimes | null
   /** Total time from arrival to the end of those conversations, without wrap-up. */
   resolution_sum_ms: number
   /** Number of conversations with a reply that were handled to their end. */

@@ -2,7 +2,7 @@
 
 /** @import {Gateways} from './gateways.js' */
 /**
- * @typedef {{cursor: string, seq: number, id?: string, name: string, text: string, at: number}} Message `id` marks the
+ * @typedef {{cursor: string, seq: number, id?: string, name: string, text: string, at: number, image?: string}} Message `id` marks the
  *   visitor's own. `seq` starts at 1 in each chat.
  */
 /** @typedef {{id: string, text: string, isStored?: boolean}} OutgoingMessage */
@@ -18,15 +18,16 @@
  */
 /** @typedef {{messages: Message[], after: string | null, status: Status, others?: string[]}} Update */
 /**
- * @typedef {{token: string, used: number, isActive: boolean, read: string, rated?: Record<string, string>}} Visitor
- *   Shared by all tabs. `rated` has the `surveyKey` at each question's last answer.
+ * @typedef {{token: string, used: number, isActive: boolean, isUnanswered?: boolean, read: string, rated?: Record<string, string>, user?: string}} Visitor
+ *   Shared by all tabs. `rated` has the `surveyKey` at each question's last answer. `user` is the site's signed-in user.
  */
-/** @typedef {{token?: string, isOpen: boolean, draft: string, outbox: OutgoingMessage[]}} TabState */
+/** @typedef {{token?: string, isOpen: boolean, draft: string, outbox: OutgoingMessage[], details?: {name?: string, email: string}}} TabState */
 
 const VISITOR_LIFETIME_MS = 30 * 86_400_000
 const SURVEY_LIFETIME_MS = 86_400_000
 const TYPING_INTERVAL_MS = 5000
 const BACKOFF_MAX_MS = 5000
+const IMAGE_BYTES_MAX = 2 << 20
 
 /** Returns 128 random bits in hexadecimal. */
 export const randomId = () =>
@@ -46,17 +47,21 @@ export class Chat {
   /** The error code of the visitor's last action, if it failed. */
   error = ''
   onChange = () => {}
+  /** Called when a reply arrives that the visitor is not looking at. */
+  onUnseenReply = () => {}
+  isUploading = false
   /** @type {string | null} */
   #after = null
   /** @type {AbortController | undefined} */
   #stream
   #isSending = false
   #typedAt = 0
+  #hasRead = false
 
   /**
    * @param {Gateways} gateways
    * @param {string} key the storage key
-   * @param {() => object} context describes the visitor and the page to the agent
+   * @param {() => {identity?: string}} context describes the visitor and the page to the agent
    */
   constructor(gateways, key, context) {
     this.gateways = gateways
@@ -87,8 +92,13 @@ export class Chat {
     return hasEnded && reply && !reply.id && Date.now() - reply.at < SURVEY_LIFETIME_MS ? reply.cursor : ''
   }
 
+  /** An agent may still answer a chat that has ended, so each page checks once for a reply. */
+  get #awaitsReply() {
+    return this.visitor.isUnanswered && !this.#hasRead
+  }
+
   get #needsStream() {
-    return this.tab.isOpen || this.visitor.isActive || this.tab.outbox.length > 0
+    return this.#awaitsReply || this.tab.isOpen || this.visitor.isActive || this.tab.outbox.length > 0
   }
 
   /** Continues a chat from an earlier page, if there is one. */
@@ -100,6 +110,7 @@ export class Chat {
 
   /** @param {boolean} isOpen */
   setOpen(isOpen) {
+    this.checkUser()
     this.tab.isOpen = isOpen
     this.visitor.used = Date.now()
     this.#commit()
@@ -119,6 +130,8 @@ export class Chat {
   sendDraft() {
     const text = this.tab.draft.trim()
     if (!text) return
+    this.checkUser()
+    this.visitor.user = userOf(this.context().identity)
     this.tab.outbox.push({id: randomId(), text})
     this.error = ''
     this.visitor.used = Date.now()
@@ -135,6 +148,27 @@ export class Chat {
     if (isStored) this.setDraft('')
     if (isStored && this.status.stage === 'waiting') await this.end()
     return isStored
+  }
+
+  /** @param {File} file */
+  async sendScreenshot(file) {
+    this.isUploading = file.size <= IMAGE_BYTES_MAX
+    this.error = this.isUploading ? '' : 'bad-image'
+    this.onChange()
+    if (!this.isUploading) return
+    const reader = new FileReader()
+    reader.readAsDataURL(file)
+    await new Promise(done => reader.addEventListener('loadend', done))
+    await this.#act('screenshot', {id: randomId(), image: String(reader.result).split(',')[1] ?? ''})
+    if (this.error === 'rejected') this.error = 'image-rejected'
+    this.isUploading = false
+    this.onChange()
+  }
+
+  /** Starts a new transcript if the user of the last one has signed out of the site, or another has signed in. */
+  checkUser() {
+    const user = userOf(this.context().identity)
+    if (this.visitor.user && this.visitor.user !== user) this.forget()
   }
 
   end() {
@@ -188,7 +222,12 @@ export class Chat {
     for (let failures = 0; ; ) {
       const message = this.tab.outbox.find(({isStored}) => !isStored)
       if (!message) break
-      const result = await this.#post('messages', {...this.context(), id: message.id, text: message.text})
+      const result = await this.#post('messages', {
+        ...this.context(),
+        ...this.tab.details,
+        id: message.id,
+        text: message.text,
+      })
       const canRetry = result === 'unavailable' || result === 'too-many-requests'
       message.isStored = result === 'ok'
       this.error = message.isStored || result === 'unavailable' ? '' : result
@@ -228,6 +267,9 @@ export class Chat {
 
   /** @param {Update} update */
   #onUpdate({messages, after, status}) {
+    const last = this.messages.at(-1)?.cursor
+    const hasReply = last && messages.some(({id, cursor}) => !id && cursor > last)
+    if (hasReply && !(this.tab.isOpen && document.hasFocus())) this.onUnseenReply()
     const byCursor = new Map([...this.messages, ...messages].map(message => [message.cursor, message]))
     this.messages = [...byCursor.values()].sort((a, b) => (a.cursor < b.cursor ? -1 : 1))
     this.tab.outbox = this.tab.outbox.filter(({id}) => !this.messages.some(message => message.id === id))
@@ -235,6 +277,8 @@ export class Chat {
     this.status = status
     this.link = 'online'
     this.visitor.isActive = status.stage !== 'idle'
+    this.visitor.isUnanswered = Boolean(this.messages.at(-1)?.id) || this.unread > 0
+    this.#hasRead = true
     this.#commit()
     if (!this.#needsStream) this.#stream?.abort()
   }
@@ -279,4 +323,13 @@ export class Chat {
 /** @returns {Visitor} */
 function newVisitor() {
   return {token: randomId(), used: Date.now(), isActive: false, read: ''}
+}
+
+/** Returns the subject of a site's token, which only the server verifies. @param {string} [token] @returns {string | undefined} */
+function userOf(token = '') {
+  try {
+    return JSON.parse(atob(token.split('.')[1].replaceAll('-', '+').replaceAll('_', '/'))).sub
+  } catch {
+    return undefined
+  }
 }

@@ -3,6 +3,7 @@
 
 import {keepAttached} from './attachment.js'
 import {Chat} from './chat.js'
+import {chime} from './chime.js'
 import {Gateways} from './gateways.js'
 import {Panel} from './panel.js'
 import {language} from './texts.js'
@@ -24,8 +25,8 @@ function textColorOn(color) {
   return 1.05 / (0.2126 * r + 0.7152 * g + 0.0722 * b + 0.05) >= 4.5 ? '#fff' : '#000'
 }
 
-/** @param {{inbox: string, path: string, others: string[], hasOfflineForm: boolean, questions: Question[], styles: string}} server */
-export async function start({inbox, path, others, hasOfflineForm, questions, styles}) {
+/** @param {{inbox: string, path: string, others: string[], hasOfflineForm: boolean, hasVisitorForm: boolean, questions: Question[], styles: string}} server */
+export async function start({inbox, path, others, hasOfflineForm, hasVisitorForm, questions, styles}) {
   const {src, dataset} = /** @type {HTMLScriptElement} */ (document.currentScript)
   if (document.readyState === 'loading') await new Promise(done => addEventListener('DOMContentLoaded', done))
   // A page may load the script from several gateways, in case one is down, and again with each soft navigation.
@@ -49,14 +50,21 @@ export async function start({inbox, path, others, hasOfflineForm, questions, sty
   root.adoptedStyleSheets = [sheet]
 
   // The query and the fragment may contain secrets.
-  const context = () => ({language, name: page[SCRIPT_DATA]?.name, path: location.pathname})
+  const context = () => ({
+    language,
+    name: page[SCRIPT_DATA]?.name,
+    identity: page[SCRIPT_DATA]?.identity,
+    path: location.pathname,
+  })
   const chat = new Chat(new Gateways([new URL(src).origin, ...others], path), `quorumcall.chat.${inbox}`, context)
-  const panel = new Panel(root, chat, {title, greeting, hasOfflineForm, questions})
+  const panel = new Panel(root, chat, {title, greeting, hasOfflineForm, hasVisitorForm, questions})
   keepAttached(host, () => {
     // A detour through another document drops constructed style sheets.
     root.adoptedStyleSheets = [sheet]
     panel.restore()
   })
   chat.onChange = () => panel.render()
+  if (dataset.sound !== 'off') chat.onUnseenReply = chime
+  chat.checkUser()
   chat.resume()
 }

@@ -5,13 +5,20 @@ import {offlineForm, TEXT_LENGTH_MAX} from './offline-form.js'
 import {Survey} from './survey.js'
 import {formatTime, t} from './texts.js'
 import {Transcript} from './transcript.js'
+import {visitorForm} from './visitor-form.js'
 
 /** @import {Chat} from './chat.js' */
 /** @import {Question} from './survey.js' */
 /** @import {TextId} from './texts.js' */
 
 /** @type {Record<string, TextId>} */
-const ERRORS = {'too-many-requests': 'tooFast', 'bad-email': 'badEmail', closed: 'busy'}
+const ERRORS = {
+  'too-many-requests': 'tooFast',
+  'bad-email': 'badEmail',
+  closed: 'busy',
+  'bad-image': 'badImage',
+  'image-rejected': 'imageRejected',
+}
 /** Screens on which the window is modal and covers the page. */
 const smallScreen = matchMedia('(max-width: 520px), (max-height: 460px)')
 
@@ -47,6 +54,8 @@ export class Panel {
   #back = button('chip', t('back'), () => this.#showForm(false))
   #end = button('chip', t('end'), () => this.chat.end())
   #forget = button('chip', t('forget'), () => this.chat.forget())
+  #picker = h('input', {type: 'file', accept: 'image/png,image/jpeg,image/gif,image/webp', hidden: ''})
+  #attach = button('chip', t('attach'), () => this.#picker.click())
   #wantsForm = false
   /** The address in the offline message that the visitor has just sent. */
   #replyAddress = ''
@@ -56,13 +65,14 @@ export class Panel {
   /**
    * @param {ShadowRoot} root
    * @param {Chat} chat
-   * @param {{title?: string, greeting?: string, hasOfflineForm: boolean, questions: Question[]}} options
+   * @param {{title?: string, greeting?: string, hasOfflineForm: boolean, hasVisitorForm: boolean, questions: Question[]}} options
    */
-  constructor(root, chat, {title = t('title'), greeting = t('greeting'), hasOfflineForm, questions}) {
+  constructor(root, chat, {title = t('title'), greeting = t('greeting'), hasOfflineForm, hasVisitorForm, questions}) {
     this.root = root
     this.chat = chat
     this.hasOfflineForm = hasOfflineForm
     this.form = offlineForm(chat, email => this.#showForm(false, email))
+    this.visitorForm = hasVisitorForm ? visitorForm(chat) : undefined
     this.survey = new Survey(chat, questions)
     this.greeting = h('p', {class: 'bubble greeting'}, greeting)
     const content = [
@@ -72,6 +82,7 @@ export class Panel {
       this.survey.element,
       this.#notice,
       this.form.element,
+      this.visitorForm?.element ?? '',
     ]
     this.body = h('div', {class: 'body', tabindex: '0', role: 'group', 'aria-label': title}, ...content)
     const header = h(
@@ -81,7 +92,16 @@ export class Panel {
       h('div', {}, h('h2', {}, title), this.#status),
       button('minimise', t('minimise'), () => this.#setOpen(false), 'down'),
     )
-    const actions = h('div', {class: 'actions'}, this.#leave, this.#back, this.#end, this.#forget)
+    const actions = h(
+      'div',
+      {class: 'actions'},
+      this.#attach,
+      this.#leave,
+      this.#back,
+      this.#end,
+      this.#forget,
+      this.#picker,
+    )
     this.dialog = h('dialog', {'aria-label': title}, header, this.body, this.#error, actions, this.#composer)
     this.#launcher.append(this.#badge)
     root.append(this.#launcher, this.#announcement, this.dialog)
@@ -93,6 +113,10 @@ export class Panel {
 
   #listen() {
     this.#input.oninput = () => this.chat.setDraft(this.#input.value)
+    this.#picker.onchange = () => {
+      for (const file of this.#picker.files ?? []) this.chat.sendScreenshot(file)
+      this.#picker.value = ''
+    }
     this.dialog.oncancel = () => this.#setOpen(false)
     this.dialog.onkeydown = event => {
       // The page's shortcuts cannot see that a field in a shadow tree has the focus.
@@ -201,6 +225,10 @@ export class Panel {
     this.#composer.hidden = showsForm || isClosed
     this.greeting.hidden = this.#composer.hidden && !messages.length
     this.#leave.hidden = !canLeaveMessage || showsForm || !(isClosed || messages.at(-1)?.id)
+    this.visitorForm?.render(isIdle && !this.#composer.hidden && !this.chat.context().identity)
+    this.#attach.hidden = status.stage === 'idle' || showsForm
+    this.#attach.disabled = this.chat.isUploading
+    setText(this.#attach, t(this.chat.isUploading ? 'sending' : 'attach'))
     this.#back.hidden = !showsForm || isClosed
     this.#end.hidden = status.stage === 'idle' || showsForm
     // An unsent message would open a new chat.

@@ -45,7 +45,7 @@ export class Transcript {
           'div',
           {class: row.id ? 'message own' : 'message'},
           h('span', {class: 'spoken'}, `${authorOf(row)}:`),
-          h('p', {class: 'bubble', dir: 'auto'}, ...linkify(row.text)),
+          h('p', {class: 'bubble', dir: 'auto'}, ...linkify(row.image ? t('screenshot') : row.text)),
           h('small', {'aria-live': 'off'}),
         )
       const status = row.at || row.isStored ? 'stored' : 'pending'

@@ -24,6 +24,26 @@ export const formatSize = bytes =>
     ? t('transcript-kilobytes', {size: Math.ceil(bytes / 1e3)})
     : t('transcript-megabytes', {size: formatNumber(bytes / 1e6, 1)})
 
+/** @param {Blob} file @param {string} name */
+function saveFile(file, name) {
+  const href = URL.createObjectURL(file)
+  h('a', {href, download: name}).click()
+  setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_URL_LIFETIME_MS)
+}
+
+/** Shows a visitor's screenshot. A canvas needs no URL for the untrusted file. @param {ImageBitmap} image @param {Blob} file @param {string} name */
+function showImage(image, file, name) {
+  const canvas = h('canvas', {
+    class: 'screenshot',
+    role: 'img',
+    'aria-label': name,
+    width: image.width,
+    height: image.height,
+  })
+  canvas.getContext('bitmaprenderer')?.transferFromImageBitmap(image)
+  openDialog({title: name, body: canvas, submitLabel: t('transcript-download'), onSubmit: () => saveFile(file, name)})
+}
+
 /** @param {Message} message @param {number} index @param {HTMLElement} control */
 async function saveAttachment(message, index, control) {
   if (control.ariaBusy) return
@@ -31,9 +51,10 @@ async function saveAttachment(message, index, control) {
   try {
     // A blob has this page's origin, so it must never have a type that browsers render.
     const file = new Blob([await download(pathOf(message, index))], {type: 'application/octet-stream'})
-    const href = URL.createObjectURL(file)
-    h('a', {href, download: message.attachments[index].name}).click()
-    setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_URL_LIFETIME_MS)
+    const {name} = message.attachments[index]
+    const image = message.channel === 'chat' && (await createImageBitmap(file).catch(() => null))
+    if (image) showImage(image, file, name)
+    else saveFile(file, name)
   } catch (error) {
     toastError(error)
   }

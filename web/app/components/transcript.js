@@ -1,12 +1,12 @@
 /** A conversation's messages. The screen must load the `transcript` messages and styles. */
 import {get} from '../core/api.js'
-import {h, icon, patch, reconcile} from '../core/dom.js'
+import {h, icon, patch, reconcile, setText} from '../core/dom.js'
 import {dayOf, formatDateTime, formatRecent, timeZone} from '../core/format.js'
 import {t} from '../core/i18n.js'
 import {store} from '../core/store.js'
 import {attachmentsOf, openOriginal} from './transcript-original.js'
 import {splitLinks, splitMatches, splitQuote} from './transcript-text.js'
-import {button} from './widgets.js'
+import {badge, button} from './widgets.js'
 
 /**
  * @typedef {{name: string, size: number}} Attachment
@@ -15,11 +15,13 @@ import {button} from './widgets.js'
  *   agent?: string | null, sender_name?: string | null, client_id?: string | null,
  *   subject?: string | null, reply_to?: string | null, truncated?: boolean, has_html?: boolean,
  *   has_original?: boolean, delivery?: string | null, failure?: string | null, undelivered_contact?: string | null,
- *   possibly_answered?: boolean,
+ *   possibly_answered?: boolean, from?: string | null, to?: string[], cc?: string[], own_address?: string | null,
+ *   forward?: boolean, note?: boolean, reminder?: boolean, channel?: string,
  * }} Message `seq` is 0 until a quorum has stored the message.
  * @typedef {object} RenderOptions
  * @property {string} [customer] The customer's name.
  * @property {string} [highlight] The text to mark.
+ * @property {string | false} [notice] A line above the messages.
  * @property {string | false} [typing] The label of the typing indicator.
  * @property {string | false} [event] A closing line, such as "The customer has left".
  * @property {((message: Message) => void) | false} [onEdit] Returns a failed reply to the reply box.
@@ -41,6 +43,13 @@ export async function readMessages(contact, after = 0) {
   return messages
 }
 
+/**
+ * Reads the messages that precede a contact in its thread.
+ * @param {string} contact
+ * @returns {Promise<{messages: Message[], incomplete: boolean}>}
+ */
+export const readEarlier = contact => get(`/v1/contacts/${encodeURIComponent(contact)}/thread`)
+
 /** A reply keeps its element when it is confirmed, so screen readers announce it once. @param {Message} message */
 const keyOf = ({contact, seq, agent, client_id}) => `${contact} ${agent && client_id ? `${agent} ${client_id}` : seq}`
 
@@ -57,19 +66,46 @@ function richText(text, highlight) {
   )
 }
 
+/** Builds an e-mail's address lines, and marks a Reply-To that differs from the sender. @param {Message} message */
+function addressLines({from, reply_to: replyTo, to = [], cc = []}) {
+  const redirect = from && from.toLowerCase() !== replyTo?.toLowerCase() && replyTo
+  const lines = Object.entries({from, 'reply-to': redirect, to: to.join(', '), cc: cc.join(', ')}).filter(
+    ([, text]) => text,
+  )
+  return (
+    lines.length > 0 &&
+    h(
+      'dl',
+      {class: 'message__addresses'},
+      lines.map(([name, text]) => [
+        h('dt', null, t(`transcript-header-${name}`)),
+        h(
+          'dd',
+          null,
+          h('bdi', null, text),
+          name === 'reply-to' && [' ', badge(t('transcript-other-reply-to'), 'warn')],
+        ),
+      ]),
+    )
+  )
+}
+
 /** @param {Message} message @param {string} highlight */
 function bubble(message, highlight) {
   if (message.possibly_answered)
     return h('div', {class: 'bubble'}, h('b', {class: 'message__subject'}, t('transcript-possibly-answered')))
+  if (message.reminder) return h('div', {class: 'bubble'}, t('transcript-reminder'))
   const {subject, text, truncated} = message
   const isMail = Boolean(subject || message.reply_to)
   const {body, quote} = isMail ? splitQuote(text) : {body: text, quote: ''}
   const canOpen = message.has_original && (truncated || message.has_html)
   return h(
     'div',
-    {class: ['bubble', isMail && 'bubble--mail']},
+    {class: ['bubble', isMail && 'bubble--mail', message.note && 'bubble--note']},
+    message.note && h('b', {class: 'message__subject'}, t('transcript-note')),
     message.undelivered_contact && h('b', {class: 'message__subject'}, t('transcript-returned')),
     subject && h('b', {class: 'message__subject'}, richText(subject, highlight)),
+    addressLines(message),
     body && h('p', {class: 'message__text'}, richText(body, highlight)),
     quote &&
       h(
@@ -91,15 +127,16 @@ function bubble(message, highlight) {
 }
 
 /** @param {Message} message @param {string} [customer] */
-function authorOf({author, agent, sender_name}, customer) {
+function authorOf({author, agent, sender_name, note}, customer) {
+  if (note && sender_name) return sender_name
   if (author === 'customer') return sender_name || customer || t('transcript-customer')
   if (author !== 'agent') return t('transcript-automatic')
   return agent === store.state.user?.person ? t('transcript-you') : sender_name || agent
 }
 
 /** @param {Message} message */
-function receipt({seq, author, delivery}) {
-  if (delivery === 'failed' || (author !== 'agent' && !delivery)) return null
+function receipt({seq, author, delivery, note}) {
+  if ((note && seq) || delivery === 'failed' || (author !== 'agent' && !delivery)) return null
   if (!seq) return [` · ${t('transcript-sending')}`, icon('clock', 'icon--sm')]
   if (delivery === 'pending') return [` · ${t('transcript-queued')}`, icon('check', 'icon--sm')]
   return [` · ${t('transcript-sent')}`, icon(delivery ? 'check-double' : 'check', 'icon--sm')]
@@ -131,10 +168,12 @@ const messageParts = (message, {customer, highlight = '', onEdit}) => [
 /** A scrolling list that follows new messages, unless the reader has scrolled back. Keep it outside `patch`. */
 export class Transcript {
   #list = h('ol', {class: 'messages'})
+  #start = h('p', {class: 'transcript__event', hidden: true})
   #end = h('div', {class: 'transcript__end'})
   element = h(
     'div',
     {class: 'transcript', role: 'log', 'aria-label': t('transcript-label'), tabindex: 0},
+    this.#start,
     this.#list,
     this.#end,
   )
@@ -168,7 +207,9 @@ export class Transcript {
 
   /** @param {readonly Message[]} messages @param {RenderOptions} [options] */
   render(messages, options = {}) {
-    const {customer, highlight, typing, event, onEdit} = options
+    const {customer, highlight, typing, event, notice, onEdit} = options
+    this.#start.hidden = !notice
+    setText(this.#start, notice || '')
     const shared = [customer, highlight, Boolean(onEdit), timeZone(), dayOf(Date.now())]
     /** @param {Message} message */
     const create = ({author}) =>

@@ -18,6 +18,8 @@ const NAMED = new Set(
   site-failover cluster-transfer-leader cluster-finalize-upgrade node-add node-remove service-retire
   queue-callbacks principal-limit campaign-create campaign-set campaign-pause campaign-resume campaign-reset
   campaign-end campaign-delete campaign-export dnc-add dnc-remove dnc-import dnc-delete inbox-delete message-release
+  conversation-whisper conversation-assign conversation-close customer-block customer-unblock customer-name
+  customer-link customer-unlink
   channel-put channel-delete channel-set-secret gateway-enrol
   score-card-put score-card-delete quality-policy-put quality-policy-delete review-open review-score
   review-dispute review-resolve review-close recording-download recording-transcript recording-search`.split(/\s+/),

@@ -2,11 +2,13 @@
 
 /**
  * @typedef {import('../components/transcript.js').Attachment} Attachment
+ * @typedef {{mode: string, to: string, cc: string, subject: string}} Envelope The fields as typed. `mode` is `reply`,
+ *   `reply-all`, `forward` or `note`.
  * @typedef {{
  *   client_id: string, token: number, text: string, attachments: Attachment[], read: number, at: string,
- *   seq?: number, failure?: string,
+ *   seq?: number, failure?: string, envelope?: Envelope,
  * }} Reply A submitted reply that is not in the transcript yet. It has `seq` once stored, or `failure` if rejected.
- * @typedef {{text: string, attachments: Attachment[], outbox: Reply[]}} DraftContent
+ * @typedef {{text: string, attachments: Attachment[], outbox: Reply[], envelope?: Envelope}} DraftContent
  */
 
 const PREFIX = 'quorumcall.draft '
@@ -45,7 +47,8 @@ export class Draft {
   /** @param {Partial<DraftContent>} changes */
   write(changes) {
     const content = {...this.read(), ...changes, savedAt: Date.now()}
-    if (!content.text && !content.attachments.length && !content.outbox.length) return this.remove()
+    if (!content.text && !content.attachments.length && !content.outbox.length && !content.envelope)
+      return this.remove()
     this.#unsaved = JSON.stringify(content)
     try {
       localStorage.setItem(this.key, this.#unsaved)

@@ -60,3 +60,6 @@ channels-secret-again = The server has changed, so enter the password or token a
 channels-secret-missing = The password or token is missing. Edit the channel to enter it.
 channels-secret-failed = The password or token may not have been saved
 channels-secret-reason = Entered on the Channels screen
+channels-field-form = Ask for a name and e-mail address
+channels-field-identity-key = Public key for signed-in visitors
+channels-identity-hint = Optional: the base64 line of your site’s Ed25519 public key.

@@ -296,3 +296,4 @@ config-kinds-channel = channels
 config-delete-channel = Delete channel
 config-title-all = All kinds
 config-hand-all = Unlock all
+config-field-pick = Let agents pick conversations from the inbox

@@ -28,3 +28,4 @@ messages-reason-own-message = Set aside as a copy of the inbox's own message.
 messages-reason-other = Set aside as a message that needs no reply.
 messages-release = Release
 messages-released = Released to the agents
+messages-reason-blocked = Set aside because its sender was blocked.

@@ -168,3 +168,5 @@ reports-survey-handled = Handled
 reports-survey-rate = Response rate
 reports-survey-rate-about = of { $count } handled
 reports-survey-hint = ± is the margin of error at 95% confidence
+reports-metric-open-first-response = First response (opening hours)
+reports-metric-open-resolution = Resolution time (opening hours)

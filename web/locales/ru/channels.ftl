@@ -60,3 +60,6 @@ channels-secret-again = Сервер изменился, поэтому введ
 channels-secret-missing = Нет пароля или токена. Измените канал, чтобы ввести его.
 channels-secret-failed = Пароль или токен мог не сохраниться
 channels-secret-reason = Введено на экране «Каналы»
+channels-field-form = Спрашивать имя и адрес почты
+channels-field-identity-key = Открытый ключ для вошедших посетителей
+channels-identity-hint = Необязательно: строка base64 открытого ключа Ed25519 вашего сайта.

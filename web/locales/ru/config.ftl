@@ -298,3 +298,4 @@ config-kinds-channel = каналы
 config-delete-channel = Удалить канал
 config-title-all = Все типы
 config-hand-all = Разблокировать всё
+config-field-pick = Разрешить операторам брать переписки из «Входящих»

@@ -28,3 +28,4 @@ messages-reason-own-message = Отложено как копия собстве�
 messages-reason-other = Отложено как сообщение, не требующее ответа.
 messages-release = Передать
 messages-released = Передано операторам
+messages-reason-blocked = Отложено, потому что отправитель был заблокирован.

@@ -168,3 +168,5 @@ reports-survey-handled = Обработано
 reports-survey-rate = Доля ответов
 reports-survey-rate-about = обработано: { $count }
 reports-survey-hint = ± — погрешность при доверительной вероятности 95%
+reports-metric-open-first-response = Первый ответ (рабочие часы)
+reports-metric-open-resolution = Время решения (рабочие часы)

@@ -60,3 +60,6 @@ channels-secret-again = Сервер змінився, тому введіть �
 channels-secret-missing = Немає пароля або токена. Змініть канал, щоб ввести його.
 channels-secret-failed = Пароль або токен могло бути не збережено
 channels-secret-reason = Введено на екрані «Канали»
+channels-field-form = Запитувати ім’я та адресу пошти
+channels-field-identity-key = Відкритий ключ для відвідувачів, які ввійшли
+channels-identity-hint = Необов’язково: рядок base64 відкритого ключа Ed25519 вашого сайту.

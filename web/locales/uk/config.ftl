@@ -298,3 +298,4 @@ config-kinds-channel = канали
 config-delete-channel = Видалити канал
 config-title-all = Усі типи
 config-hand-all = Розблокувати все
+config-field-pick = Дозволити операторам брати листування зі «Вхідних»

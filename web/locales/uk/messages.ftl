@@ -28,3 +28,4 @@ messages-reason-own-message = Відкладено як копію власно�
 messages-reason-other = Відкладено як повідомлення, що не потребує відповіді.
 messages-release = Передати
 messages-released = Передано операторам
+messages-reason-blocked = Відкладено, бо відправника було заблоковано.

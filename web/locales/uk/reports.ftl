@@ -168,3 +168,5 @@ reports-survey-handled = Оброблено
 reports-survey-rate = Частка відповідей
 reports-survey-rate-about = оброблено: { $count }
 reports-survey-hint = ± — похибка за довірчої ймовірності 95%
+reports-metric-open-first-response = Перша відповідь (робочі години)
+reports-metric-open-resolution = Час вирішення (робочі години)

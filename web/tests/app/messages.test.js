@@ -19,7 +19,8 @@ const OWN_MESSAGES = {
   'components/script/': ['script'],
   'agent/script-card': ['script'],
   'components/transcript': ['transcript'],
-  'agent/conversation/': ['conversation', 'transcript'],
+  'components/conversation-list': ['inbox', 'transcript'],
+  'agent/conversation/': ['conversation', 'inbox', 'transcript'],
 }
 
 const files = readdirSync(locate('locales/en'))

@@ -6,6 +6,7 @@ mod replies;
 mod review;
 mod served_sites;
 pub mod servers;
+mod team;
 
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -49,7 +50,10 @@ struct MailCentre {
 
 impl MailCentre {
     fn start(name: &str) -> Self {
-        let (servers, fixture) = (MailServers::start(), WebFixture::isolated(name));
+        Self::start_with(MailServers::start(), WebFixture::isolated(name))
+    }
+
+    fn start_with(servers: MailServers, fixture: WebFixture) -> Self {
         let api_key = fixture.world.must_run(&["identity", "key", "add", "crm", "--name", "mail"]);
         fs::copy(servers.path("ca.pem"), fixture.world.data_path("mail-ca.pem")).expect("writable");
         let centre = Self { fixture, servers, api_key: api_key.trim().to_owned() };

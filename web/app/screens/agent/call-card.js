@@ -64,6 +64,15 @@ function controlsOf(interaction) {
       run: () => conversation.call(),
       enabled,
     },
+    conversation !== undefined &&
+      channel !== 'chat' && {
+        id: 'park',
+        label: t('agent-park'),
+        icon: 'clock',
+        key: 'L',
+        run: () => conversation.park(),
+        enabled,
+      },
     !isVoicemail(contact) &&
       (!interaction.conversationStatus || isHeld) && {
         id: 'hold',

@@ -133,6 +133,7 @@ export function customerPane(workspace, interaction) {
   const badges = [
     (isUnverified(contact) || isAddressClaimed(contact)) && badge(t('agent-unverified'), 'bad'),
     count > 0 && badge(t('agent-repeat-contact'), 'warn'),
+    screenPop?.links && badge(t('agent-linked'), 'accent'),
   ].filter(Boolean)
   const consulted = workspace.session.state?.conversations?.find(status => status.contact === contact.consult_of)
   const reason = !interaction.isOffered && routingReason(screenPop?.why ?? '', contact.channel)
@@ -162,6 +163,17 @@ export function customerPane(workspace, interaction) {
         ),
       consulted && transcriptLink(workspace, consulted.contact, customerName(contact)),
       ...crmControls(workspace, interaction),
+      interaction.isLive &&
+        !contact.consult_of &&
+        h(
+          'button',
+          {
+            type: 'button',
+            class: 'link',
+            ...workspace.trigger('identify', async () => (await lazy.identify()).identifyCustomer(interaction)),
+          },
+          t('agent-identify'),
+        ),
       doNotCallButton(workspace, interaction),
     ),
     h(
@@ -173,8 +185,9 @@ export function customerPane(workspace, interaction) {
         h('h2', null, t('agent-history')),
         count > 0 && h('span', {class: 'count'}, formatNumber(count)),
       ),
-      isAddressClaimed(contact) && h('p', {class: 'callout is-warn'}, icon('alert'), t('agent-address-claimed')),
-      ...history(workspace, interaction),
+      isAddressClaimed(contact)
+        ? h('p', {class: 'callout is-warn'}, icon('alert'), t('agent-address-claimed'))
+        : history(workspace, interaction),
     ),
   ]
 }

@@ -21,6 +21,7 @@ const EXPLAINED = [
   'number-not-callable',
   'needs-upgrade',
   'unread-messages',
+  'conversation-taken',
 ]
 
 /** @param {unknown} error */

@@ -112,12 +112,17 @@ export class Interaction {
     return act({do: action, contact, token, ...fields})
   }
 
-  /** Sends the notes, and then an action that gives up the contact. @param {string} action @param {object} [fields] */
-  async sendAfterNotes(action, fields) {
-    if (this.conversation && !(await this.conversation.confirmRelease())) return
+  /** Sends the notes and the script's answers, before the agent gives up the contact. */
+  async flushInput() {
     this.onRelease()
     // `Notes` retries by itself.
     await Promise.race([Promise.allSettled([this.notes.flush(), this.scriptCard?.saving]), delay(NOTES_WAIT_MS)])
+  }
+
+  /** Sends the notes, and then an action that gives up the contact. @param {string} action @param {object} [fields] */
+  async sendAfterNotes(action, fields) {
+    if (this.conversation && !(await this.conversation.confirmRelease())) return
+    await this.flushInput()
     await this.send(action, fields)
     // The next agent continues the script.
     if (action === 'transfer' && this.screenPop) this.screenPop.script = undefined

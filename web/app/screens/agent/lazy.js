@@ -13,6 +13,7 @@ export const lazy = {
   dial: () => import('./dialogs/dial.js').catch(fail),
   callback: () => import('./dialogs/callback.js').catch(fail),
   doNotCall: () => import('./dialogs/do-not-call.js').catch(fail),
+  identify: () => import('./dialogs/identify.js').catch(fail),
   phone: () => import('./dialogs/phone.js').catch(fail),
   contactList: () => import('./contact-list.js').catch(fail),
   search: () => import('./search.js').catch(fail),

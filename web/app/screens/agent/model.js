@@ -18,6 +18,7 @@ import {describeChoices, ivrPathOf} from '../reports/ivr-choices.js'
  *   contact: string, last_seq: number, last_customer_seq: number, read_seq: number, deliveries: number,
  *   customer_typing_until: string | null, customer_left: boolean,
  *   failed_seq?: number, ended_unread?: boolean, returned_from?: string | null,
+ *   continues?: string | null, parked_until?: string | null, has_envelope?: boolean,
  * }} ConversationStatus `deliveries` counts the replies whose delivery has succeeded or failed.
  * @typedef {{
  *   presence: Presence, pending: Reason | null, closed_media: string[], contacts: Contact[], through?: string | null,
@@ -40,6 +41,7 @@ import {describeChoices, ivrPathOf} from '../reports/ivr-choices.js'
  * @typedef {{
  *   queue_name: string, why: string, waited_ms: number, past: PastContact[], more: number, incomplete: boolean,
  *   page: CrmPage | null, script?: import('./script-card.js').ContactScript,
+ *   links?: {contact: string, ids: string[], agent: string}[],
  * }} ScreenPop
  * @typedef {{agent?: string, queue?: string, number?: string}} Target Exactly one field is set.
  */
@@ -65,7 +67,7 @@ export const isTalking = ({state}) => state === 'connected' || state === 'held'
 /** @param {Contact} contact */
 export const isUnverified = ({attributes}) => attributes.redial === 'unverified'
 
-/** Whether a visitor typed the address into the offline form. @param {Contact} contact */
+/** Whether the address comes from a form or a Reply-To header. @param {Contact} contact */
 export const isAddressClaimed = ({attributes}) => 'inbox' in attributes && attributes.unverified === 'true'
 
 /** @param {Contact[]} contacts @returns {Contact | undefined} */
@@ -94,6 +96,8 @@ export function listedAttributes(contact) {
     if (name === 'unverified' && isAddressClaimed(contact)) return []
     if (name === 'voicemail' && isVoicemail(contact))
       return [[channelName(name), formatDuration(1_000 * Number(value))]]
+    if (name === 'signature' && hasMessage(`agent-signature-${value}`))
+      return [[t('agent-sign-in'), t(`agent-signature-${value}`)]]
     if (name === 'flow' && path) return [[t('agent-ivr-flow'), value]]
     if (name !== 'ivr' || !path)
       return [[hasMessage(`agent-attribute-${name}`) ? t(`agent-attribute-${name}`) : name, value]]

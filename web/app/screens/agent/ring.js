@@ -41,6 +41,16 @@ export function ring(seconds, isOnCall) {
   })
 }
 
+/** Plays one short tone for a new message. */
+export function chime() {
+  if (!audio || !canRing()) return
+  const [tone, gain] = [new OscillatorNode(audio, {frequency: 990}), new GainNode(audio, {gain: VOLUME_DURING_CALL})]
+  gain.gain.setTargetAtTime(0, audio.currentTime + TONE_S, 0.04)
+  tone.connect(gain).connect(audio.destination)
+  tone.start()
+  tone.stop(audio.currentTime + 3 * TONE_S)
+}
+
 export function stopRinging() {
   stop()
   stop = () => {}

@@ -23,6 +23,8 @@ const SHORTCUTS = [
   ['E', 'end', SELECTED],
   ['A', 'reply', SELECTED],
   ['U', 'call', SELECTED],
+  ['L', 'park', SELECTED],
+  ['I', 'inbox', 'body'],
   ['W', 'notes', SELECTED],
   ['S', 'resolved', SELECTED],
   ['B', 'schedule-callback', SELECTED],

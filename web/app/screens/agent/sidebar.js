@@ -1,11 +1,14 @@
 /** The left pane: the agent's interactions, queues and figures. */
 
+import {button} from '../../components/widgets.js'
 import {get} from '../../core/api.js'
 import {h, icon, patch} from '../../core/dom.js'
 import {formatDuration, formatMeanDuration, formatNumber, joinParts} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {stateTimer} from './call-card.js'
+import {lazy} from './lazy.js'
 import {channelIcon, contactStatus, customerName, kindName} from './model.js'
+import {bind} from './shortcuts.js'
 import {refreshEvery} from './timer.js'
 
 /**
@@ -89,6 +92,7 @@ export class Sidebar {
       interactions.length
         ? h('ul', {key: 'list', class: 'interactions'}, ...interactions.map(interaction => this.#item(interaction)))
         : h('p', {key: 'none', class: 'pane__note muted'}, t('agent-no-interactions')),
+      this.#inboxButton(),
       h('div', {key: 'figures', class: 'pane__figures'}, this.#queueTable(), this.#figures()),
     )
   }
@@ -127,6 +131,18 @@ export class Sidebar {
           ),
         ),
       ),
+    )
+  }
+
+  #inboxButton() {
+    const {workspace} = this
+    const isWritten = (/** @type {string} */ channel) => ['chat', 'email', 'message'].includes(channel)
+    if (!workspace.ownQueues.some(({channels}) => channels?.some(isWritten))) return null
+    const open = async () => (await lazy.conversation()).openInbox(workspace)
+    return h(
+      'div',
+      {key: 'inbox', class: 'pane__note'},
+      button(t('agent-inbox'), {icon: 'mail', ...bind('I'), ...workspace.trigger('inbox', open)}),
     )
   }
 

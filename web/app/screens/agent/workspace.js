@@ -46,6 +46,8 @@ export class Workspace {
   #busy = new Set()
   #isRenderDue = false
   #hasSentLeftovers = false
+  /** The contact to select once the session has it. */
+  #awaited = ''
 
   /** @param {string} agent the agent's id @param {AbortSignal} signal */
   constructor(agent, signal) {
@@ -89,6 +91,13 @@ export class Workspace {
     this.isSelectionInherited = false
     this.actedAt = performance.now()
     this.invalidate()
+  }
+
+  /** Selects a contact that the agent has taken, now or when the session reports it. @param {string} id */
+  selectTaken(id) {
+    const taken = this.interactions.find(({contact}) => contact.contact === id)
+    this.#awaited = taken ? '' : id
+    if (taken) this.select(taken)
   }
 
   /** Accepts an offer at the agent's request. @param {Interaction} interaction */
@@ -201,6 +210,7 @@ export class Workspace {
       if (interaction.conversation) interaction.conversation.discardDraft()
       else new Draft(this.agent, interaction.contact.contact).remove()
     }
+    this.selectTaken(this.#awaited)
     if (!this.selected?.isActive) this.#replaceSelection(contacts)
     if (session.state && (gone.length || !this.#hasSentLeftovers)) {
       expireDrafts(contacts.map(({contact}) => new Draft(this.agent, contact)))

@@ -1,4 +1,5 @@
 /** Lists the live conversations, or searches messages. The URL holds the filters and the open transcript. */
+
 import {button, loadingState, searchBox, segmented} from '../../components/widgets.js'
 import {now} from '../../core/api.js'
 import {h, patch} from '../../core/dom.js'
@@ -10,6 +11,7 @@ import {loadDirectory} from '../reports/directory.js'
 import {filter, periodMenu} from '../reports/filters.js'
 import {periodOf} from '../reports/period.js'
 import {openTranscript} from './drawer.js'
+import {INBOX_LISTS, inboxList} from './inbox.js'
 import {liveConversations} from './live.js'
 import {searchResults} from './results.js'
 
@@ -26,13 +28,19 @@ const TEXT_LENGTH_MAX = 100
 /** The lists of messages that no agent has handled. */
 const UNHANDLED = ['set-aside', 'missed']
 
+/** @param {string | null} name */
+const isInboxList = name => INBOX_LISTS.includes(name ?? '')
+
 /** @param {string | null} current */
 const listSwitch = current =>
   segmented(
     t('messages-list'),
-    [null, ...UNHANDLED].map(value => ({value, label: t(`messages-only-${value ?? 'all'}`)})),
+    [null, ...INBOX_LISTS, ...UNHANDLED].map(value => ({
+      value,
+      label: isInboxList(value) ? t(`inbox-list-${value}`) : t(`messages-only-${value ?? 'all'}`),
+    })),
     current,
-    only => setQuery({only, contact: null}),
+    only => setQuery({only, contact: null, ...(isInboxList(only) && {text: null})}),
   )
 
 /** @param {SubmitEvent} event */
@@ -56,7 +64,7 @@ const filterBar = ({filters: {text, only, queue, agent}, period, directory}, sig
     listSwitch(only),
     filter('queue', queue, directory.options('queue')),
     filter('agent', agent, directory.options('agent')),
-    Boolean(text || only) && periodMenu(period, signal),
+    Boolean(text || only) && !isInboxList(only) && periodMenu(period, signal),
     text !== '' &&
       button(t('messages-clear-search'), {icon: 'close', onclick: () => setQuery({text: null, contact: null})}),
   ),
@@ -82,7 +90,9 @@ export async function mount({root, signal, onLocation}) {
     setQuery({contact: null})
   }
   onLocation(({query}) => {
-    const only = UNHANDLED.find(name => name === query.get('only')) ?? null
+    // A search covers all messages, not an inbox list.
+    const only =
+      [...UNHANDLED, ...(query.get('text') ? [] : INBOX_LISTS)].find(name => name === query.get('only')) ?? null
     const filters = {text: query.get('text')?.trim() ?? '', only, queue: query.get('queue'), agent: query.get('agent')}
     const contact = query.get('contact')
     drawer.abort()
@@ -106,6 +116,7 @@ export async function mount({root, signal, onLocation}) {
     const period = periodOf(query, 'last-7-days', now())
     const context = {filters, period, directory, signal: AbortSignal.any([signal, list.signal])}
     patch(bar, filterBar(context, signal))
-    card.replaceChildren(...(filters.text || only ? searchResults(context) : liveConversations(context)))
+    const build = isInboxList(only) ? inboxList : filters.text || only ? searchResults : liveConversations
+    card.replaceChildren(...build(context))
   })
 }

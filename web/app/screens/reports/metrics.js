@@ -110,6 +110,20 @@ const METRICS = [
     value: sums => ratio(add(sums, 'resolution_sum_ms'), add(sums, 'conversations_resolved')),
   },
   {
+    id: 'open-first-response',
+    unit: 'duration',
+    countedAs: 'handled',
+    better: -1,
+    value: sums => ratio(add(sums, 'open_first_response_sum_ms'), add(sums, 'open_responded')),
+  },
+  {
+    id: 'open-resolution',
+    unit: 'duration',
+    countedAs: 'handled',
+    better: -1,
+    value: sums => ratio(add(sums, 'open_resolution_sum_ms'), add(sums, 'open_resolved')),
+  },
+  {
     id: 'packet-loss',
     unit: 'percent',
     countedAs: 'answered',
@@ -168,8 +182,9 @@ function sumsOf(
   // The repeat counters have a `resolved` of their own.
   const {responded, first_response_sum_ms, resolved, resolution_sum_ms} = responses ?? {}
   const written = {responded, first_response_sum_ms, conversations_resolved: resolved, resolution_sum_ms}
+  const open = Object.entries(responses?.opening_hours ?? {}).map(([name, value]) => [`open_${name}`, value])
   const times = {ready_ms, unreachable_ms, handling_ms, available_ms}
-  return total([contacts, repeats ?? {}, outbound, audio, written, times, ...notReady])
+  return total([contacts, repeats ?? {}, outbound, audio, written, Object.fromEntries(open), times, ...notReady])
 }
 
 /** @param {ReportRow} row @param {Reason[]} reasons @returns {Row} */

@@ -41,7 +41,11 @@ const LAYOUTS = {
 const TOPICS = [
   {id: 'outbound', counter: 'calls', columns: ['dialled', 'reached', 'outbound-talk']},
   {id: 'quality', counter: 'packets', columns: ['packet-loss', 'jitter']},
-  {id: 'responses', counter: 'responded', columns: ['responded', 'first-response', 'resolved', 'resolution']},
+  {
+    id: 'responses',
+    counter: 'responded',
+    columns: ['responded', 'first-response', 'resolved', 'resolution', 'open-first-response', 'open-resolution'],
+  },
 ]
 
 /** @param {import('./table.js').Line} line @param {Topic} topic */

@@ -41,7 +41,7 @@ impl Customer {
             runtime,
             inbox: InboxId::new(inbox).expect("an id"),
             thread: ThreadKey::new(&id).expect("a key"),
-            route: ConversationRoute { queue, channel, attributes, acknowledgement: None },
+            route: ConversationRoute::new(queue, channel, attributes),
         };
         customer.keep_present();
         customer

@@ -40,6 +40,8 @@ function controls(type, table, config, secret) {
         control('origins', {type: 'textarea', placeholder: 'https://shop.example', hint: t('channels-origins-hint')}),
         control('offline_mailbox', {options: optional(config.channels.filter(({entry}) => entry.mailbox))}),
         ...QUESTIONS.map(name => switchField(t(`channels-ask-${name}`), name, table.survey?.includes(name))),
+        switchField(labelOf('form'), 'form', table.form),
+        control('identity_key', {hint: t('channels-identity-hint')}),
       ]
     case 'mailbox':
       return [
@@ -108,6 +110,9 @@ export function buildChannelForm(type, entry, config, hasSecret) {
       const table = Object.fromEntries(keys.map(key => [key, toEntryValue(key, inputValue(form, `${type}.${key}`))]))
       if (type === 'chat')
         table.survey = [...new Set([...(entry.chat?.survey ?? []), ...QUESTIONS])].filter(name => data.has(name))
+      if (data.has('form')) Object.assign(table, {form: true})
+      // These keys are edited in centre.toml.
+      if (type === 'mailbox') Object.assign(table, {rule: entry.mailbox?.rule, sent_folder: entry.mailbox?.sent_folder})
       const keepsSecret = hasSecret && serversOf(table) === serversOf(entry[type])
       if (needsSecret && !keepsSecret && !data.get('secret'))
         errors.set('secret', t(hasSecret ? 'channels-secret-again' : 'field-required'))

@@ -21,7 +21,7 @@ import {formatDay, formatDurationText, formatHours, weekdayName} from './values.
 /** The fields with a translated label. Others keep their name in centre.toml. */
 const LABELLED = new Set(
   `auto_answer calendar call_back_abandoned channels closed empty greeting holidays home_site key length_max music name
-  offer_timeout only overflow periodic_announcement phone queues recording resolves ring_all roles site softphone
+  offer_timeout only overflow periodic_announcement phone pick queues recording resolves ring_all roles site softphone
   strategy target.percent target.within teams time_zone wait_max web_owned work wrap_up`.split(/\s+/),
 )
 const DURATIONS = new Set(['offer_timeout', 'target.within', 'wait_max', 'wrap_up'])

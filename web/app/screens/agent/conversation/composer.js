@@ -1,4 +1,5 @@
 /** The reply box. Its content is the conversation's draft. */
+
 import {toast} from '../../../components/toast.js'
 import {formatSize} from '../../../components/transcript-original.js'
 import {button} from '../../../components/widgets.js'
@@ -10,6 +11,8 @@ import {keyHint} from '../../../core/shortcuts.js'
 import {upload} from '../../../core/transfer.js'
 import {bind} from '../shortcuts.js'
 import {CannedReplies} from './canned-replies.js'
+import {envelopeDefect} from './envelope.js'
+import {EnvelopeFields} from './envelope-fields.js'
 
 const TEXT_BYTES_MAX = 16_384
 const FILE_BYTES_MAX = 10_000_000
@@ -47,7 +50,16 @@ export class Composer {
       this.#picker.value = ''
       this.field.focus()
     }
-    this.element = h('div', {class: 'composer'}, this.canned.element, this.field, this.#bar, this.#picker)
+    this.head = new EnvelopeFields(state, envelope => this.#save({envelope}), this.field)
+    this.element = h(
+      'div',
+      {class: 'composer'},
+      this.head.element,
+      this.canned.element,
+      this.field,
+      this.#bar,
+      this.#picker,
+    )
   }
 
   /** Whether the agent has written or attached anything. */
@@ -56,17 +68,27 @@ export class Composer {
     return text.trim() !== '' || attachments.length + this.#uploading.size > 0
   }
 
-  get #isTooLong() {
-    return new TextEncoder().encode(this.field.value.trim()).length > TEXT_BYTES_MAX
+  /** Why the draft cannot be sent, if there is a reason. */
+  get #defect() {
+    const {envelope, mode, draft, hasThread} = this.state
+    if (new TextEncoder().encode(this.field.value.trim()).length > TEXT_BYTES_MAX) return t('conversation-too-long')
+    if (mode === 'note') return draft.read().attachments.length > 0 && t('conversation-note-files')
+    const defect = envelope && hasThread && this.hasContent && envelopeDefect(envelope)
+    return defect && t(`conversation-envelope-${defect}`)
   }
 
   get #canSend() {
-    return this.hasContent && !this.#isTooLong && !this.#uploading.size
+    const {envelope, hasThread} = this.state
+    return this.hasContent && !this.#defect && !this.#uploading.size && (hasThread || !envelope)
   }
 
   /** Appends the text of a failed reply to the draft. Its files must be attached again. @param {import('../../../components/transcript.js').Message} reply */
   edit(reply) {
     this.#save({text: [this.field.value, reply.text].filter(Boolean).join('\n')})
+    const {note, forward, to, cc = [], subject} = reply
+    const mode = note ? 'note' : forward ? 'forward' : 'reply'
+    if (note || to?.length)
+      this.#save({envelope: {mode, to: to?.join(', ') ?? '', cc: cc.join(', '), subject: subject ?? ''}})
     this.state.outbox.remove([reply])
     if (reply.attachments.length) toast(t('conversation-attach-again'), {tone: 'warn'})
     this.field.focus()
@@ -76,7 +98,11 @@ export class Composer {
     const {field} = this
     const {text, attachments} = this.state.draft.read()
     if (field.value !== text) field.value = text
-    field.ariaInvalid = String(this.#isTooLong)
+    const isNote = this.state.mode === 'note'
+    this.head.render()
+    this.element.classList.toggle('composer--note', isNote)
+    field.placeholder = t(isNote ? 'conversation-note-placeholder' : 'conversation-placeholder')
+    field.ariaInvalid = String(Boolean(this.#defect))
     const files = [
       ...attachments.map((file, index) =>
         this.#fileChip(file, () => this.#save({attachments: attachments.toSpliced(index, 1)})),
@@ -88,23 +114,31 @@ export class Composer {
     patch(
       this.#bar,
       files.length > 0 && h('ul', {class: 'row row--wrap composer__files'}, files),
-      h('p', {class: 'field__error composer__error', role: 'alert'}, this.#isTooLong && t('conversation-too-long')),
+      h('p', {class: 'field__error composer__error', role: 'alert'}, this.#defect),
       h(
         'div',
         {class: 'composer__bar'},
         button(t('conversation-canned'), {...tool, icon: 'bolt', onclick: () => this.canned.open()}),
         this.takesFiles &&
+          !isNote &&
           button(t('conversation-attach'), {...tool, icon: 'attach', onclick: () => this.#picker.click()}),
         h(
           'small',
           {class: 'truncate grow'},
-          this.isMail && recipient && t('conversation-recipient', {address: isolate(recipient)}),
+          this.state.mode === 'forward' && t('conversation-forward-hint'),
+          !this.state.envelope &&
+            this.isMail &&
+            recipient &&
+            t('conversation-recipient', {address: isolate(recipient)}),
         ),
-        button([t('conversation-send'), keyHint(this.isMail ? 'Ctrl+Enter' : 'Enter')], {
-          kind: 'primary',
-          disabled: !this.#canSend,
-          onclick: () => this.#send(),
-        }),
+        button(
+          [t(isNote ? 'conversation-add-note' : 'conversation-send'), keyHint(this.isMail ? 'Ctrl+Enter' : 'Enter')],
+          {
+            kind: 'primary',
+            disabled: !this.#canSend,
+            onclick: () => this.#send(),
+          },
+        ),
       ),
     )
   }
@@ -138,7 +172,9 @@ export class Composer {
   }
 
   #onInput() {
-    this.#save({text: this.field.value})
+    // A mail that arrives during the typing must not change the recipients.
+    const {envelope, hasThread} = this.state
+    this.#save({text: this.field.value, ...(hasThread && {envelope})})
     if (this.field.value) this.state.reportTyping()
   }
 

@@ -1,4 +1,5 @@
 /** An interaction's written conversation: its transcript, its reply box and its lines in the list of interactions. */
+
 import {COUNTS_FOR_MS} from '../../../../link.js'
 import {isFirst} from '../../../../seat.js'
 import {openDialog} from '../../../components/dialog.js'
@@ -11,10 +12,11 @@ import {formatNumber, isolate} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
 import {delay} from '../interaction.js'
 import {addressOf, customerName, isTalking, parseNumber} from '../model.js'
-import {notify} from '../ring.js'
+import {chime, notify} from '../ring.js'
 import {timer} from '../timer.js'
 import {dial} from '../toolbar.js'
 import {Composer} from './composer.js'
+import {openParkDialog} from './park.js'
 import {ConversationState} from './state.js'
 import {findNumber} from './text.js'
 
@@ -40,6 +42,7 @@ export class Conversation {
     this.workspace = workspace
     this.interaction = interaction
     this.state = new ConversationState(workspace, interaction, status)
+    this.state.onIncoming = () => isFirst() && !(this.#isInView && document.hasFocus()) && chime()
     this.composer = new Composer(this.state, () => this.#showLatest())
     this.element = h('div', {class: 'conversation'}, this.#transcript.element, this.#notice, this.composer.element)
     this.#transcript.element.addEventListener('scroll', () => this.state.unreadCount && workspace.invalidate())
@@ -96,6 +99,10 @@ export class Conversation {
     })
   }
 
+  async park() {
+    if (await this.confirmRelease()) await openParkDialog(this.state)
+  }
+
   /** Opens the dialler with the customer's number. The conversation stays open beside the call. */
   call() {
     const {contact} = this.interaction
@@ -145,6 +152,7 @@ export class Conversation {
     composer.render()
     this.#transcript.render(state.transcript, {
       customer,
+      notice: state.isEarlierIncomplete && t('transcript-earlier-incomplete'),
       typing: isOpen && state.typingMs > 0 && t('conversation-is-typing', {customer: isolate(customer)}),
       event: state.status.customer_left ? t('conversation-left') : !isOpen && t('conversation-ended'),
       onEdit: isOpen && (reply => composer.edit(reply)),
@@ -167,7 +175,10 @@ export class Conversation {
     if (text && !this.unreadCount && this.workspace.selected !== this.interaction)
       return {text: t('conversation-draft', {text})}
     const subject = transcript.find(({subject}) => subject)?.subject
-    return {text: subject || last?.text || last?.attachments[0]?.name || t('agent-loading')}
+    return {
+      text:
+        subject || last?.text || last?.attachments[0]?.name || t(status.last_seq ? 'agent-loading' : 'inbox-new-mail'),
+    }
   }
 
   #noticeContent() {

@@ -16,7 +16,7 @@ export class Outbox {
 
   /**
    * @param {import('../../../core/drafts.js').Draft} draft stores the replies
-   * @param {(body: object) => Promise<{seq: number}>} send
+   * @param {(body: object, envelope: Reply['envelope']) => Promise<{seq: number}>} send
    * @param {() => void} onChange
    */
   constructor(draft, send, onChange) {
@@ -34,11 +34,11 @@ export class Outbox {
     return this.replies.find(({seq, failure}) => !seq && !failure)
   }
 
-  /** Moves the draft into the outbox. @param {Pick<Reply, 'token' | 'read' | 'at'>} fields */
+  /** Moves the draft into the outbox. @param {Pick<Reply, 'token' | 'read' | 'at' | 'envelope'>} fields */
   submit(fields) {
     const {text, attachments, outbox} = this.draft.read()
     const reply = {...fields, client_id: crypto.randomUUID(), text: text.trim(), attachments}
-    this.draft.write({text: '', attachments: [], outbox: [...outbox, reply]})
+    this.draft.write({text: '', envelope: undefined, attachments: [], outbox: [...outbox, reply]})
   }
 
   /** Removes the replies that have the ids of `messages`. @param {{client_id?: string | null}[]} messages */
@@ -59,7 +59,7 @@ export class Outbox {
     for (let reply = this.next; reply; reply = this.next) {
       const {client_id, token, text, attachments, read} = reply
       try {
-        const {seq} = await this.send({client_id, token, text, attachments, read})
+        const {seq} = await this.send({client_id, token, text, attachments, read}, reply.envelope)
         this.#settle(client_id, {seq})
       } catch (error) {
         if (isTransient(error)) await new Promise(resolve => setTimeout(resolve, RETRY_MS))

@@ -1,9 +1,11 @@
 /** The messages of one interaction. The session reports each change, and this class then reads what is new. */
-import {readMessages} from '../../../components/transcript.js'
+
+import {readEarlier, readMessages} from '../../../components/transcript.js'
 import {post} from '../../../core/api.js'
 import {Draft} from '../../../core/drafts.js'
 import {delay} from '../interaction.js'
-import {isTalking} from '../model.js'
+import {addressOf, isTalking} from '../model.js'
+import {defaultEnvelope, toHeaders} from './envelope.js'
 import {isTransient, Outbox} from './outbox.js'
 
 /** @typedef {import('../../../components/transcript.js').Message} Message */
@@ -13,13 +15,16 @@ const RETRY_MAX_MS = 3_000
 const TYPING_INTERVAL_MS = 5_000
 
 /** @param {Message} message */
-const isIncoming = ({author, undelivered_contact}) => author === 'customer' || Boolean(undelivered_contact)
+const isIncoming = ({author, undelivered_contact, note, client_id}) =>
+  author === 'customer' || Boolean(undelivered_contact || (note && !client_id))
 
 export class ConversationState {
   /** The stored messages, in order. @type {Message[]} */
   messages = []
-  /** The messages of the contact whose undelivered reply has returned to this one. @type {Message[]} */
+  /** The messages of the thread's earlier contacts. @type {Message[]} */
   earlier = []
+  /** Whether `earlier` may lack messages. */
+  isEarlierIncomplete = false
   /** Why the last read failed. @type {unknown} */
   error
   /** Settles when the cluster has the latest read position. */
@@ -27,8 +32,11 @@ export class ConversationState {
   #readSeq = 0
   /** The failure that the agent has seen, until the cluster confirms it. */
   #seenFailure = ''
-  /** The contact of `earlier`. @type {string | null} */
-  #earlierContact = null
+  /** Changes when `earlier` must be read again. @type {string | null} */
+  #earlierKey = null
+  #isLoadingEarlier = false
+  /** Called when a message from the customer or a supervisor arrives. */
+  onIncoming = () => {}
   #isLoading = false
   #typedAt = -Infinity
 
@@ -43,7 +51,34 @@ export class ConversationState {
     this.status = status
     this.path = `/seat/contacts/${encodeURIComponent(status.contact)}`
     this.draft = new Draft(workspace.agent, status.contact)
-    this.outbox = new Outbox(this.draft, body => post(`${this.path}/messages`, body), workspace.invalidate)
+    this.outbox = new Outbox(this.draft, (body, envelope) => this.#post(body, envelope), workspace.invalidate)
+  }
+
+  /** The draft's envelope. Undefined for a plain reply. */
+  get envelope() {
+    return this.draft.read().envelope ?? this.proposedEnvelope('reply')
+  }
+
+  get mode() {
+    return this.draft.read().envelope?.mode ?? 'reply'
+  }
+
+  /** Whether the messages from which an envelope is proposed have loaded. */
+  get hasThread() {
+    return this.lastSeq >= this.status.last_customer_seq && !this.#isLoadingEarlier
+  }
+
+  /** @param {string} mode */
+  proposedEnvelope(mode) {
+    if (mode !== 'note' && !this.status.has_envelope) return undefined
+    return defaultEnvelope(mode, this.transcript, addressOf(this.interaction.contact))
+  }
+
+  /** @param {object} body @param {import('../../../core/drafts.js').Envelope} [envelope] */
+  #post(body, envelope) {
+    if (!envelope) return post(`${this.path}/messages`, body)
+    if (envelope.mode === 'note') return post(`${this.path}/note`, body)
+    return post(`${this.path}/mail`, {...body, envelope: toHeaders(envelope)})
   }
 
   /** The sequence number of the last message that has loaded. */
@@ -86,6 +121,7 @@ export class ConversationState {
       .filter(({client_id}) => !ids.has(client_id))
       .map(reply => ({
         ...reply,
+        ...(reply.envelope && (reply.envelope.mode === 'note' ? {note: true} : toHeaders(reply.envelope))),
         contact,
         seq: reply.seq ?? 0,
         author: 'agent',
@@ -108,14 +144,19 @@ export class ConversationState {
   submit() {
     const {contact, isLive} = this.interaction
     // A message that arrived a moment ago is not what the agent is answering, so it stays unread.
-    this.outbox.submit({token: contact.token, read: this.readSeq, at: new Date(this.#now()).toISOString()})
+    this.outbox.submit({
+      token: contact.token,
+      envelope: this.envelope,
+      read: this.readSeq,
+      at: new Date(this.#now()).toISOString(),
+    })
     this.#typedAt = -Infinity
     if (isLive) this.outbox.flush()
   }
 
   reportTyping() {
     const {contact} = this.interaction
-    if (contact.channel !== 'chat' || !isTalking(contact)) return
+    if (contact.channel !== 'chat' || !isTalking(contact) || this.mode === 'note') return
     if (performance.now() - this.#typedAt < TYPING_INTERVAL_MS) return
     this.#typedAt = performance.now()
     // The indicator is only a hint, so a failure needs no retry.
@@ -183,18 +224,23 @@ export class ConversationState {
   }
 
   async #loadEarlier() {
-    const contact = this.status.returned_from
-    if (!contact || contact === this.#earlierContact) return
-    this.#earlierContact = contact
-    while (this.interaction.isActive && contact === this.#earlierContact) {
+    const {contact, returned_from: returned, continues, has_envelope: isMail} = this.status
+    const key = returned ?? continues ?? (isMail ? contact : null)
+    if (!key || key === this.#earlierKey) return
+    this.#earlierKey = key
+    this.#isLoadingEarlier = true
+    while (this.interaction.isActive && key === this.#earlierKey) {
       try {
-        this.earlier = await readMessages(contact)
+        const {messages, incomplete} = await readEarlier(contact)
+        this.earlier = messages
+        this.isEarlierIncomplete = incomplete
         this.error = undefined
         return
       } catch (error) {
         this.error = error
         if (!isTransient(error)) return
       } finally {
+        this.#isLoadingEarlier = false
         this.workspace.invalidate()
       }
       await delay(RETRY_MAX_MS)
@@ -203,6 +249,7 @@ export class ConversationState {
 
   /** @param {Message[]} messages */
   #merge(messages) {
+    if (this.lastSeq && messages.some(it => it.seq > this.lastSeq && isIncoming(it))) this.onIncoming()
     const bySeq = new Map([...this.messages, ...messages].map(message => [message.seq, message]))
     this.messages = [...bySeq.values()].sort((a, b) => a.seq - b.seq)
     this.outbox.remove(this.messages)

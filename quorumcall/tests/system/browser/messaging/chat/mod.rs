@@ -5,4 +5,5 @@ pub mod clients;
 mod failover;
 pub mod fixture;
 mod server;
+mod team;
 pub mod widget;

@@ -1,0 +1,50 @@
+/** The recipients and subject of an e-mail. */
+
+/** @typedef {import('../../../core/drafts.js').Envelope} Envelope */
+
+const RECIPIENTS_MAX = 20
+
+/** Returns the addresses in a typed or pasted list, without display names. @param {string} text */
+export const parseAddresses = text =>
+  text
+    .replace(/(?<![^\s,;])(?:"[^"]*"|[^,;<>"@])*<([^<>]*)>/g, ' $1,')
+    .split(/[\s,;]+/)
+    .filter(Boolean)
+
+/** Returns the end of the id of the message that explains why a mail cannot be sent, if any. @param {Envelope} envelope */
+export function envelopeDefect({to, cc, subject}) {
+  const all = parseAddresses(`${to},${cc}`)
+  if (!parseAddresses(to).length) return 'no-recipient'
+  if (all.some(address => !/^[^@<>"]+@[^@.]+(\.[^@.]+)+$/.test(address))) return 'bad-address'
+  if (all.length > RECIPIENTS_MAX) return 'too-many'
+  return subject.trim() ? undefined : 'no-subject'
+}
+
+/**
+ * Proposes an envelope. A reply goes to the person who wrote last, or else to the customer.
+ * @param {string} mode
+ * @param {readonly import('../../../components/transcript.js').Message[]} messages The thread.
+ * @param {string} customer The contact's address.
+ * @returns {Envelope}
+ */
+export function defaultEnvelope(mode, messages, customer) {
+  const received = messages.findLast(({author, reply_to}) => author === 'customer' && reply_to)
+  const sent = messages.filter(({author, forward, to}) => author === 'agent' && !forward && to?.length)
+  const parent = received ?? sent.at(-1)
+  const prefix = mode === 'forward' ? 'Fwd:' : 'Re:'
+  const earlier = parent?.subject ?? ''
+  const subject = !parent || earlier.toLowerCase().startsWith(prefix.toLowerCase()) ? earlier : `${prefix} ${earlier}`
+  const to = mode === 'forward' ? '' : (parent?.reply_to ?? parent?.to?.[0] ?? customer)
+  const seen = new Set([to, parent?.own_address ?? ''].map(address => address.toLowerCase()))
+  const others = mode === 'reply-all' ? [parent?.from ?? to, ...(parent?.to ?? []), ...(parent?.cc ?? [])] : []
+  const cc = others.filter(address => !seen.has(address.toLowerCase()) && seen.add(address.toLowerCase()))
+  return {mode, to, cc: cc.join(', '), subject}
+}
+
+/** Converts an envelope to the fields of a message. @param {Envelope} envelope */
+export const toHeaders = ({mode, to, cc, subject}) => ({
+  to: parseAddresses(to),
+  cc: parseAddresses(cc),
+  subject: subject.trim(),
+  forward: mode === 'forward',
+})
