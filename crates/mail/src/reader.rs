@@ -143,6 +143,9 @@ impl MailReader {
         {
             // Mail servers authenticate only `From`, so `Reply-To` is a claim.
             attributes.push(("unverified", "true".to_owned()));
+            if mail.content.from.len() <= CUSTOMER_BYTES_MAX {
+                attributes.push(("sender", mail.content.from.clone()));
+            }
         }
         attributes.push(("from", mail.customer));
         attributes.retain(|(_, value)| !value.is_empty());

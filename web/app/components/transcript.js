@@ -127,9 +127,9 @@ function bubble(message, highlight) {
 }
 
 /** @param {Message} message @param {string} [customer] */
-function authorOf({author, agent, sender_name, note}, customer) {
+function authorOf({author, agent, sender_name, reply_to, note}, customer) {
   if (note && sender_name) return sender_name
-  if (author === 'customer') return sender_name || customer || t('transcript-customer')
+  if (author === 'customer') return sender_name || reply_to || customer || t('transcript-customer')
   if (author !== 'agent') return t('transcript-automatic')
   return agent === store.state.user?.person ? t('transcript-you') : sender_name || agent
 }

@@ -2,17 +2,42 @@ import assert from 'node:assert/strict'
 import {test} from 'node:test'
 import {defaultEnvelope, envelopeDefect, parseAddresses} from '../../app/screens/agent/conversation/envelope.js'
 
-const mail = {author: 'customer', subject: 'Refund', from: 'f@x.test', reply_to: 'a@x.test', to: ['Support@shop.test'], cc: ['b@x.test', 'A@x.test'], own_address: 'support@shop.test'}
+const mail = {
+  author: 'customer',
+  subject: 'Refund',
+  from: 'f@x.test',
+  reply_to: 'a@x.test',
+  to: ['Support@shop.test'],
+  cc: ['b@x.test', 'A@x.test'],
+  own_address: 'support@shop.test',
+}
 
 test('reply to all omits the mailbox and duplicates', () => {
-assert.deepEqual(defaultEnvelope('reply-all', [mail], ''), {mode: 'reply-all', to: 'a@x.test', cc: 'f@x.test, b@x.test', subject: 'Re: Refund'})
+  assert.deepEqual(defaultEnvelope('reply-all', [mail], ''), {
+    mode: 'reply-all',
+    to: 'a@x.test',
+    cc: 'f@x.test, b@x.test',
+    subject: 'Re: Refund',
+  })
 })
 
 test('a reply after a forward goes to the person who wrote', () => {
-assert.equal(defaultEnvelope('reply', [mail, {author: 'agent', forward: true, to: ['c@y.test']}], '').to, 'a@x.test')
-assert.equal(envelopeDefect(defaultEnvelope('forward', [mail], 'a@x.test')), 'no-recipient')
+  assert.equal(defaultEnvelope('reply', [mail, {author: 'agent', forward: true, to: ['c@y.test']}], '').to, 'a@x.test')
+  assert.equal(envelopeDefect(defaultEnvelope('forward', [mail], 'a@x.test')), 'no-recipient')
 })
 
 test('pasted lists lose only their display names', () => {
-assert.deepEqual(parseAddresses('"Doe, J" <j@x.test>; Ann Lee <a@x.test>, b@x.test c@x.test <d@x.test>'), ['j', 'a', 'b', 'c', 'd'].map(it => `${it}@x.test`))
+  assert.deepEqual(
+    parseAddresses('"Doe, J" <j@x.test>; Ann Lee <a@x.test>, b@x.test c@x.test <d@x.test>'),
+    ['j', 'a', 'b', 'c', 'd'].map(it => `${it}@x.test`),
+  )
+})
+
+test('the answer to a forward does not divert the reply', () => {
+  const thread = [
+    mail,
+    {author: 'agent', forward: true, to: ['c@y.test']},
+    {author: 'customer', reply_to: 'C@y.test', subject: 'Re: Fwd: Refund'},
+  ]
+  assert.deepEqual(defaultEnvelope('reply', thread, ''), defaultEnvelope('reply', [mail], ''))
 })

@@ -151,6 +151,13 @@ impl<T: CustomerEntry> CustomerTable<T> {
         }
     }
 
+    pub(super) fn due_by(&self, latest: LogTime) -> impl Iterator<Item = &T> {
+        self.deadlines
+            .iter()
+            .take_while(move |(at, _)| *at <= latest)
+            .filter_map(|(_, key)| self.get(key))
+    }
+
     pub(super) fn next_deadline(&self) -> Option<LogTime> {
         self.deadlines.first().map(|(deadline, _)| *deadline)
     }

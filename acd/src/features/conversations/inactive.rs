@@ -36,7 +36,7 @@ pub struct InactiveThread {
     pub since: LogTime,
     /// Present if the thread is pending.
     pub parking: Option<Parking>,
-    /// The ids of further participants.
+    /// The customer's further ids.
     about: Attributes,
     priority: Priority,
     pub(super) requirements: Requirements,
@@ -214,7 +214,7 @@ impl Centre {
             );
         }
         for (_, id) in earlier.about.items(|_| true) {
-            self.add_participant(slots.contact, id);
+            self.add_customer_id(slots.contact, id);
         }
         let conversation = self.features.conversations.live.get_mut(slots.conversation);
         conversation.continues = Some(earlier.contact);

@@ -61,7 +61,10 @@ impl Centre {
 
     /// Returns the number of due threads for which their queues have had no room.
     pub fn overdue_count(&self) -> usize {
-        self.pending_threads()
+        self.features
+            .conversations
+            .pending
+            .due_by(self.now().plus(RETRY_DELAY))
             .filter(|it| it.parking.is_some_and(|parking| parking.until < it.deadline))
             .count()
     }

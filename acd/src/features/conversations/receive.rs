@@ -5,6 +5,7 @@ use alloc::boxed::Box;
 use proto::stored::v1::SetAsideReason;
 
 use super::messages::NewMessage;
+use super::recipients::mail_sender;
 use super::screenshots::misplaced_asset;
 use super::{
     CLAIMED_EMAIL_ATTRIBUTE, ConversationRoute, ConversationSlots, InboxProgress, MessageAuthor,
@@ -99,9 +100,11 @@ impl Centre {
         let screenshot = content.assets().next();
         if author == MessageAuthor::Customer {
             self.renew_presence(slots);
-            let name = if is_mail { "from" } else { CLAIMED_EMAIL_ATTRIBUTE };
-            if let Some(address) = route.and_then(|route| route.attributes.value(name)) {
-                self.add_participant(slots.contact, &address);
+            // A thread's other writers get no id: their export or erasure must not include it.
+            let contact = self.contacts.get(slots.contact);
+            let claimed = route.and_then(|route| route.attributes.value(CLAIMED_EMAIL_ATTRIBUTE));
+            if let Some(address) = mail_sender(contact.channel, &contact.attributes).or(claimed) {
+                self.add_customer_id(slots.contact, &address);
             }
         }
         let message = NewMessage { author, id, content, is_outbound: false, receipt: Some(key) };

@@ -1,6 +1,9 @@
 //! The recipients and participants of e-mail.
 
+use alloc::string::String;
+
 use super::{Conversation, MessageContent, limits};
+use crate::channel::Channel;
 use crate::codec::stored::malformed;
 use crate::config::limit;
 use crate::contact::Contact;
@@ -13,6 +16,7 @@ use crate::record::is_valid_identifier;
 use crate::rejection::Rejection;
 use crate::state::centre::Centre;
 use crate::table::Slot;
+use crate::text::Attributes;
 
 /// Returns whether `text` is a single bare address (an RFC 5322 dot-atom) at a qualified domain,
 /// and short enough to be a customer id.
@@ -51,6 +55,12 @@ pub(super) fn check_recipients(
     reply.to.iter().chain(&reply.cc).try_for_each(|address| check_address(address))
 }
 
+/// Returns the canonical `From` address of an e-mail whose `Reply-To` names another customer.
+pub(super) fn mail_sender(channel: Channel, attributes: &Attributes) -> Option<String> {
+    let sender = attributes.value("sender").filter(|_| channel == Channel::Email)?;
+    Some(canonical(&sender).into_owned())
+}
+
 impl Centre {
     /// Returns whether gateways run inbox `id` as a mailbox. A mailbox in `gateway.toml` is known
     /// from its first e-mail at feature level 6.
@@ -61,7 +71,7 @@ impl Centre {
     }
 
     /// Adds an id under which a contact is exported and erased, but which reveals no history.
-    pub(super) fn add_participant(&mut self, slot: Slot<Contact>, id: &str) {
+    pub(super) fn add_customer_id(&mut self, slot: Slot<Contact>, id: &str) {
         if !self.supports_level(level::SHARED_INBOX) || !is_valid_identifier(id) {
             return;
         }

@@ -3,6 +3,7 @@
 use alloc::{string::String, vec, vec::Vec};
 
 use super::customer_table::{CustomerEntry, stored_entity};
+use super::recipients::mail_sender;
 use super::{ConversationRoute, ConversationSlots, limits};
 use crate::agent::Agent;
 use crate::apply::{Outcome, unknown_object};
@@ -152,8 +153,11 @@ impl Centre {
 
     pub(super) fn is_blocked(&self, route: &ConversationRoute) -> bool {
         let blocked = &self.features.conversations.blocked;
-        customer(route.channel, &route.attributes)
-            .is_some_and(|id| blocked.with_id(&id).next().is_some())
+        let ids = [
+            customer(route.channel, &route.attributes),
+            mail_sender(route.channel, &route.attributes),
+        ];
+        ids.into_iter().flatten().any(|id| blocked.with_id(&id).next().is_some())
     }
 
     pub(super) fn block_sender(&mut self, contact: ContactId) -> Outcome {
@@ -165,9 +169,9 @@ impl Centre {
         let ended = self
             .inactive_contact(&contact)
             .map(|it| (&it.route.queue, it.route.channel, &it.route.attributes));
-        let sender = live
-            .or(ended)
-            .and_then(|(queue, channel, all)| Some((queue.clone(), customer(channel, all)?)));
+        let sender = live.or(ended).and_then(|(queue, channel, all)| {
+            Some((queue.clone(), mail_sender(channel, all).or_else(|| customer(channel, all))?))
+        });
         let (queue, id) = sender.ok_or_else(super::links::no_customer)?;
         let (since, blocked) = (self.now(), &mut self.features.conversations.blocked);
         if blocked.with_id(&id).next().is_none() {

@@ -79,3 +79,34 @@ fn blocked_senders_mail_is_set_aside_until_the_block_ends() {
     let (next, _) = post(&mut s, receive(Channel::Email, "other", "sorry"));
     assert_eq!(s.state(&next), "offered");
 }
+
+/// Returns a mail in the thread `key` with the given attributes.
+fn mail_with(key: &str, text: &str, attributes: &[(&str, &str)]) -> C {
+    let mut command = receive(Channel::Email, key, text);
+    let C::Receive { route: Some(route), .. } = &mut command else { unreachable!() };
+    route.attributes = attributes
+        .iter()
+        .fold(Attributes::default(), |all, (name, value)| all.with_appended(name, value).unwrap());
+    command
+}
+
+#[test]
+fn block_applies_to_the_sender_instead_of_reply_to() {
+    let mut s = scene();
+    let spam =
+        |key, reply_to| mail_with(key, "spam", &[("from", reply_to), ("sender", "spam@x.test")]);
+    let (id, _) = post(&mut s, spam("one", CUSTOMER));
+    s.apply_ok("olena", C::Block { contact: contact(&id) });
+    let (aside, _) = post(&mut s, spam("two", "other@x.test"));
+    assert_eq!(s.record(&aside).outcome, Outcome::Discarded);
+    let (genuine, _) = post(&mut s, receive(Channel::Email, "three", "hello"));
+    assert!(s.centre.contact(&contact(&genuine)).is_some());
+}
+
+#[test]
+fn another_writer_does_not_become_the_threads_customer() {
+    let mut s = scene();
+    let (id, _) = post(&mut s, receive(Channel::Email, "one", "hello"));
+    post(&mut s, mail_with("one", "answer", &[("from", "cc@x.test")]));
+    assert_eq!(s.centre.contact(&contact(&id)).unwrap().customers(), [CUSTOMER]);
+}

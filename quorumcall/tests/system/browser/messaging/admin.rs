@@ -116,10 +116,12 @@ fn reports_show_first_response_and_resolution_times() {
     let resolution = ms(&record["conversation"]["resolution_ms"]);
     assert_eq!(record["conversation"]["first_response_ms"], first);
     assert!(0 < first && first <= resolution, "{record}");
-    let expected = json!({
+    let mut expected = json!({
         "responded": 1, "first_response_sum_ms": first, "mean_first_response_ms": first,
         "resolved": 1, "resolution_sum_ms": resolution, "mean_resolution_ms": resolution,
     });
+    // The queue is always open.
+    expected["opening_hours"] = expected.clone();
     for subject in ["queues", "agents", "sites"] {
         let report = read_json(&centre, &format!("report {subject} --channel message"));
         assert_eq!(report["rows"][0]["responses"], expected, "{subject}");

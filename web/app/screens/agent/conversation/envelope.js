@@ -21,14 +21,31 @@ export function envelopeDefect({to, cc, subject}) {
 }
 
 /**
- * Proposes an envelope. A reply goes to the person who wrote last, or else to the customer.
+ * Returns the addresses that joined a thread through a forward.
+ * @param {readonly import('../../../components/transcript.js').Message[]} messages
+ */
+function consultedAddresses(messages) {
+  const [known, consulted] = [new Set(), new Set()]
+  for (const {forward, reply_to, to, cc} of messages)
+    for (const address of [reply_to ?? '', ...(to ?? []), ...(cc ?? [])].map(it => it.toLowerCase())) {
+      if (forward && !known.has(address)) consulted.add(address)
+      known.add(address)
+    }
+  return consulted
+}
+
+/**
+ * Proposes an envelope. A reply goes to the person who wrote last, unless they answered a forward.
  * @param {string} mode
  * @param {readonly import('../../../components/transcript.js').Message[]} messages The thread.
  * @param {string} customer The contact's address.
  * @returns {Envelope}
  */
 export function defaultEnvelope(mode, messages, customer) {
-  const received = messages.findLast(({author, reply_to}) => author === 'customer' && reply_to)
+  const consulted = consultedAddresses(messages)
+  const received = messages.findLast(
+    ({author, reply_to}) => author === 'customer' && reply_to && !consulted.has(reply_to.toLowerCase()),
+  )
   const sent = messages.filter(({author, forward, to}) => author === 'agent' && !forward && to?.length)
   const parent = received ?? sent.at(-1)
   const prefix = mode === 'forward' ? 'Fwd:' : 'Re:'
