@@ -13,7 +13,7 @@ use acd::contact::{Contact, Stage};
 use acd::event::{AgentEvent, NotReadyReason};
 use acd::ids::{AgentId, ContactId, OfferToken, PrincipalId, SessionEpoch};
 use acd::record::AuditRecord;
-use acd::text::Notes;
+use acd::text::{Attributes, Notes};
 use acd::time::{AttendedTime, LogTime};
 use acd::{Centre, Tables};
 use bytes::Bytes;
@@ -86,6 +86,7 @@ struct ItemView {
     in_conference: bool,
     consults: Vec<ConsultView>,
     notes: Notes,
+    attributes: Attributes,
 }
 
 /// A consultation with another agent.
@@ -240,6 +241,7 @@ impl ItemView {
             in_conference: contact.is_in_conference(),
             consults: consults.collect(),
             notes: notes_on(centre, contact),
+            attributes: contact.attributes.clone(),
         })
     }
 
@@ -248,6 +250,7 @@ impl ItemView {
     fn for_transferred(transferred: &TransferWrapUp) -> Self {
         Self {
             contact: transferred.contact.clone(),
+            attributes: Attributes::default(),
             token: transferred.token,
             stage: wire::Stage::WrapUp,
             deadline: Some(transferred.deadline),
