@@ -33,6 +33,23 @@ export type AccountChange = {
   revision: string
 }
 
+/** The rows that were added to a campaign. */
+export type AddedRows = {
+  /** The columns of a call list that may concern consent. */
+  consent: ConsentColumn[]
+  /** The choices without which the file cannot be imported. Empty except in a preview. */
+  decisions: string[]
+  /** The usable rows that were left out, because the campaign already has their numbers. */
+  duplicates: number
+  file: FileAccount
+  /** The first 10,000 unusable rows. */
+  problems: UnusableRow[]
+  /** The number of usable rows. */
+  rows: number
+  /** The number of rows that are left out. */
+  unusable: number
+}
+
 /** An agent and the agent's current activity. */
 export type Agent = {
   agent: string
@@ -430,8 +447,12 @@ export type CampaignSettings = {
   inbound_reserve: number | null
   /** The disposition code with which agents mark an answering machine. */
   machine_disposition: string | null
+  /** Enables answering-machine detection: of 1,000 detected machines, 1 to 500 count as abandoned people. */
+  machine_error_permille: number | null
   /** How calls start. */
   mode: "preview" | "progressive" | "predictive"
+  /** The key with which the customer of an abandoned call opts out of marketing calls. */
+  opt_out_key: string | null
   /** The queue whose agents make the calls. It needs the voice channel. */
   queue: string
   retry_busy_minutes: number
@@ -472,8 +493,12 @@ export type CampaignSettingsPatch = {
   inbound_reserve?: number | null
   /** The disposition code with which agents mark an answering machine. */
   machine_disposition?: string | null
+  /** Enables answering-machine detection: of 1,000 detected machines, 1 to 500 count as abandoned people. */
+  machine_error_permille?: number | null
   /** How calls start. */
   mode?: "preview" | "progressive" | "predictive"
+  /** The key with which the customer of an abandoned call opts out of marketing calls. */
+  opt_out_key?: string | null
   /** The queue whose agents make the calls. It needs the voice channel. */
   queue?: string
   retry_busy_minutes?: number
@@ -1685,6 +1710,8 @@ export type DoNotCallChange = {
 export type DoNotCallList = {
   change: DoNotCallChange
   id: string
+  /** Present if only campaigns' calls are blocked. */
+  marketing?: boolean
   /** The number of entries. */
   numbers: number
 }
@@ -1696,6 +1723,8 @@ export type DoNotCallQuery = {
 
 /** A request to add or remove a number. */
 export type DoNotCallRequest = {
+  /** Whether an added number is blocked only for campaigns. A removal applies to both scopes. */
+  marketing?: boolean
   /** In E.164, or in national format if the centre has a numbering plan. */
   number: string
   /** Stored with the entry, even after the customer's erasure. At most 200 bytes. */
@@ -1710,6 +1739,8 @@ export type DoNotCallStatus = {
   list: string | null
   /** Whether the number must not be called. */
   listed: boolean
+  /** Present if only campaigns' calls are blocked. */
+  marketing?: boolean
   /** The number in E.164. */
   number: string
 }
@@ -1801,7 +1832,7 @@ export type ExternalService = {
   cause: string | null
   /** The gateway's principal. */
   gateway: string
-  /** `pbx`, `trunk`, `inbox-receive`, `inbox-send`, `sent-folder`, `crm`, `webhook`, `transcription` or `recording-files`. */
+  /** `pbx`, `pbx-feature`, `trunk`, `inbox-receive`, `inbox-send`, `sent-folder`, `crm`, `webhook`, `transcription` or `recording-files`. */
   kind: string
   /** The latest error, even if the service has recovered. Plain text. */
   last_error: string | null

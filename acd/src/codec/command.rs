@@ -204,6 +204,8 @@ stored_commands! {
         Interrupted { contact }
         ReportIvrSession { session }
         ReportControls { contact, token, state }
+        LeaveQueue { contact, key }
+        FinishFlow { contact, id, result, attributes }
         ReportCaller { report }
         ScreenRescues { assets_revision, allowed, listed }
         PickUp { contact, token, agent }
@@ -291,6 +293,7 @@ impl Stored<v1::TransferTarget> for TransferTarget {
         use v1::transfer_target as wire;
         let target = match self {
             Self::Queue(queue) => wire::Target::Queue(queue.to_stored()),
+            Self::Flow(flow) => wire::Target::Flow(flow.to_stored()),
             Self::Agent(agent) => wire::Target::Agent(agent.to_stored()),
             Self::Number(number) => wire::Target::Number(number.to_stored()),
         };
@@ -301,6 +304,9 @@ impl Stored<v1::TransferTarget> for TransferTarget {
         use v1::transfer_target as wire;
         Ok(match stored.target.ok_or_else(|| missing_oneof("TransferTarget.target"))? {
             wire::Target::Queue(queue) => Self::Queue(QueueId::new(&queue)?),
+            wire::Target::Flow(flow) => {
+                Self::Flow(Stored::from_stored(flow, "TransferTarget.flow")?)
+            }
             wire::Target::Agent(agent) => Self::Agent(AgentId::new(&agent)?),
             wire::Target::Number(number) => Self::Number(PhoneNumber::new(&number)?),
         })

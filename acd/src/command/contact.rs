@@ -226,6 +226,24 @@ pub enum ContactCommand {
         /// The contact whose call was lost.
         contact: ContactId,
     },
+    /// Closes a waiting call whose caller has chosen another destination.
+    LeaveQueue {
+        /// The call's contact.
+        contact: ContactId,
+        /// The key that the caller pressed.
+        key: Label,
+    },
+    /// Reports the end of the flow to which an agent transferred a call, and retrieves the call.
+    FinishFlow {
+        /// The call's contact.
+        contact: ContactId,
+        /// The transfer. A report for any but the latest changes nothing.
+        id: u64,
+        /// The flow's last step, `cancelled:STEP` or `unavailable`.
+        result: Label,
+        /// The flow's inputs and lookup results, without sensitive input.
+        attributes: Attributes,
+    },
     /// Reports a call's recording, mute and hold state. The event `ControlsRequested` follows.
     ReportControls {
         /// The call's contact.

@@ -310,6 +310,9 @@ fn contact_metadata(command: &ContactCommand) -> CommandMetadata<'_> {
             unaudited_metadata(level::CALLER_CONTINUITY, Roles::of(&[Gateway]))
         }
         C::ScreenRescues { .. } => unaudited_metadata(level::CALLER_CONTINUITY, Roles::of(&[Node])),
+        C::LeaveQueue { .. } | C::FinishFlow { .. } => {
+            unaudited_metadata(level::FLOW_DESTINATIONS, CUSTOMER_ACTION_ROLES)
+        }
         C::ReportControls { .. } => {
             unaudited_metadata(level::CONFIRMED_CONTROLS, CUSTOMER_ACTION_ROLES)
         }
@@ -369,6 +372,8 @@ fn work_metadata(command: &WorkCommand) -> CommandMetadata<'_> {
         | W::SetNotes { .. }
         | W::CallBackAt { .. }
         | W::EndConsult { .. } => level::CALL_CONTROL,
+        W::Transfer { to: TransferTarget::Flow(_), .. }
+        | W::Consult { to: TransferTarget::Flow(_), .. } => level::FLOW_DESTINATIONS,
         W::SendDtmf { .. } => level::DTMF,
         W::AnswerScript { .. } => level::SCRIPTS,
         W::ReportQuality { .. } => level::SOFTPHONE,

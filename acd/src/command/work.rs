@@ -20,6 +20,8 @@ pub enum TransferTarget {
     /// Transfers to or consults an external phone number. Only valid for calls; a transfer to an
     /// external number ends the contact.
     Number(PhoneNumber),
+    /// A flow or voicemail. The call is held until the flow ends. Not for consultations.
+    Flow(crate::features::ivr::Destination),
 }
 
 /// An agent's command for a contact that the agent is handling or being offered.

@@ -22,6 +22,7 @@ use super::queue::Overflow;
 use super::queue_prompts::QueuePrompts;
 use super::rebalancing::RebalancingRules;
 use super::screen_pop::PastFor;
+use crate::features::ivr::QueueExits;
 use crate::level;
 use crate::rejection::Rejection;
 use crate::text::Label;
@@ -145,6 +146,8 @@ options! {
         empty: Option<Overflow>, since(level::EMPTY_QUEUES) as empty;
         /// The prepared texts for the queue's chats, e-mails and messages.
         canned_replies: CannedReplies, since(level::CONVERSATIONS) as canned_replies;
+        /// The flows and survey questions that follow the queue, if any.
+        exits: Option<Box<QueueExits>>, since(level::FLOW_DESTINATIONS) as exits;
     }
 
     /// The optional settings of an agent's roster entry, added in feature level 4 or later.
@@ -199,6 +202,8 @@ options! {
         web_owned: BTreeSet<EditableKind>, since(level::WEB_OWNERSHIP) as web_owned;
         /// The centre's display name. If `None`, the name given at the bootstrap applies.
         name: Option<Label>, since(level::CENTRE_NAME) as name;
+        /// The limit on all campaigns' calls to one number, if any.
+        frequency_limit: Option<v1::FrequencyLimit>, since(level::OUTBOUND_LIMITS) as frequency_limit;
     }
 }
 

@@ -40,6 +40,7 @@ macro_rules! objects {
                 };
                 match self {
                     Self::Queue(queue) => options.max(queue.treatment.since()),
+                    Self::Flow(flow) if flow.dials_extensions() => level::FLOW_DESTINATIONS,
                     Self::Agent(agent) if agent.has_softphone() => options.max(level::SOFTPHONE),
                     _ => options,
                 }

@@ -174,7 +174,10 @@ registry::features! {
             /// A command about a campaign, one of its calls, or a requested callback. Sent by
             /// supervisors, the leader, connectors and programs.
             Campaign(CampaignCommand),
-        items: [Campaign = 53, CampaignProgress = 54, CampaignCall = 55, DiallerState = 56],
+        items: [
+            Campaign = 53, CampaignProgress = 54, CampaignCall = 55, DiallerState = 56,
+            RecentAttempts = 103
+        ],
         rejections: campaign_rejections,
     }
     do_not_call::DoNotCall {
@@ -238,7 +241,7 @@ registry::features! {
         items: [GatewayHealth = 78],
     }
     call_controls::CallControls {
-        shares: Contact(ContactCommand::{ReportControls}),
+        shares: Contact(ContactCommand::{ReportControls, LeaveQueue, FinishFlow}),
         items: [ContactControls = 85],
     }
     continuity::Continuity {

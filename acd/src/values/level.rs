@@ -285,3 +285,9 @@ pub const COLUMN_FILES: u32 = 6;
 /// The feature level that introduced pending conversations, picking, internal notes, e-mail
 /// recipients, blocked senders, screenshots and links between customer ids.
 pub const SHARED_INBOX: u32 = 6;
+/// The feature level that introduced flows as destinations of queues and transfers, survey prompts,
+/// and dialling an extension from a flow.
+pub const FLOW_DESTINATIONS: u32 = 6;
+/// The feature level that introduced trunk limits, the marketing scope of the do-not-call list, the
+/// frequency limit, answering-machine detection and additions to call lists.
+pub const OUTBOUND_LIMITS: u32 = 6;

@@ -515,7 +515,7 @@ pub(super) fn has_event(
 fn target_agent(to: &TransferTarget) -> Option<&AgentId> {
     match to {
         TransferTarget::Agent(agent) => Some(agent),
-        TransferTarget::Queue(_) | TransferTarget::Number(_) => None,
+        TransferTarget::Queue(_) | TransferTarget::Number(_) | TransferTarget::Flow(_) => None,
     }
 }
 

@@ -99,6 +99,8 @@ struct ActionEntry {
     queue: Option<Text<QueueId>>,
     priority: Option<u32>,
     transfer: Option<Text<Extension>>,
+    dial: Option<Text<AttributeName>>,
+    range: Option<String>,
     hang_up: Option<bool>,
     next: Option<Text<StepId>>,
     otherwise: Option<Text<StepId>>,
@@ -265,6 +267,12 @@ impl ActionEntry {
                 Self { queue: Some(Text(queue.clone())), priority, ..entry }
             }
             Action::Transfer { number } => Self { transfer: Some(Text(number.clone())), ..entry },
+            Action::DialExtension { attribute, first, last, otherwise } => Self {
+                dial: Some(Text(attribute.clone())),
+                range: Some(format!("{first}-{last}")),
+                otherwise: to(otherwise),
+                ..entry
+            },
             Action::HangUp {} => Self { hang_up: Some(true), ..entry },
         }
     }
@@ -304,6 +312,14 @@ impl ActionEntry {
             Action::Enqueue { queue, priority: priority.map_err(|why| format_rejection(&why))? }
         } else if let Some(Text(number)) = self.transfer.take() {
             Action::Transfer { number }
+        } else if let Some(Text(attribute)) = self.dial.take() {
+            let range = self.range.take().unwrap_or_default();
+            let parse = |text: &str| Extension::new(text.trim()).ok();
+            let ends = range
+                .split_once(['-', '–'])
+                .and_then(|(first, last)| parse(first).zip(parse(last)));
+            let (first, last) = ends.ok_or(tr!("flow-range-required"))?;
+            Action::DialExtension { attribute, first, last, otherwise: self.take_otherwise()? }
         } else if take(&mut self.hang_up) == Some(true) {
             Action::HangUp {}
         } else if let Some(Text(language)) = self.language.take() {

@@ -34,6 +34,7 @@ mod plan;
 mod prompts;
 mod quality;
 mod queue;
+mod queue_exits;
 pub mod reconcile;
 mod roster;
 mod script;
@@ -68,13 +69,15 @@ pub(crate) use self::parts::{limit_to_level, next_command};
 pub(crate) use self::plan::{referenced_queues, without_queue_references};
 pub use self::prompts::PeriodicAnnouncementEntry;
 pub use self::queue::{
-    CallbacksEntry, HeadStartEntry, OverflowEntry, PriorityKey, QueueEntry, RecordingEntry,
-    ScreenPopEntry, SitePolicyEntry, StepEntry, TargetEntry,
+    CallbacksEntry, HeadStartEntry, PriorityKey, QueueEntry, RecordingEntry, ScreenPopEntry,
+    SitePolicyEntry, StepEntry, TargetEntry,
 };
+pub use self::queue_exits::{OverflowEntry, SurveyEntry};
 pub use self::roster::{AgentEntry, PhoneEntry, PrincipalEntry, ScopeEntry};
 pub use self::sign_in::SignInEntry;
 pub use self::site_entries::{
-    IslandAfter, NumbersEntry, RetentionEntry, ReturnAfter, SettingsEntry, SiteEntry, SkillEntry,
+    FrequencyLimitEntry, IslandAfter, NumbersEntry, RetentionEntry, ReturnAfter, SettingsEntry,
+    SiteEntry, SkillEntry,
 };
 pub use self::text::{Instant, Keyword, Named, Parsed, Text};
 pub use self::workforce::{HourlyRate, RebalancingEntry};

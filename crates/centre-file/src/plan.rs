@@ -200,6 +200,7 @@ struct DefinedIds<'a> {
     skills: BTreeSet<&'a str>,
     calendars: BTreeSet<&'a str>,
     queues: BTreeSet<&'a str>,
+    flows: BTreeSet<&'a str>,
 }
 
 impl<'a> DefinedIds<'a> {
@@ -216,6 +217,7 @@ impl<'a> DefinedIds<'a> {
                 file.calendars.iter().map(|entry| &entry.id),
             )?,
             queues: collect_unique_ids("queue", file.queues.iter().map(|entry| &entry.id))?,
+            flows: file.flows.iter().map(|entry| entry.id.0.as_str()).collect(),
         })
     }
 
@@ -226,6 +228,7 @@ impl<'a> DefinedIds<'a> {
                 ObjectKind::Skill => &mut self.skills,
                 ObjectKind::Calendar => &mut self.calendars,
                 ObjectKind::Queue => &mut self.queues,
+                ObjectKind::Flow => &mut self.flows,
                 _ => continue,
             };
             ids.insert(id);
@@ -245,6 +248,12 @@ impl<'a> DefinedIds<'a> {
         }
         for queue in referenced_queues(queue) {
             check_reference(from, "queue", &self.queues, queue.as_str())?;
+        }
+        for to in queue.treatment.exits.iter().flat_map(|exits| exits.routes.values()) {
+            match to.voicemail() {
+                Some((queue, _)) => check_reference(from, "queue", &self.queues, queue.as_str())?,
+                None => check_reference(from, "flow", &self.flows, to.as_str())?,
+            }
         }
         if let SitePolicy::Shares(shares) = &config.site_policy {
             for (site, _) in shares {

@@ -50,6 +50,9 @@ impl CentreFile {
             let prompts = queue.greeting.iter().chain(periodic).chain(&queue.music);
             let entry = format!("queue {}", queue.id.0);
             references.extend(prompts.map(|Text(prompt)| (entry.clone(), prompt.clone())));
+            if let Ok(Some(exits)) = queue.exits() {
+                references.extend(exits.prompts().map(|prompt| (entry.clone(), prompt)));
+            }
         }
         for flow in self.flows.iter().flat_map(FlowEntry::to_object) {
             references.extend(flow.prompts().map(|it| (format!("flow {}", flow.id), it.clone())));

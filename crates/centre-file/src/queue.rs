@@ -7,10 +7,11 @@ use std::sync::Arc;
 use acd::PromptId;
 use acd::channel::{Channel, Channels};
 use acd::config::{
-    CallTreatment, CallbackRules, CannedReplies, CardPage, CardUrl, HeadStart, LookUp, Overflow,
-    PastFor, Priority, QueueConfig, QueueOptions, QueuePrompts, RecordingRules, Requirement,
-    ScreenPopRules, ServiceTarget, SitePolicy, SkillLevel, Step, Strategy, WebUrl, WholeQueue,
+    CallTreatment, CallbackRules, CannedReplies, CardPage, CardUrl, HeadStart, LookUp, PastFor,
+    Priority, QueueConfig, QueueOptions, QueuePrompts, RecordingRules, Requirement, ScreenPopRules,
+    ServiceTarget, SitePolicy, SkillLevel, Step, Strategy, WebUrl, WholeQueue,
 };
+use acd::features::ivr::QueueExits;
 use acd::ids::{CalendarId, QueueId, SiteId, SkillId};
 use acd::rejection::Rejection;
 use acd::text::Label;
@@ -22,6 +23,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::duration::Duration;
 use crate::prompts::PeriodicAnnouncementEntry;
+use crate::queue_exits::{OverflowEntry, SurveyEntry};
 use crate::text::{Named, Text};
 
 /// The default timeout of a CRM lookup.
@@ -126,6 +128,12 @@ pub struct QueueEntry {
     /// The treatment of calls and chats while no agent is on duty. By default, they wait.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub empty: Option<OverflowEntry>,
+    /// The flows and voicemail that waiting callers can choose, by DTMF key.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub keys: BTreeMap<String, OverflowEntry>,
+    /// The questions after a call.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub survey: Option<SurveyEntry>,
     /// The retry policy for unanswered callbacks.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub callbacks: Option<CallbacksEntry>,
@@ -278,18 +286,6 @@ pub enum SitePolicyEntry {
     },
 }
 
-/// An overflow treatment: `"reject"`, `"callback"` or `{ queue = "general" }`.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum OverflowEntry {
-    /// The contact is rejected.
-    Reject,
-    /// The contact waits in another queue.
-    Queue(Text<QueueId>),
-    /// The customer is called back.
-    Callback,
-}
-
 /// A priority used as a table key, which in TOML must be a string.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct PriorityKey(pub Priority);
@@ -372,6 +368,8 @@ impl QueueEntry {
             overflow: None,
             closed: None,
             empty: None,
+            keys: BTreeMap::new(),
+            survey: None,
             callbacks: None,
             recording: None,
             greeting: None,
@@ -401,7 +399,10 @@ impl QueueEntry {
             call_back_abandoned,
             pick,
         } = options;
-        let CallTreatment { prompts, empty, canned_replies } = treatment;
+        let CallTreatment { prompts, empty, canned_replies, exits } = treatment;
+        let QueueExits { mut routes, csat_prompt, nps_prompt, .. } =
+            exits.as_deref().cloned().unwrap_or_default();
+        let survey = SurveyEntry { csat: csat_prompt.map(Text), nps: nps_prompt.map(Text) };
         let canned_replies = canned_replies.as_slice().iter().cloned();
         let QueuePrompts { greeting, periodic_announcement, music } =
             prompts.as_deref().cloned().unwrap_or_default();
@@ -459,9 +460,20 @@ impl QueueEntry {
                 .map(|(priority, worth)| (PriorityKey(*priority), HeadStartEntry(*worth)))
                 .collect(),
             site_policy: Some(SitePolicyEntry::from_config(site_policy)),
-            overflow: Some(OverflowEntry::from_config(overflow)),
-            closed: Some(OverflowEntry::from_config(closed)),
-            empty: empty.as_ref().map(OverflowEntry::from_config),
+            overflow: Some(OverflowEntry::from_config(
+                overflow,
+                routes.remove(QueueExits::OVERFLOW).as_ref(),
+            )),
+            closed: Some(OverflowEntry::from_config(
+                closed,
+                routes.remove(QueueExits::CLOSED).as_ref(),
+            )),
+            empty: empty.as_ref().map(|rule| OverflowEntry::from_config(rule, None)),
+            keys: routes
+                .iter()
+                .map(|(key, to)| (key.clone(), OverflowEntry::from_destination(to)))
+                .collect(),
+            survey: (survey != SurveyEntry::default()).then_some(survey),
             callbacks: Some(CallbacksEntry { attempts, pause: Duration(pause) }),
             recording: recording.map(|RecordingRules { share, keep }| RecordingEntry {
                 share,
@@ -504,6 +516,7 @@ impl QueueEntry {
             },
             treatment: CallTreatment {
                 prompts: self.prompts()?,
+                exits: self.exits()?,
                 empty: self.empty.as_ref().map(OverflowEntry::to_config),
                 canned_replies: CannedReplies::new(self.canned_replies.clone())?,
             },
@@ -615,24 +628,6 @@ impl SitePolicyEntry {
             Self::FreeCapacity { hysteresis } => {
                 SitePolicy::FreeCapacity { hysteresis: *hysteresis }
             }
-        }
-    }
-}
-
-impl OverflowEntry {
-    fn from_config(overflow: &Overflow) -> Self {
-        match overflow {
-            Overflow::Reject => Self::Reject,
-            Overflow::Queue(queue) => Self::Queue(Text(queue.clone())),
-            Overflow::Callback => Self::Callback,
-        }
-    }
-
-    fn to_config(&self) -> Overflow {
-        match self {
-            Self::Reject => Overflow::Reject,
-            Self::Queue(queue) => Overflow::Queue(queue.0.clone()),
-            Self::Callback => Overflow::Callback,
         }
     }
 }

@@ -270,9 +270,22 @@ pub struct SettingsEntry {
     /// The recovery point objective.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rpo: Option<Duration>,
+    /// The limit on all campaigns' calls to one number.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub frequency_limit: Option<FrequencyLimitEntry>,
     /// The OpenID provider for single sign-on.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sign_in: Option<SignInEntry>,
+}
+
+/// A limit such as `frequency_limit = { calls = 3, per = "7d" }`.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct FrequencyLimitEntry {
+    #[serde(deserialize_with = "i18n::ranged::integer::<_, _, 1, 100>")]
+    pub calls: u32,
+    /// The length of the sliding window.
+    pub per: Duration,
 }
 
 /// Retention periods, such as `keep = { contacts = "400d", audit = "1830d", counters = "3660d" }`.
@@ -318,7 +331,17 @@ impl SettingsEntry {
             keep,
             provider,
             customer_attributes,
-            options: SettingsOptions { numbers, rebalancing, drills, rto, rpo, web_owned: _, name },
+            options:
+                SettingsOptions {
+                    numbers,
+                    rebalancing,
+                    drills,
+                    rto,
+                    rpo,
+                    web_owned: _,
+                    name,
+                    frequency_limit,
+                },
         } = settings;
         let Settings {
             unreachable_for,
@@ -342,6 +365,10 @@ impl SettingsEntry {
             numbers: numbers.as_ref().map(NumbersEntry::from_config),
             rebalancing: rebalancing.as_ref().map(RebalancingEntry::from_config),
             rto: rto.map(Duration),
+            frequency_limit: frequency_limit.map(|it| FrequencyLimitEntry {
+                calls: it.calls,
+                per: Duration(Millis(it.period_ms)),
+            }),
             rpo: rpo.map(Duration),
             drills: drills.as_deref().map(DrillsEntry::from_config),
             sign_in: provider.as_ref().map(SignInEntry::from_config),
@@ -361,6 +388,10 @@ impl SettingsEntry {
             options: SettingsOptions {
                 drills: self.drills.as_ref().map(DrillsEntry::to_config).transpose()?,
                 numbers: self.numbers.as_ref().map(NumbersEntry::to_config).transpose()?,
+                frequency_limit: self.frequency_limit.map(|it| proto::stored::v1::FrequencyLimit {
+                    calls: it.calls,
+                    period_ms: it.per.0.0,
+                }),
                 rto: self.rto.map(|it| it.in_range("`rto` in ms", Millis::ZERO)).transpose()?,
                 rpo: self.rpo.map(|it| it.in_range("`rpo` in ms", Millis::ZERO)).transpose()?,
                 name: self.name.clone().map(|name| name.0),

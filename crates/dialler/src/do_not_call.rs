@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use acd::asset::Asset;
 use acd::command::Screening;
 use acd::features::do_not_call::limits::PART_NUMBERS_MAX;
+use acd::features::do_not_call::marketing_hash;
 use acd::features::do_not_call::{DoNotCallEntry, DoNotCallState, hash_number};
 use acd::ids::Revision;
 use acd::rejection::Rejection;
@@ -84,32 +85,56 @@ impl DoNotCallIndex {
         self.contents.get(&asset).cloned()
     }
 
-    /// Looks up a number in E.164, in the assets and in the state's `recent` entries. The latest
-    /// change decides.
+    /// Looks up a number in E.164, in the assets and in the state's `recent` entries.
     pub fn check(
         &self,
         number: &str,
         recent: &BTreeMap<u64, DoNotCallEntry>,
     ) -> CheckDoNotCallResponse {
+        let for_all_calls = self.check_call(number, recent, false);
+        if for_all_calls.listed {
+            return for_all_calls;
+        }
+        let found = self.check_call(number, recent, true);
+        CheckDoNotCallResponse { is_marketing_only: found.listed, ..found }
+    }
+
+    /// Looks up a number for a marketing call, or for any other. The latest change that applies decides.
+    pub fn check_call(
+        &self,
+        number: &str,
+        recent: &BTreeMap<u64, DoNotCallEntry>,
+        is_marketing: bool,
+    ) -> CheckDoNotCallResponse {
         let hash = hash_number(self.state.key, number);
-        let single =
-            recent.get(&hash).map(Into::into).or_else(|| self.archived.get(&hash).cloned());
+        let hashes = [hash].into_iter().chain(is_marketing.then(|| marketing_hash(hash)));
+        let single = hashes.filter_map(|hash| {
+            recent.get(&hash).map(Into::into).or_else(|| self.archived.get(&hash).cloned())
+        });
         let single = single.map(|entry: stored::DoNotCallEntry| (entry.listed, entry.change, None));
         let has_hash =
             |part| self.contents[part].as_chunks().0.binary_search(&hash.to_be_bytes()).is_ok();
-        let imports = self.state.imports.iter().filter(|import| import.parts.iter().any(has_hash));
+        let imports =
+            self.state.imports.iter().filter(|it| {
+                (is_marketing || !it.is_marketing_only) && it.parts.iter().any(has_hash)
+            });
         let imports = imports.map(|it| (true, Some((&it.change).into()), Some(it.id.to_string())));
         let latest = single
-            .into_iter()
             .chain(imports)
             .max_by_key(|(_, change, _)| change.as_ref().map(|it| it.revision));
         let (listed, change, import) = latest.unwrap_or_default();
-        CheckDoNotCallResponse { number: number.to_owned(), listed, change, import }
+        CheckDoNotCallResponse {
+            number: number.to_owned(),
+            listed,
+            change,
+            import,
+            is_marketing_only: false,
+        }
     }
 
     /// Looks up a command's number in the assets, for the state machine.
-    pub fn screen(&self, number: &str) -> Screening {
-        let found = self.check(number, &BTreeMap::new());
+    pub fn screen(&self, number: &str, is_marketing: bool) -> Screening {
+        let found = self.check_call(number, &BTreeMap::new(), is_marketing);
         let listed_by = found.change.filter(|_| found.listed).map_or(0, |change| change.revision);
         Screening { assets_revision: self.state.assets_revision, listed_by: Revision(listed_by) }
     }

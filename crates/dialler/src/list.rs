@@ -1,6 +1,7 @@
 //! List assets: validation, random access, and removal of erased customers.
 
 use std::collections::BTreeMap;
+use std::collections::HashSet;
 
 use acd::Centre;
 use acd::channel::Channel;
@@ -120,6 +121,39 @@ pub fn count_rows(asset: Bytes) -> Result<usize, Rejection> {
     Ok(EncodedPart::decode(asset).map_err(malformed)?.rows.len())
 }
 
+/// Removes from a valid `addition` the numbers that the list `assets` has, and gives it that list's
+/// columns.
+///
+/// # Errors
+///
+/// Fails if `addition` has a column that the list lacks.
+pub fn fit_addition(addition: &mut CallListRows, assets: Vec<Bytes>) -> Result<(), Rejection> {
+    let mut new: HashSet<_> = addition.rows.iter().map(|row| row.number.clone()).collect();
+    let mut columns = Vec::new();
+    for asset in assets {
+        let part = EncodedPart::decode(asset).map_err(malformed)?;
+        for row in part.decoded_rows() {
+            new.remove(&row.number);
+        }
+        columns = part.columns;
+    }
+    let position = |name: &String| {
+        let found = columns
+            .iter()
+            .position(|it| it == name)
+            .or_else(|| columns.iter().position(|it| it.to_lowercase() == name.to_lowercase()));
+        found.ok_or_else(|| Rejection::Unknown { kind: "column", id: name.clone() })
+    };
+    let positions = addition.columns.iter().map(position).collect::<Result<Vec<_>, _>>()?;
+    addition.rows.retain(|row| new.remove(&row.number));
+    for row in &mut addition.rows {
+        let values = std::mem::replace(&mut row.values, vec![String::new(); columns.len()]);
+        positions.iter().zip(values).for_each(|(at, value)| row.values[*at] = value);
+    }
+    addition.columns = columns;
+    Ok(())
+}
+
 /// A campaign's list in memory.
 pub(crate) struct CallList {
     /// Each part by the index of its first row.
@@ -153,6 +187,11 @@ impl CallList {
             list.parts.insert(first, (part, consent));
         }
         Ok(list)
+    }
+
+    /// Iterates over the numbers of all rows.
+    pub(crate) fn numbers(&self) -> impl Iterator<Item = String> {
+        self.parts.values().flat_map(|(part, _)| part.decoded_rows()).map(|row| row.number)
     }
 
     /// Returns whether a row's values refuse calls.

@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 
 use acd::Centre;
 use acd::config::PhoneNumber;
+use acd::features::campaigns::FrequencyGuard;
 use acd::features::campaigns::{
     Campaign, CampaignCommand, DialOrder, Progress, RowState, Staffing,
 };
@@ -37,6 +38,9 @@ pub struct Situation {
     lead_time: Millis,
     /// Whether dialling is suspended at every site, so that only one call may start.
     is_probe: bool,
+    /// The number of calls that the trunks can start now.
+    trunk_room: usize,
+    frequency: Option<FrequencyGuard>,
 }
 
 /// Returns the longest time from an order until the customer's phone rings, or `None` if the
@@ -60,6 +64,11 @@ impl Situation {
         if probe.is_some_and(|due| now < due) {
             return None;
         }
+        let rooms = centre.campaign_connectors_at(now).map(|(id, at)| {
+            let room = centre.trunk_room(id, now);
+            campaign.next_probe(at).map_or(room, |due| room.min(usize::from(due <= now)))
+        });
+        let trunk_room = Some(rooms.fold(0, usize::saturating_add)).filter(|room| *room > 0)?;
         let (lead_time, staffing) =
             (lead_time(centre, campaign, now)?, centre.campaign_staffing(campaign));
         (staffing.available + staffing.reserved + staffing.busy > 0).then(|| Self {
@@ -68,6 +77,8 @@ impl Situation {
             now,
             lead_time,
             is_probe: probe.is_some(),
+            trunk_room,
+            frequency: centre.frequency_guard(now),
         })
     }
 }
@@ -80,6 +91,8 @@ pub struct Planner {
     last_scan: LogTime,
     /// Whether the last scan found more rows than it collected.
     has_more: bool,
+    /// The hash of each row's number, once there is a frequency limit.
+    hashes: Vec<u64>,
 }
 
 impl Planner {
@@ -90,7 +103,13 @@ impl Planner {
     /// Fails if an asset is not a list, or a time zone is unknown.
     pub fn new(campaign: &Campaign, assets: Vec<Bytes>) -> Result<Self, Rejection> {
         let list = CallList::new(&campaign.settings.time_zone, assets)?;
-        Ok(Self { list, candidates: VecDeque::new(), last_scan: LogTime(0), has_more: false })
+        Ok(Self {
+            list,
+            candidates: VecDeque::new(),
+            last_scan: LogTime(0),
+            has_more: false,
+            hashes: Vec::new(),
+        })
     }
 
     /// Returns the commands to submit, in order. `is_blocked` looks a number up in the do-not-call
@@ -100,7 +119,18 @@ impl Planner {
         situation: &Situation,
         is_blocked: impl Fn(&str) -> bool,
     ) -> Vec<CampaignCommand> {
-        let Situation { ref campaign, mut staffing, now, lead_time, is_probe } = *situation;
+        let Situation {
+            ref campaign,
+            mut staffing,
+            now,
+            lead_time,
+            is_probe,
+            trunk_room,
+            ref frequency,
+        } = *situation;
+        if let Some(limit) = frequency.as_ref().filter(|_| self.hashes.is_empty()) {
+            self.hashes = self.list.numbers().map(|number| limit.hash(&number)).collect();
+        }
         let Some(campaign_day) = day_start(&self.list.zones[0], now) else { return Vec::new() };
         let open_day = |zone| {
             day_start(zone, now).filter(|_| is_open(&campaign.settings, zone, now, lead_time))
@@ -112,7 +142,9 @@ impl Planner {
         let due = |row: u32| {
             let day = days[*self.list.row_zones.get(row as usize)? as usize]?;
             let state = campaign.progress.get(row)?;
-            campaign.is_due(state, now, day).then_some((state, day))
+            let is_allowed =
+                || frequency.as_ref().is_none_or(|it| it.allows(self.hashes[row as usize]));
+            (campaign.is_due(state, now, day) && is_allowed()).then_some((state, day))
         };
         let interval = match (self.candidates.is_empty(), self.has_more) {
             (false, _) => SCAN_INTERVAL,
@@ -133,7 +165,7 @@ impl Planner {
         }
         let (today, budget) = (campaign.day(campaign_day), campaign.abandon_budget(campaign_day));
         let (mut commands, mut blocked, mut erased) = (Vec::new(), Vec::new(), Vec::new());
-        while commands.len() < ORDERS_MAX {
+        while commands.len() < ORDERS_MAX.min(trunk_room) {
             let has_line = staffing.allows_line(budget) && wants_line(&staffing, &today, budget);
             let can_dial = has_line || staffing.has_spare_agent();
             let Some(row) = self.candidates.front().copied().filter(|_| can_dial) else { break };

@@ -28,7 +28,9 @@ pub fn report(centre: &Centre, campaign: &Campaign, now: LogTime) -> CampaignRep
         _ if calls > 0 => Activity::Dialling,
         None => Activity::QueueClosed,
         Some(lead) if !is_open(&campaign.settings, &zone, now, lead) => Activity::OutsideHours,
-        _ if sites.is_empty() => Activity::NoTrunk,
+        _ if centre.campaign_connectors_at(now).all(|(id, _)| centre.trunk_room(id, now) == 0) => {
+            Activity::NoTrunk
+        }
         _ if staffing.available == 0 => Activity::NoAgents,
         _ => Activity::Waiting,
     };
@@ -56,6 +58,7 @@ pub fn report(centre: &Centre, campaign: &Campaign, now: LogTime) -> CampaignRep
 fn add_day(sum: CampaignDay, day: &CampaignDay) -> CampaignDay {
     CampaignDay {
         start_ms: 0,
+        mistaken_permille: 0,
         attempts: sum.attempts + day.attempts,
         answered: sum.answered + day.answered,
         abandoned: sum.abandoned + day.abandoned,

@@ -117,6 +117,9 @@ const ALARM_EXPLANATIONS: &[(&[&str], AlarmExplanation)] = &[
     (&["inbox-receive-failing"], || tr!("advice-inbox-receive-failing")),
     (&["inbox-send-failing"], || tr!("advice-inbox-send-failing")),
     (&["sent-folder-failing"], || tr!("advice-sent-folder-failing")),
+    (&["pbx-feature-failing"], || tr!("advice-pbx-feature-failing")),
+    (&["conversations-overdue"], || tr!("advice-conversations-overdue")),
+    (&["queue-exit-missing"], || tr!("advice-queue-exit-missing")),
     (&["crm-failing"], || tr!("advice-crm-failing")),
     (&["webhook-failing"], || tr!("advice-webhook-failing")),
     (&["transcription-failing"], || tr!("advice-transcription-failing")),
@@ -147,6 +150,7 @@ fn suggested_commands(kind: &str) -> (&'static str, Option<&'static str>) {
         "campaign-suspended" => ("campaign show CAMPAIGN", None),
         "old-nodes" => ("node list", None),
         "restore-held" => ("snapshot held", None),
+        "conversations-overdue" | "queue-exit-missing" => ("queue list", None),
         "drill-failed" => ("drill show DRILL", None),
         "connector-gone" => ("contact list --stage stranded", None),
         "gateway-silent"
@@ -155,6 +159,7 @@ fn suggested_commands(kind: &str) -> (&'static str, Option<&'static str>) {
         | "inbox-receive-failing"
         | "inbox-send-failing"
         | "sent-folder-failing"
+        | "pbx-feature-failing"
         | "crm-failing"
         | "webhook-failing"
         | "recording-files-failing"

@@ -41,6 +41,21 @@ struct AppliedLookup {
 }
 
 impl Progress {
+    /// Returns the progress of a caller who starts a flow with `attributes`.
+    pub fn with_attributes(attributes: Attributes) -> Self {
+        Self { attributes, ..Self::default() }
+    }
+
+    /// Returns the id of the current step.
+    pub fn step(&self) -> &str {
+        &self.step
+    }
+
+    /// Returns the attributes from inputs and lookups.
+    pub fn attributes(&self) -> &Attributes {
+        &self.attributes
+    }
+
     /// Returns the progress with which the caller starts another flow: only the attributes remain.
     pub fn into_next_flow(self) -> Self {
         Self { attributes: self.attributes, lookups: self.lookups, ..Self::default() }

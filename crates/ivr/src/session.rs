@@ -226,6 +226,11 @@ impl Session {
         self.progress.has_voicemail = true;
     }
 
+    /// Returns whether the session awaits a lookup, a callback or a recording.
+    pub fn is_requesting(&self) -> bool {
+        self.phase == Phase::Requesting
+    }
+
     /// Returns the flow that the session runs.
     pub fn flow(&self) -> &Flow {
         &self.flow
@@ -275,7 +280,9 @@ impl Session {
         let step = self.step();
         let outcome = match (&step.action, self.phase) {
             (Action::Enqueue { .. }, Phase::Ended) => IvrOutcome::Queued,
-            (Action::Transfer { .. }, Phase::Ended) => IvrOutcome::Transferred,
+            (Action::Transfer { .. } | Action::DialExtension { .. }, Phase::Ended) => {
+                IvrOutcome::Transferred
+            }
             _ if self.progress.has_callback => IvrOutcome::Callback,
             _ if self.progress.has_voicemail => IvrOutcome::Voicemail,
             _ if self.progress.is_served => IvrOutcome::Contained,
@@ -355,6 +362,18 @@ impl Session {
             }
             Action::Transfer { number } => self.exit(Exit::Transfer(number.clone())),
             Action::HangUp {} => self.exit(Exit::HangUp),
+            Action::DialExtension { attribute, first, last, otherwise } => {
+                let (first, last) = (first.as_str(), last.as_str());
+                let is_in_range = |it: &&str| {
+                    it.len() == first.len()
+                        && it.bytes().all(|byte| byte.is_ascii_digit())
+                        && (first..=last).contains(it)
+                };
+                match self.value(attribute).filter(is_in_range).map(Extension::new) {
+                    Some(Ok(number)) => self.exit(Exit::Transfer(number)),
+                    _ => self.choose("invalid", otherwise),
+                }
+            }
         }
     }
 

@@ -134,6 +134,7 @@ impl Config {
             ("pjsip.conf", SAMPLE_PHONES),
             ("pjsip.conf", include_str!("../etc/pjsip.conf")),
             ("rtp.conf", include_str!("../etc/rtp.conf")),
+            ("amd.conf", "[general]\n"),
             ("indications.conf", include_str!("../etc/indications.conf")),
         ];
         for file in EMPTY_FILES {

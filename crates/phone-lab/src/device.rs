@@ -16,6 +16,7 @@ use tokio::sync::Notify;
 use tokio::task::JoinHandle;
 use tokio::time::{interval, timeout};
 
+use crate::CarrierLimits;
 use crate::audio::{self, RtpStream, SAMPLES_PER_PACKET};
 use crate::dialog::{AutoResponse, CallEnd, CallStage, Dialog};
 use crate::sip::{self, Direction, Message, unique_id};
@@ -53,6 +54,9 @@ pub(crate) struct DeviceState {
     pub incoming_calls: VecDeque<Arc<str>>,
     /// Total number of incoming calls received so far.
     pub incoming_count: usize,
+    pub limits: Option<CarrierLimits>,
+    /// The number of calls that were rejected for exceeding `limits`.
+    pub excess_count: usize,
     /// The most recent call, incoming or outgoing.
     pub last_call: Option<Arc<str>>,
     /// Status code of the response to the last REGISTER.

@@ -41,6 +41,7 @@
 
 pub mod asterisk;
 mod audio;
+mod carrier;
 mod device;
 mod dialog;
 pub mod host;
@@ -51,6 +52,7 @@ mod sip;
 
 pub use asterisk::{Asterisk, Config};
 pub use audio::{recorded_voices, voice_samples, voices_in};
+pub use carrier::CarrierLimits;
 pub use host::Host;
 pub use phone::{AutoResponse, BusyLamp, Call, CallEnd, Dial, Phone};
 

@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 
 use tokio::task::JoinHandle;
 
+use crate::CarrierLimits;
 use crate::audio;
 use crate::device::{Device, DeviceState, PACKET_DURATION};
 use crate::dialog::{CallStage, Dialog};
@@ -81,6 +82,21 @@ impl Phone {
     /// Sets the automatic response to incoming calls.
     pub fn set_auto_response(&self, response: AutoResponse) {
         self.device.state().auto_response = response;
+    }
+
+    /// Makes the phone act as a carrier with `limits`.
+    pub fn set_limits(&self, limits: CarrierLimits) {
+        self.device.state().limits = Some(limits);
+    }
+
+    /// Returns the number of calls that exceeded the limits.
+    pub fn excess_count(&self) -> usize {
+        self.device.state().excess_count
+    }
+
+    /// Returns the number of calls in progress, in both directions.
+    pub fn active_calls(&self) -> usize {
+        self.device.state().active_calls()
     }
 
     /// Calls a number.
@@ -288,6 +304,11 @@ impl Call {
     /// Answers the call.
     pub fn answer(&self) {
         self.device.answer(&mut self.device.state(), &self.id);
+    }
+
+    /// Sends the phone's voice before the answer (183 Session Progress), like a carrier's announcement.
+    pub fn start_early_media(&self) {
+        self.device.start_early_media(&mut self.device.state(), &self.id);
     }
 
     /// Rejects a ringing call with a status code: 486 (busy), 480 (unavailable) or 603 (declined).

@@ -81,6 +81,12 @@ impl Device {
         }
     }
 
+    pub fn start_early_media(&self, state: &mut DeviceState, id: &str) {
+        let invite = state.line(id).invite.clone();
+        self.apply_sdp(state, id, &invite.body);
+        self.respond(state, id, &invite, 183);
+    }
+
     pub fn refuse(&self, state: &mut DeviceState, id: &str, code: u16) {
         let line = state.line(id);
         if line.incoming && matches!(line.stage, CallStage::New | CallStage::Ringing) {
@@ -95,7 +101,7 @@ impl Device {
         let line = state.line(call_id);
         let mut body = String::new();
         let describes = request.method == "INVITE" || !request.body.is_empty();
-        if code == 200 && describes && request.method != "NOTIFY" {
+        if matches!(code, 183 | 200) && describes && request.method != "NOTIFY" {
             let other = line.remote_direction.unwrap_or(Direction { sends: true, receives: true });
             let receives = other.sends && !line.on_hold;
             body = self.sdp(Direction { sends: other.receives, receives });
@@ -285,6 +291,10 @@ impl Device {
         state.incoming_calls.push_back(call_id.clone());
         state.incoming_count += 1;
         match state.auto_response {
+            _ if state.exceeds_limits() => {
+                state.excess_count += 1;
+                self.refuse(state, &call_id, 503);
+            }
             AutoResponse::Ignore => {}
             AutoResponse::Reject(code) => self.refuse(state, &call_id, code),
             AutoResponse::Ring if answers_itself => self.answer(state, &call_id),

@@ -5,6 +5,7 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use acd::features::ivr::Destination;
 use acd::ids::SiteId;
 use upstream::channels::ChannelDirectory;
 use upstream::numbers::{NumberPlan, is_dialable};
@@ -13,6 +14,7 @@ use upstream::service_health::{ServiceHandle, ServiceKind, ServiceRegistry};
 
 use crate::ari::AriLogin;
 use crate::softphone;
+use crate::trunk::TrunkConfig;
 
 /// The configuration of a site's Asterisk connector.
 #[derive(Clone)]
@@ -43,6 +45,8 @@ pub struct ConnectorConfig {
     /// Maps each queue's extension number to its queue id. Agents dial the extension to transfer a
     /// caller to the queue.
     pub queues: BTreeMap<String, String>,
+    /// Like `queues`, for flows and voicemail.
+    pub flows: BTreeMap<String, Destination>,
     /// Maps DTMF codes to break reasons. An agent dials the code to select the reason for a break.
     pub breaks: BTreeMap<String, String>,
     /// The secret used to sign CRM lookup requests, or `None` to leave them unsigned.
@@ -69,6 +73,8 @@ pub struct PhoneRoutes {
     /// The dial string template for external numbers, such as `PJSIP/{number}@trunk`, or `None` if
     /// they cannot be dialled.
     pub outside: Option<String>,
+    /// The limits and formats of the trunk in `outside`.
+    pub trunk: TrunkConfig,
     /// The caller ID shown to customers on a callback.
     pub caller_id: Option<String>,
     /// How long an agent's phone rings after the agent has accepted on the desktop.
@@ -151,6 +157,6 @@ impl PhoneRoutes {
     /// Returns the dial string for an external number, or `None` if it cannot be dialled.
     pub fn external_endpoint(&self, number: &str) -> Option<String> {
         let template = self.outside.as_ref().filter(|_| is_dialable(number))?;
-        Some(template.replace("{number}", number))
+        Some(template.replace("{number}", &self.trunk.number_format.apply(number)))
     }
 }

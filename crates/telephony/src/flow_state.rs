@@ -24,6 +24,8 @@ pub struct FlowState {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub recording: Option<String>,
     pub has_ended: bool,
+    /// The id of the agent's transfer that started the flow, or 0.
+    pub transfer: u64,
     /// The priority with which the flow sent the caller to a queue.
     pub priority: u8,
     pub progress: Progress,

@@ -54,3 +54,4 @@ pub use connector::Connector;
 pub use error::ConnectorError;
 pub use prompts::PromptLibrary;
 pub use status::ConnectorStatus;
+pub use trunk::{NumberFormat, TrunkConfig};

@@ -20,6 +20,7 @@ mod credentials;
 mod debounce;
 mod gateways;
 mod links;
+mod queues;
 mod rehearsals;
 mod restores;
 mod rollback;
@@ -80,6 +81,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             now.extend(self.credential_alarms(&active_alarms));
             now.extend(self.rehearsal_alarms());
             now.extend(self.campaign_alarms());
+            now.extend(queues::evaluate(self.state.view().centre()));
             now.extend(self.restore_alarms(&old_node));
             now.extend(self.link_alarms(&mut failed_links, &active_alarms));
             self.record_gateway_health(&mut gateways).await;

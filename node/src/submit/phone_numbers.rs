@@ -1,8 +1,10 @@
 //! Completes and screens customers' telephone numbers before a command is proposed.
 
 use acd::Centre;
+use acd::command::Command;
 use acd::command::{CompletedNumber, Submission};
 use acd::config::PhoneNumber;
+use acd::features::campaigns::CampaignCommand;
 use acd::limits::COMPLETED_NUMBERS_MAX;
 use acd::text::Label;
 use i18n::numbers::to_e164;
@@ -47,7 +49,9 @@ pub(super) fn with_completed_numbers(
 /// cause to be dialled, or `None` if it can be proposed as it is.
 pub(super) fn with_screening(state: &ReplicaState, submission: &Submission) -> Option<Submission> {
     let number = state.view().centre().number_to_screen(submission);
-    let screening = number.map(|number| state.do_not_call_index().screen(&number));
+    let is_marketing =
+        matches!(submission.command, Command::Campaign(CampaignCommand::Dial { .. }));
+    let screening = number.map(|number| state.do_not_call_index().screen(&number, is_marketing));
     // This also discards a lookup that a client has supplied.
     (screening != submission.screening).then(|| Submission { screening, ..submission.clone() })
 }

@@ -5925,6 +5925,26 @@ pub mod list_campaign_rows_response {
         pub cause: ::core::option::Option<super::super::super::stored::v1::DialCause>,
     }
 }
+/// Further rows for a campaign.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct UploadAdditionRequest {
+    /// The campaign.
+    #[prost(string, tag = "1")]
+    pub campaign: ::prost::alloc::string::String,
+    /// The rows. Each of their columns must exist in the campaign's list.
+    #[prost(message, optional, tag = "2")]
+    pub rows: ::core::option::Option<super::super::stored::v1::CallListRows>,
+}
+/// The stored rows.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UploadAdditionResponse {
+    /// Absent if the campaign already has all the numbers.
+    #[prost(message, optional, tag = "1")]
+    pub part: ::core::option::Option<super::super::stored::v1::CallListPart>,
+    /// The length of the list with which the rows were compared.
+    #[prost(uint32, tag = "2")]
+    pub known_rows: u32,
+}
 /// What a campaign is doing, or why it is not dialling.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -6139,6 +6159,40 @@ pub mod campaigns_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
+        /// Reports that an answering machine has taken a predictive line. Since feature level 6.
+        pub async fn report_machine(
+            &mut self,
+            request: impl tonic::IntoRequest<
+                super::super::super::stored::v1::campaign_command::ReportMachine,
+            >,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
+            let path = "/quorumcall.api.v1.Campaigns/ReportMachine";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Reports the capacity of the caller's trunk. Since feature level 6.
+        pub async fn report_trunk(
+            &mut self,
+            request: impl tonic::IntoRequest<
+                super::super::super::stored::v1::campaign_command::ReportTrunk,
+            >,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
+            let path = "/quorumcall.api.v1.Campaigns/ReportTrunk";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
+        /// Like `Upload`, for `Append`: omits the numbers that the campaign already has, and uses its columns. Since feature level 6.
+        pub async fn upload_addition(
+            &mut self,
+            request: impl tonic::IntoRequest<super::UploadAdditionRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::UploadAdditionResponse>,
+            tonic::Status,
+        > {
+            let path = "/quorumcall.api.v1.Campaigns/UploadAddition";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
         /// Creates a callback. The number may be in national format, with separators.
         pub async fn request_callback(
             &mut self,
@@ -6219,6 +6273,28 @@ pub mod campaigns_server {
                 super::super::super::stored::v1::campaign_command::ReportDial,
             >,
         ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
+        /// Reports that an answering machine has taken a predictive line. Since feature level 6.
+        async fn report_machine(
+            &self,
+            request: tonic::Request<
+                super::super::super::stored::v1::campaign_command::ReportMachine,
+            >,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
+        /// Reports the capacity of the caller's trunk. Since feature level 6.
+        async fn report_trunk(
+            &self,
+            request: tonic::Request<
+                super::super::super::stored::v1::campaign_command::ReportTrunk,
+            >,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
+        /// Like `Upload`, for `Append`: omits the numbers that the campaign already has, and uses its columns. Since feature level 6.
+        async fn upload_addition(
+            &self,
+            request: tonic::Request<super::UploadAdditionRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::UploadAdditionResponse>,
+            tonic::Status,
+        >;
         /// Creates a callback. The number may be in national format, with separators.
         async fn request_callback(
             &self,
@@ -6317,6 +6393,9 @@ pub mod campaigns_server {
                 "/quorumcall.api.v1.Campaigns/ListRows" => crate::rpc::dispatch!(self, <T as Campaigns>::list_rows, req),
                 "/quorumcall.api.v1.Campaigns/ReportLine" => crate::rpc::dispatch!(self, <T as Campaigns>::report_line, req),
                 "/quorumcall.api.v1.Campaigns/ReportDial" => crate::rpc::dispatch!(self, <T as Campaigns>::report_dial, req),
+                "/quorumcall.api.v1.Campaigns/ReportMachine" => crate::rpc::dispatch!(self, <T as Campaigns>::report_machine, req),
+                "/quorumcall.api.v1.Campaigns/ReportTrunk" => crate::rpc::dispatch!(self, <T as Campaigns>::report_trunk, req),
+                "/quorumcall.api.v1.Campaigns/UploadAddition" => crate::rpc::dispatch!(self, <T as Campaigns>::upload_addition, req),
                 "/quorumcall.api.v1.Campaigns/RequestCallback" => crate::rpc::dispatch!(self, <T as Campaigns>::request_callback, req),
                 "/quorumcall.api.v1.Campaigns/CancelCallback" => crate::rpc::dispatch!(self, <T as Campaigns>::cancel_callback, req),
                 _ => {
@@ -8521,7 +8600,7 @@ pub struct ChangeDoNotCallRequest {
     #[prost(string, optional, tag = "2")]
     pub reason: ::core::option::Option<::prost::alloc::string::String>,
     /// Required.
-    #[prost(oneof = "change_do_not_call_request::Change", tags = "3, 4, 5, 6")]
+    #[prost(oneof = "change_do_not_call_request::Change", tags = "3, 4, 5, 6, 7, 8")]
     pub change: ::core::option::Option<change_do_not_call_request::Change>,
 }
 /// Nested message and enum types in `ChangeDoNotCallRequest`.
@@ -8541,6 +8620,12 @@ pub mod change_do_not_call_request {
         /// Deletes the bulk list with this id.
         #[prost(string, tag = "6")]
         DeleteImport(::prost::alloc::string::String),
+        /// Lists this number for marketing calls only. Since feature level 6.
+        #[prost(string, tag = "7")]
+        AddMarketing(::prost::alloc::string::String),
+        /// Adds or replaces a bulk list for marketing calls only. Since feature level 6.
+        #[prost(message, tag = "8")]
+        ImportMarketing(super::super::super::stored::v1::do_not_call_command::Import),
     }
 }
 /// A part of a bulk list.
@@ -8572,6 +8657,9 @@ pub struct CheckDoNotCallResponse {
     /// The id of the bulk list, if that change is an import.
     #[prost(string, optional, tag = "4")]
     pub import: ::core::option::Option<::prost::alloc::string::String>,
+    /// Whether `listed` applies only to campaigns' calls. Since feature level 6.
+    #[prost(bool, tag = "5")]
+    pub is_marketing_only: bool,
 }
 /// A request for the bulk lists.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -8589,6 +8677,13 @@ pub struct ListDoNotCallImportsResponse {
     /// By id. Each number takes 8 bytes of the parts.
     #[prost(message, repeated, tag = "2")]
     pub imports: ::prost::alloc::vec::Vec<super::super::stored::v1::DoNotCallImport>,
+}
+/// A customer's opt-out from marketing calls.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct OptOutRequest {
+    /// The number.
+    #[prost(string, tag = "1")]
+    pub number: ::prost::alloc::string::String,
 }
 /// Generated client implementations.
 pub mod do_not_call_client {
@@ -8716,6 +8811,15 @@ pub mod do_not_call_client {
             let request = crate::rpc::encode_request(request.into_request());
             crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
         }
+        /// Lists the number of a customer who has pressed the opt-out key. Sent by connectors. Since feature level 6.
+        pub async fn opt_out(
+            &mut self,
+            request: impl tonic::IntoRequest<super::OptOutRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status> {
+            let path = "/quorumcall.api.v1.DoNotCall/OptOut";
+            let request = crate::rpc::encode_request(request.into_request());
+            crate::rpc::decode_response(crate::rpc::call(&mut self.inner, path, request).await?)
+        }
     }
 }
 /// Generated server implementations.
@@ -8760,6 +8864,11 @@ pub mod do_not_call_server {
             tonic::Response<super::ListDoNotCallImportsResponse>,
             tonic::Status,
         >;
+        /// Lists the number of a customer who has pressed the opt-out key. Sent by connectors. Since feature level 6.
+        async fn opt_out(
+            &self,
+            request: tonic::Request<super::OptOutRequest>,
+        ) -> std::result::Result<tonic::Response<super::Answer>, tonic::Status>;
     }
     /// Manages the numbers that no campaign, program or agent may call. Single numbers may be in national format, with separators.
     #[derive(Debug)]
@@ -8842,6 +8951,7 @@ pub mod do_not_call_server {
                 "/quorumcall.api.v1.DoNotCall/Upload" => crate::rpc::dispatch!(self, <T as DoNotCall>::upload, req),
                 "/quorumcall.api.v1.DoNotCall/Check" => crate::rpc::dispatch!(self, <T as DoNotCall>::check, req),
                 "/quorumcall.api.v1.DoNotCall/ListImports" => crate::rpc::dispatch!(self, <T as DoNotCall>::list_imports, req),
+                "/quorumcall.api.v1.DoNotCall/OptOut" => crate::rpc::dispatch!(self, <T as DoNotCall>::opt_out, req),
                 _ => {
                     Box::pin(async move {
                         let mut response = http::Response::new(
@@ -14021,7 +14131,7 @@ pub mod prompt_catalogue {
         pub used_by: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     }
     /// The prompts of one queue.
-    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    #[derive(Clone, PartialEq, ::prost::Message)]
     pub struct Queue {
         /// The queue's id.
         #[prost(string, tag = "1")]
@@ -14031,6 +14141,9 @@ pub mod prompt_catalogue {
         pub prompts: ::core::option::Option<
             super::super::super::stored::v1::QueuePrompts,
         >,
+        /// Absent if the queue has none. Since feature level 6.
+        #[prost(message, optional, tag = "3")]
+        pub exits: ::core::option::Option<super::super::super::stored::v1::QueueExits>,
     }
 }
 /// A request to check whether the caller may upload audio.
@@ -16757,6 +16870,9 @@ pub struct Targets {
     /// Up to 100 colleagues who are present, ready ones first.
     #[prost(message, repeated, tag = "2")]
     pub colleagues: ::prost::alloc::vec::Vec<targets::Colleague>,
+    /// The flows, then the queues that receive voicemail. Since feature level 6.
+    #[prost(message, repeated, tag = "3")]
+    pub flows: ::prost::alloc::vec::Vec<FlowTarget>,
 }
 /// Nested message and enum types in `Targets`.
 pub mod targets {
@@ -16940,6 +17056,16 @@ pub struct CannedReplies {
     /// Sorted by id.
     #[prost(message, repeated, tag = "1")]
     pub replies: ::prost::alloc::vec::Vec<super::super::stored::v1::CannedReply>,
+}
+/// A flow or voicemail to which a call can be transferred.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FlowTarget {
+    /// As in `TransferTarget.flow`.
+    #[prost(string, tag = "1")]
+    pub destination: ::prost::alloc::string::String,
+    /// The name of the flow or queue.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
 }
 /// Generated client implementations.
 pub mod seat_client {

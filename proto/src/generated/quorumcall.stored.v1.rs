@@ -840,6 +840,9 @@ pub struct CallTreatment {
     /// At most 100, with unique ids and up to 32 KiB of text in total.
     #[prost(message, repeated, tag = "3")]
     pub canned_replies: ::prost::alloc::vec::Vec<CannedReply>,
+    /// Where callers go when they leave the queue. Since feature level 6.
+    #[prost(message, optional, tag = "4")]
+    pub exits: ::core::option::Option<QueueExits>,
 }
 /// A prepared text that agents can insert into a reply.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1237,6 +1240,9 @@ pub struct SettingsOptions {
     /// The centre's display name. If absent, the name given at the bootstrap applies. Since feature level 6.
     #[prost(string, optional, tag = "7")]
     pub name: ::core::option::Option<::prost::alloc::string::String>,
+    /// Absent if campaigns' calls to one number are not limited. Since feature level 6.
+    #[prost(message, optional, tag = "8")]
+    pub frequency_limit: ::core::option::Option<FrequencyLimit>,
 }
 /// Scheduled drills.
 #[derive(Eq, Hash)]
@@ -1671,6 +1677,39 @@ pub struct MissedEvents {
     /// When the receiver was notified of the gap. Absent until then.
     #[prost(uint64, optional, tag = "3")]
     pub told_ms: ::core::option::Option<u64>,
+}
+/// The flows and survey questions that follow a queue.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct QueueExits {
+    /// By trigger.
+    #[prost(message, repeated, tag = "1")]
+    pub routes: ::prost::alloc::vec::Vec<QueueExit>,
+    /// The prompt that asks for a rating after a conversation.
+    #[prost(string, optional, tag = "2")]
+    pub csat_prompt: ::core::option::Option<::prost::alloc::string::String>,
+    /// The prompt that asks for an NPS answer.
+    #[prost(string, optional, tag = "3")]
+    pub nps_prompt: ::core::option::Option<::prost::alloc::string::String>,
+}
+/// One way out of a queue.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct QueueExit {
+    /// `closed`, `overflow`, or a DTMF key.
+    #[prost(string, tag = "1")]
+    pub trigger: ::prost::alloc::string::String,
+    /// A flow's id, `voicemail:QUEUE` or `voicemail:QUEUE:PROMPT`.
+    #[prost(string, tag = "2")]
+    pub destination: ::prost::alloc::string::String,
+}
+/// The limit on all campaigns' calls to one number.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FrequencyLimit {
+    /// From 1 to 100.
+    #[prost(uint32, tag = "1")]
+    pub calls: u32,
+    /// The length of the sliding window, from a minute to 31 days.
+    #[prost(uint64, tag = "2")]
+    pub period_ms: u64,
 }
 /// The agents who can see a queue's earlier contacts and their notes in a customer's history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
@@ -2609,7 +2648,7 @@ pub struct FlowStep {
     /// Required.
     #[prost(
         oneof = "flow_step::Action",
-        tags = "4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15"
+        tags = "4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16"
     )]
     pub action: ::core::option::Option<flow_step::Action>,
 }
@@ -2758,6 +2797,22 @@ pub mod flow_step {
     /// Ends the call.
     #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct HangUp {}
+    /// Ends the session by dialling the extension in an attribute. Since feature level 6.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct DialExtension {
+        /// The attribute.
+        #[prost(string, tag = "1")]
+        pub attribute: ::prost::alloc::string::String,
+        /// The lowest permitted extension: 1 to 8 digits.
+        #[prost(string, tag = "2")]
+        pub first: ::prost::alloc::string::String,
+        /// The highest, with as many digits.
+        #[prost(string, tag = "3")]
+        pub last: ::prost::alloc::string::String,
+        /// The step for any other value.
+        #[prost(string, tag = "4")]
+        pub otherwise: ::prost::alloc::string::String,
+    }
     /// Required.
     #[derive(Clone, PartialEq, ::prost::Oneof)]
     pub enum Action {
@@ -2785,6 +2840,8 @@ pub mod flow_step {
         HangUp(HangUp),
         #[prost(message, tag = "15")]
         Voicemail(Voicemail),
+        #[prost(message, tag = "16")]
+        DialExtension(DialExtension),
     }
 }
 /// A key of a menu or a value of a branch, and its step.
@@ -4371,7 +4428,7 @@ pub struct ConfirmedControls {
     pub recording_request_id: u64,
 }
 /// The state that an ingress must apply to a call.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RequestedControls {
     /// The current offer.
     #[prost(uint64, tag = "1")]
@@ -4394,6 +4451,9 @@ pub struct RequestedControls {
     /// The ingress's latest report, if any. An unknown state has the default values.
     #[prost(message, optional, tag = "7")]
     pub confirmed: ::core::option::Option<ConfirmedControls>,
+    /// The flow that the held customer is to hear, if any.
+    #[prost(message, optional, tag = "8")]
+    pub flow: ::core::option::Option<FlowTransfer>,
 }
 /// A period in which a pause was committed but not confirmed. Its audio must be discarded.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4429,6 +4489,19 @@ pub struct ContactControls {
     /// Of all offers, oldest first. At most 32.
     #[prost(message, repeated, tag = "7")]
     pub unconfirmed_pauses: ::prost::alloc::vec::Vec<UnconfirmedPause>,
+    /// The latest transfer to a flow, until its result is reported.
+    #[prost(message, optional, tag = "8")]
+    pub flow: ::core::option::Option<FlowTransfer>,
+}
+/// An agent's transfer of a call to a flow.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct FlowTransfer {
+    /// Distinguishes the transfers of one call.
+    #[prost(uint64, tag = "1")]
+    pub id: u64,
+    /// As in `TransferTarget.flow`. Empty once the agent has retrieved the call.
+    #[prost(string, tag = "2")]
+    pub destination: ::prost::alloc::string::String,
 }
 /// Whether a call is being recorded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
@@ -4617,7 +4690,7 @@ pub struct ContactCommand {
     /// Required.
     #[prost(
         oneof = "contact_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 31, 37, 38, 39, 40, 41, 42, 45, 46, 47"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 31, 37, 38, 39, 40, 41, 42, 45, 46, 47, 48, 49"
     )]
     pub command: ::core::option::Option<contact_command::Command>,
 }
@@ -4929,6 +5002,32 @@ pub mod contact_command {
         #[prost(string, tag = "1")]
         pub contact: ::prost::alloc::string::String,
     }
+    /// Closes a waiting call whose caller has chosen another destination. Since feature level 6.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct LeaveQueue {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The DTMF key that the caller pressed.
+        #[prost(string, tag = "2")]
+        pub key: ::prost::alloc::string::String,
+    }
+    /// Reports the end of the flow to which an agent transferred a call, and retrieves the call. Since feature level 6.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct FinishFlow {
+        /// The contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+        /// The id of the FlowTransfer.
+        #[prost(uint64, tag = "2")]
+        pub id: u64,
+        /// The flow's last step, `cancelled:STEP` or `unavailable`.
+        #[prost(string, tag = "3")]
+        pub result: ::prost::alloc::string::String,
+        /// An encoded Attributes message with the flow's inputs and lookup results, without sensitive input.
+        #[prost(bytes = "bytes", tag = "4")]
+        pub attributes: ::prost::bytes::Bytes,
+    }
     /// Required.
     #[derive(Clone, PartialEq, ::prost::Oneof)]
     pub enum Command {
@@ -4990,6 +5089,10 @@ pub mod contact_command {
         ReportCaller(ReportCaller),
         #[prost(message, tag = "47")]
         ScreenRescues(ScreenRescues),
+        #[prost(message, tag = "48")]
+        LeaveQueue(LeaveQueue),
+        #[prost(message, tag = "49")]
+        FinishFlow(FinishFlow),
     }
 }
 /// Enqueues a contact.
@@ -8473,7 +8576,7 @@ pub struct CampaignCommand {
     /// Required.
     #[prost(
         oneof = "campaign_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17"
     )]
     pub command: ::core::option::Option<campaign_command::Command>,
 }
@@ -8652,6 +8755,33 @@ pub mod campaign_command {
         #[prost(uint64, tag = "2")]
         pub until_ms: u64,
     }
+    /// Adds rows to the end of a list. Since feature level 6.
+    #[derive(Clone, PartialEq, ::prost::Message)]
+    pub struct Append {
+        /// The campaign.
+        #[prost(string, tag = "1")]
+        pub campaign: ::prost::alloc::string::String,
+        /// The length of the list in which the new rows have no duplicates.
+        #[prost(uint32, tag = "2")]
+        pub known_rows: u32,
+        /// The parts from `Campaigns.UploadAddition`.
+        #[prost(message, repeated, tag = "3")]
+        pub list: ::prost::alloc::vec::Vec<super::CallListPart>,
+    }
+    /// Reports that an answering machine has taken a predictive line. Since feature level 6.
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct ReportMachine {
+        /// The line's contact.
+        #[prost(string, tag = "1")]
+        pub contact: ::prost::alloc::string::String,
+    }
+    /// Reports the capacity of the sending connector's trunk. Since feature level 6.
+    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct ReportTrunk {
+        /// Required.
+        #[prost(message, optional, tag = "1")]
+        pub capacity: ::core::option::Option<super::TrunkCapacity>,
+    }
     /// Required.
     #[derive(Clone, PartialEq, ::prost::Oneof)]
     pub enum Command {
@@ -8683,6 +8813,12 @@ pub mod campaign_command {
         ResetRows(ResetRows),
         #[prost(message, tag = "14")]
         PostponeCallback(PostponeCallback),
+        #[prost(message, tag = "15")]
+        Append(Append),
+        #[prost(message, tag = "16")]
+        ReportMachine(ReportMachine),
+        #[prost(message, tag = "17")]
+        ReportTrunk(ReportTrunk),
     }
 }
 /// How an unanswered call ended.
@@ -8809,6 +8945,12 @@ pub struct CampaignSettings {
     /// The disposition codes after which a row is retried, as after no answer; at most 16.
     #[prost(string, repeated, tag = "20")]
     pub retry_dispositions: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The key with which the customer of an abandoned call opts out of marketing calls. Since feature level 6.
+    #[prost(string, optional, tag = "21")]
+    pub opt_out_key: ::core::option::Option<::prost::alloc::string::String>,
+    /// Enables answering-machine detection: of 1,000 detected machines, 1 to 500 count as abandoned people. Since feature level 6.
+    #[prost(uint32, optional, tag = "22")]
+    pub machine_error_permille: ::core::option::Option<u32>,
 }
 /// The content of a list asset.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -8902,6 +9044,9 @@ pub struct CampaignDay {
     /// The talk and wrap-up time of the conversations.
     #[prost(uint64, tag = "7")]
     pub handle_ms: u64,
+    /// The thousandths of a person mistaken for a machine that `abandoned` does not include yet. Since feature level 6.
+    #[prost(uint32, tag = "8")]
+    pub mistaken_permille: u32,
 }
 /// A campaign's replicated state.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -8994,6 +9139,9 @@ pub struct DiallerState {
     /// By site.
     #[prost(message, repeated, tag = "2")]
     pub backoffs: ::prost::alloc::vec::Vec<TrunkBackoff>,
+    /// By connector. Since feature level 6.
+    #[prost(message, repeated, tag = "3")]
+    pub trunks: ::prost::alloc::vec::Vec<TrunkState>,
 }
 /// A site that makes no campaign calls for a while, because it had no free trunk channel.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -9004,6 +9152,42 @@ pub struct TrunkBackoff {
     /// The end of the backoff.
     #[prost(uint64, tag = "2")]
     pub until_ms: u64,
+}
+/// What a connector's trunk can carry now.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TrunkCapacity {
+    /// The channels that campaigns may occupy in total. Absent if there is no limit.
+    #[prost(uint32, optional, tag = "1")]
+    pub campaign_channels: ::core::option::Option<u32>,
+    /// The least mean time between campaign calls, or 0. At most 2,000.
+    #[prost(uint32, tag = "2")]
+    pub interval_ms: u32,
+    /// Whether the trunk is full or failing, so that agents' calls prefer another site.
+    #[prost(bool, tag = "3")]
+    pub is_unavailable: bool,
+}
+/// A connector's trunk.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TrunkState {
+    /// The connector.
+    #[prost(string, tag = "1")]
+    pub connector: ::prost::alloc::string::String,
+    /// Its latest report.
+    #[prost(message, optional, tag = "2")]
+    pub capacity: ::core::option::Option<TrunkCapacity>,
+    /// The time up to which campaign calls have used the trunk's call rate.
+    #[prost(uint64, tag = "3")]
+    pub booked_until_ms: u64,
+}
+/// The recent campaign calls to the numbers whose keyed hashes share their lowest 12 bits.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RecentAttempts {
+    /// Those bits.
+    #[prost(uint32, tag = "1")]
+    pub bucket: u32,
+    /// Ascending. The hash's highest 36 bits, then the minutes since 1970 (28 bits).
+    #[prost(fixed64, repeated, tag = "2")]
+    pub attempts: ::prost::alloc::vec::Vec<u64>,
 }
 /// The probable origin of a call's rejection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
@@ -10207,7 +10391,10 @@ pub mod credential_command {
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct DoNotCallCommand {
     /// Required.
-    #[prost(oneof = "do_not_call_command::Command", tags = "1, 2, 3, 4, 5, 6, 7")]
+    #[prost(
+        oneof = "do_not_call_command::Command",
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10"
+    )]
     pub command: ::core::option::Option<do_not_call_command::Command>,
 }
 /// Nested message and enum types in `DoNotCallCommand`.
@@ -10270,6 +10457,30 @@ pub mod do_not_call_command {
         #[prost(string, repeated, tag = "1")]
         pub contacts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     }
+    /// Lists a number for marketing calls only. Since feature level 6.
+    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct AddMarketing {
+        /// The number's hash.
+        #[prost(fixed64, tag = "1")]
+        pub hash: u64,
+    }
+    /// Adds or replaces a bulk list for marketing calls only. Since feature level 6.
+    #[derive(Clone, PartialEq, ::prost::Message)]
+    pub struct ImportMarketing {
+        /// The list's id.
+        #[prost(string, tag = "1")]
+        pub list: ::prost::alloc::string::String,
+        /// As in `Import`.
+        #[prost(message, repeated, tag = "2")]
+        pub parts: ::prost::alloc::vec::Vec<super::Asset>,
+    }
+    /// Lists a number for marketing calls, because its owner pressed the opt-out key. Since feature level 6.
+    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct OptOut {
+        /// The number's hash.
+        #[prost(fixed64, tag = "1")]
+        pub hash: u64,
+    }
     /// Required.
     #[derive(Clone, PartialEq, ::prost::Oneof)]
     pub enum Command {
@@ -10287,6 +10498,12 @@ pub mod do_not_call_command {
         Archive(Archive),
         #[prost(message, tag = "7")]
         Withdraw(Withdraw),
+        #[prost(message, tag = "8")]
+        AddMarketing(AddMarketing),
+        #[prost(message, tag = "9")]
+        ImportMarketing(ImportMarketing),
+        #[prost(message, tag = "10")]
+        OptOut(OptOut),
     }
 }
 /// Who changed the do-not-call list, when and why.
@@ -10308,7 +10525,7 @@ pub struct DoNotCallChange {
 /// The latest single change for one number.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DoNotCallEntry {
-    /// The number's hash.
+    /// The number's hash. An entry for marketing calls only has all its bits inverted.
     #[prost(fixed64, tag = "1")]
     pub hash: u64,
     /// False if the number was removed.
@@ -10330,6 +10547,9 @@ pub struct DoNotCallImport {
     /// Required.
     #[prost(message, optional, tag = "3")]
     pub change: ::core::option::Option<DoNotCallChange>,
+    /// Whether the list blocks only campaigns' calls. Since feature level 6.
+    #[prost(bool, tag = "4")]
+    pub is_marketing_only: bool,
 }
 /// The content of an asset with older single entries.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -11608,6 +11828,8 @@ pub enum ServiceKind {
     RecordingFiles = 8,
     /// The folder to which a mailbox copies its replies.
     SentFolder = 9,
+    /// An optional part of the PBX that the configuration needs.
+    PbxFeature = 10,
 }
 impl ServiceKind {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -11626,6 +11848,7 @@ impl ServiceKind {
             Self::Transcription => "SERVICE_KIND_TRANSCRIPTION",
             Self::RecordingFiles => "SERVICE_KIND_RECORDING_FILES",
             Self::SentFolder => "SERVICE_KIND_SENT_FOLDER",
+            Self::PbxFeature => "SERVICE_KIND_PBX_FEATURE",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -11641,6 +11864,7 @@ impl ServiceKind {
             "SERVICE_KIND_TRANSCRIPTION" => Some(Self::Transcription),
             "SERVICE_KIND_RECORDING_FILES" => Some(Self::RecordingFiles),
             "SERVICE_KIND_SENT_FOLDER" => Some(Self::SentFolder),
+            "SERVICE_KIND_PBX_FEATURE" => Some(Self::PbxFeature),
             _ => None,
         }
     }
@@ -12056,7 +12280,7 @@ pub mod work_command {
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TransferTarget {
     /// Required.
-    #[prost(oneof = "transfer_target::Target", tags = "1, 2, 3")]
+    #[prost(oneof = "transfer_target::Target", tags = "1, 2, 3, 4")]
     pub target: ::core::option::Option<transfer_target::Target>,
 }
 /// Nested message and enum types in `TransferTarget`.
@@ -12074,6 +12298,10 @@ pub mod transfer_target {
         /// Since feature level 3.
         #[prost(string, tag = "3")]
         Number(::prost::alloc::string::String),
+        /// An IVR flow's id, or `voicemail:QUEUE`. The call is held until the flow ends. Not for consultations.
+        /// Since feature level 6.
+        #[prost(string, tag = "4")]
+        Flow(::prost::alloc::string::String),
     }
 }
 /// A workforce command. The leader sends the commands about moves, and users send the others.
@@ -12419,7 +12647,7 @@ pub struct SnapshotItem {
     /// Required.
     #[prost(
         oneof = "snapshot_item::Item",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 43, 44, 45, 49, 50, 51, 52, 53, 54, 55, 56, 57, 58, 59, 60, 61, 62, 63, 64, 65, 66, 67, 70, 85, 90, 78, 95, 96, 97, 98, 99, 100, 101, 102, 14"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 11, 12, 13, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 43, 44, 45, 49, 50, 51, 52, 53, 54, 55, 56, 57, 58, 59, 60, 61, 62, 63, 64, 65, 66, 67, 70, 85, 90, 78, 95, 96, 97, 98, 99, 100, 101, 102, 103, 14"
     )]
     pub item: ::core::option::Option<snapshot_item::Item>,
 }
@@ -12638,6 +12866,9 @@ pub mod snapshot_item {
         /// By id. Since feature level 6.
         #[prost(message, tag = "102")]
         Screenshot(super::Screenshot),
+        /// By bucket. Since feature level 6.
+        #[prost(message, tag = "103")]
+        RecentAttempts(super::RecentAttempts),
         /// Last, once.
         #[prost(message, tag = "14")]
         Trailer(super::SnapshotTrailer),

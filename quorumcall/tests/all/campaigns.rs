@@ -317,3 +317,19 @@ fn million_rows_import_within_a_minute() {
     assert!(centre.is_listed("+380671999999"));
     assert!(times.iter().all(|time| *time < Duration::from_secs(60)), "{times:?}");
 }
+
+#[test]
+fn only_new_numbers_are_added_to_a_campaign() {
+    let _turn = ClusterPermit::acquire_idle();
+    let centre = Centre::start("campaigns-add", &["kyiv"]);
+    centre.ok(ADMIN, &create("--queue sales --yes"));
+    centre.write("more.csv", "Phone,Name\n+380671234567,Anna\n063 123 45 67,Dana\n");
+    let add = "campaign add spring --list more.csv --yes";
+    assert!(!centre.run("vera", add).status.success());
+    for _ in 0..2 {
+        centre.ok(ADMIN, add);
+        assert_eq!(centre.campaign()["rows"], 3);
+    }
+    centre.write("more.csv", "Phone,Colour\n+380931234567,red\n");
+    centre.fails(ADMIN, add, "Colour");
+}

@@ -30,6 +30,7 @@ const EXPECTED_ROLES: &str = "
     POST   /v1/campaigns/{campaign}/pause  supervisor admin
     POST   /v1/campaigns/{campaign}/resume supervisor admin
     POST   /v1/campaigns/{campaign}/reset  supervisor admin
+    POST   /v1/campaigns/{campaign}/rows   supervisor admin
     POST   /v1/campaigns/{campaign}/end    supervisor admin
     POST   /v1/do-not-call/add             supervisor admin
     POST   /v1/do-not-call/remove          supervisor admin

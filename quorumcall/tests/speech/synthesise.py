@@ -20,17 +20,20 @@ TEXT = (
 )
 
 
-def synthesise(output: Path) -> None:
-    model, config = (hf_hub_download("rhasspy/piper-voices", name) for name in (VOICE, f"{VOICE}.json"))
-    voice = PiperVoice.load(model, config)
+def load_voice(path: str) -> PiperVoice:
+    model, config = (hf_hub_download("rhasspy/piper-voices", name) for name in (path, f"{path}.json"))
+    return PiperVoice.load(model, config)
+
+
+def speak(voice: PiperVoice, text: str, length_scale: float | None = None) -> bytes:
     # Without noise, synthesis is deterministic.
-    sentences = voice.synthesize(TEXT, SynthesisConfig(noise_scale=0, noise_w_scale=0))
+    sentences = voice.synthesize(text, SynthesisConfig(length_scale=length_scale, noise_scale=0, noise_w_scale=0))
     pause = np.zeros(voice.config.sample_rate // 4)
     audio = np.concatenate([piece for sentence in sentences for piece in (pause, sentence.audio_float_array)])
     # Truncating the spectrum resamples without aliasing.
     resampled = np.fft.irfft(np.fft.rfft(audio), len(audio) * SAMPLE_RATE // voice.config.sample_rate)
-    output.write_bytes((resampled * PEAK / np.abs(resampled).max()).astype("<i2").tobytes())
+    return bytes((resampled * PEAK / np.abs(resampled).max()).astype("<i2"))
 
 
 if __name__ == "__main__":
-    synthesise(Path(sys.argv[1]))
+    Path(sys.argv[1]).write_bytes(speak(load_voice(VOICE), TEXT))

@@ -16,7 +16,7 @@ const NAMED = new Set(
   snapshot-check-failed snapshot-discard snapshot-restore snapshot-resume
   snapshot-save drill-run identity-reactivate elevate agent-teams site-delete site-return
   site-failover cluster-transfer-leader cluster-finalize-upgrade node-add node-remove service-retire
-  queue-callbacks principal-limit campaign-create campaign-set campaign-pause campaign-resume campaign-reset
+  queue-callbacks principal-limit campaign-create campaign-set campaign-pause campaign-resume campaign-reset campaign-add
   campaign-end campaign-delete campaign-export dnc-add dnc-remove dnc-import dnc-delete inbox-delete message-release
   conversation-whisper conversation-assign conversation-close customer-block customer-unblock customer-name
   customer-link customer-unlink

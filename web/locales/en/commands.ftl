@@ -114,3 +114,4 @@ commands-name-customer-unblock = Unblock sender
 commands-name-customer-name = Name customer
 commands-name-customer-link = Link customer
 commands-name-customer-unlink = Unlink customer
+commands-name-campaign-add = Add campaign rows

@@ -23,3 +23,6 @@ dnc-imported = List imported
 dnc-delete = Delete list
 dnc-effect-delete = Numbers that only this list contains can be called again.
 dnc-deleted = List deleted
+dnc-marketing = Only marketing calls
+dnc-listed-marketing = { $number } must not be called by campaigns
+dnc-effect-marketing = Campaigns stop calling at once. Agents’ own calls and callbacks are still allowed. Leave personal data out of the reason.

@@ -114,3 +114,4 @@ commands-name-customer-unblock = Разблокировка отправител
 commands-name-customer-name = Изменение имени клиента
 commands-name-customer-link = Связывание клиента
 commands-name-customer-unlink = Удаление связи клиента
+commands-name-campaign-add = Добавление строк кампании

@@ -114,3 +114,4 @@ commands-name-customer-unblock = Розблокування відправник
 commands-name-customer-name = Зміна імені клієнта
 commands-name-customer-link = Пов’язування клієнта
 commands-name-customer-unlink = Видалення зв’язку клієнта
+commands-name-campaign-add = Додавання рядків кампанії

@@ -36,6 +36,7 @@ impl Centre {
                 self.find_agent(&agent)?;
                 (contact.queue, Some(agent))
             }
+            TransferTarget::Flow(flow) => return Err(unknown_object("colleague", flow.as_str())),
             TransferTarget::Number(number) => {
                 return Err(unknown_object("colleague", number.as_str()));
             }

@@ -562,7 +562,7 @@ impl Centre {
 
     // -- In conversation --------------------------------------------------------------------------
 
-    fn hold(&mut self, slot: Slot<Contact>) -> Outcome {
+    pub(crate) fn hold(&mut self, slot: Slot<Contact>) -> Outcome {
         match self.contacts.get(slot).stage {
             Stage::Connected { with, deadline } => {
                 self.mute(slot, false)?;
@@ -584,6 +584,7 @@ impl Centre {
                 let contact = self.contacts.get_mut(slot);
                 contact.hold_here.0 = contact.hold_here.0.saturating_add(held.0);
                 contact.stage = Stage::Connected { with, deadline };
+                self.cancel_flow_transfer(slot);
                 self.emit_contact_event(slot, ContactEvent::Retrieved);
                 Ok(Reply::Done)
             }

@@ -72,6 +72,10 @@ impl Centre {
         let site = self.check_agent_can_call(slot)?;
         let ingress = self.connector_at(self.sites.get(site).id().as_str(), principal)?;
         let number = self.normalise_site_number(Some(site), number);
+        // A call dialled on a phone is already on its PBX, and a short number means something else elsewhere.
+        let can_move = ingress != *principal && number.as_str().starts_with('+');
+        let (ingress, site) =
+            self.alternative_trunk(&ingress).filter(|_| can_move).unwrap_or((ingress, site));
         self.check_do_not_call(number.as_str())?;
         self.check_customer_free(&number)?;
         self.check_contact_limit()?;

@@ -44,6 +44,9 @@ impl Centre {
         if let TransferTarget::Number(number) = to {
             return self.transfer_external(slot, with, number);
         }
+        if let TransferTarget::Flow(flow) = &to {
+            return self.transfer_to_flow(slot, flow);
+        }
         let contact = self.contacts.get(slot);
         if !matches!(contact.stage, Stage::Connected { .. } | Stage::Held { .. }) {
             return Err(self.wrong_state(slot));

@@ -103,6 +103,9 @@ impl Centre {
         for prompt in treatment.prompts.iter().flat_map(|prompts| prompts.ids()) {
             self.find_prompt(prompt)?;
         }
+        for prompt in treatment.exits.iter().flat_map(|exits| exits.prompts()) {
+            self.find_prompt(&prompt)?;
+        }
         if level >= crate::level::RING_ALL {
             in_range("ring_all", options.ring_all.into(), 0, limits::RING_ALL_MAX.into())?;
         }

@@ -41,6 +41,12 @@ impl Centre {
             ContactCommand::ReportControls { contact, token, state } => {
                 self.on_controls_reported(principal, &contact, token, state)
             }
+            ContactCommand::LeaveQueue { contact, key } => {
+                self.leave_queue_by_key(principal, &contact, &key)
+            }
+            ContactCommand::FinishFlow { contact, id, result, attributes } => {
+                self.finish_flow(principal, &contact, id, &result, &attributes)
+            }
             ContactCommand::ReportCaller { report } => self.on_caller_report(principal, *report),
             ContactCommand::ScreenRescues { assets_revision, allowed, listed } => {
                 self.screen_rescues(assets_revision, &allowed, &listed)

@@ -412,6 +412,7 @@ pub(crate) fn consult_fingerprint(parent: &ContactId, to: &TransferTarget) -> u6
         TransferTarget::Queue(queue) => out.u8(0).str(queue.as_str()),
         TransferTarget::Agent(agent) => out.u8(1).str(agent.as_str()),
         TransferTarget::Number(number) => out.u8(2).str(number.as_str()),
+        TransferTarget::Flow(flow) => out.u8(3).str(flow.as_str()),
     };
     out.finish() as u64
 }

@@ -207,6 +207,12 @@ texts! {
     inbox_receive_failing(inbox, why) = "inbox {inbox} cannot receive messages: {why}";
     /// Alarm text for an inbox whose replies cannot be delivered.
     inbox_send_failing(inbox, why) = "inbox {inbox} cannot send replies: {why}";
+    /// Due conversations cannot return to their queues.
+    conversations_overdue() = "pending conversations are due, but cannot return to their queues";
+    /// A queue's exit leads nowhere.
+    queue_exit_missing(queue, name) = "queue {queue} sends callers to {name}, which cannot take them";
+    /// The PBX lacks a module or sounds that the configuration needs.
+    pbx_feature_failing(site, name) = "the PBX at {site} lacks {name}";
     /// Replies are delivered, but not copied to the mailbox's Sent folder.
     sent_folder_failing(inbox, why) = "inbox {inbox} cannot copy replies to its Sent folder: {why}";
     /// Alarm text for a CRM that does not answer a site's lookups.

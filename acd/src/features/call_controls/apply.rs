@@ -71,7 +71,7 @@ impl Centre {
             return Err(self.closed_or_unknown(id));
         };
         let (contact, now_ms) = (self.contacts.get(slot), self.now().0);
-        let (muted, held) = (contact.is_muted(), matches!(contact.stage, Stage::Held { .. }));
+        let held = matches!(contact.stage, Stage::Held { .. });
         let Some(controls) = self.controls_mut(slot) else { return Err(self.wrong_state(slot)) };
         if controls.token == token.0 {
             let state = *controls.confirmed.insert(state.unwrap_or_default());
@@ -82,7 +82,17 @@ impl Centre {
                 settle_recording_request(controls, now_ms);
             }
         }
+        self.emit_requested_controls(slot)
+    }
+
+    pub(super) fn emit_requested_controls(&mut self, slot: Slot<Contact>) -> Outcome {
+        let contact = self.contacts.get(slot);
+        let (muted, held) = (contact.is_muted(), matches!(contact.stage, Stage::Held { .. }));
+        let Some(controls) = self.current_controls(contact) else {
+            return Err(self.wrong_state(slot));
+        };
         let requested = RequestedControls {
+            flow: controls.flow.clone().filter(|flow| held && !flow.destination.is_empty()),
             token: controls.token,
             recording_request: controls.recording_request,
             recording_request_id: controls.recording_request_id,
@@ -97,7 +107,7 @@ impl Centre {
 
     /// Returns the controls of a call's current offer, which inherits nothing from earlier offers.
     /// Returns `None` unless the contact is a call in conversation and the feature is enabled.
-    fn controls_mut(&mut self, slot: Slot<Contact>) -> Option<&mut ContactControls> {
+    pub(super) fn controls_mut(&mut self, slot: Slot<Contact>) -> Option<&mut ContactControls> {
         let contact = self.contacts.get(slot);
         let (Stage::Accepted { with, .. }
         | Stage::Connected { with, .. }
@@ -116,7 +126,7 @@ impl Centre {
         if controls.token != with.token.0 {
             settle_recording_request(controls, now_ms);
             (controls.token, controls.confirmed) = (with.token.0, None);
-            controls.is_hold_pending = false;
+            (controls.is_hold_pending, controls.flow) = (false, None);
         }
         Some(controls)
     }

@@ -18,7 +18,7 @@ impl Stored<ConfirmedControls> for ConfirmedControls {
 
 impl Stored<RequestedControls> for RequestedControls {
     fn to_stored(&self) -> Self {
-        *self
+        self.clone()
     }
 
     fn from_stored(stored: Self, _: &'static str) -> Result<Self, Rejection> {

@@ -13,6 +13,7 @@
 
 mod apply;
 mod codec;
+mod flows;
 mod merge;
 
 use alloc::collections::BTreeMap;
@@ -83,11 +84,19 @@ impl Feature for CallControls {
     }
 
     fn apply(centre: &mut Centre, sender: Sender<'_>, command: Command) -> Outcome {
-        let Command::Contact(ContactCommand::ReportControls { contact, token, state }) = command
-        else {
-            misrouted()
-        };
-        centre.on_controls_reported(sender.principal, &contact, token, state)
+        let Command::Contact(command) = command else { misrouted() };
+        match command {
+            ContactCommand::ReportControls { contact, token, state } => {
+                centre.on_controls_reported(sender.principal, &contact, token, state)
+            }
+            ContactCommand::LeaveQueue { contact, key } => {
+                centre.leave_queue_by_key(sender.principal, &contact, &key)
+            }
+            ContactCommand::FinishFlow { contact, id, result, attributes } => {
+                centre.finish_flow(sender.principal, &contact, id, &result, &attributes)
+            }
+            _ => misrouted(),
+        }
     }
 
     fn undo(_: &Centre, _: &Command) -> Option<Command> {
@@ -101,7 +110,16 @@ impl Feature for CallControls {
             ConfirmedControls { recording: 3, muted: true, held: true, recording_request_id: 9 };
         let report =
             |state| ContactCommand::ReportControls { contact: contact.clone(), token, state };
-        alloc::vec![report(None).into(), report(Some(state)).into()]
+        let label = |text| crate::text::Label::new(text).unwrap();
+        let leave = ContactCommand::LeaveQueue { contact: contact.clone(), key: label("9") };
+        let attributes = crate::text::Attributes::default().with_prepended("receipt", "7").unwrap();
+        let finish = ContactCommand::FinishFlow {
+            contact: contact.clone(),
+            id: 8,
+            result: label("paid"),
+            attributes,
+        };
+        [report(None), report(Some(state)), leave, finish].map(Command::from).into()
     }
 
     fn hash(&self, _: HashMode, digest: &mut Digest) -> u128 {

@@ -61,9 +61,13 @@ impl Centre {
     }
 
     /// Returns the initial progress of `list`, if the limits allow another campaign with that list.
-    pub(super) fn admit_list(&self, list: &[CallListPart]) -> Result<Progress, Rejection> {
+    pub(super) fn admit_list(
+        &self,
+        list: &[CallListPart],
+        parts_max: usize,
+    ) -> Result<Progress, Rejection> {
         limit("campaigns", self.campaigns().count() + 1, limits::CAMPAIGNS_MAX)?;
-        limit("parts of a list", list.len(), limits::PARTS_MAX)?;
+        limit("parts of a list", list.len(), parts_max)?;
         let rows: usize = list.iter().map(|part| part.rows as usize).sum();
         limit("rows of a list", rows, limits::ROWS_MAX)?;
         let others: usize = self.campaigns().map(|it| it.progress.rows() as usize).sum();
@@ -83,7 +87,7 @@ impl Centre {
             return Err(Rejection::CampaignExists { campaign: id.to_string() });
         }
         self.check_campaign_settings(&settings, self.now())?;
-        let progress = self.admit_list(&list)?;
+        let progress = self.admit_list(&list, limits::PARTS_MAX)?;
         let campaign = Campaign {
             id: id.clone(),
             settings,
@@ -100,6 +104,32 @@ impl Centre {
             progress,
         };
         self.features.campaigns.by_id.insert(id, campaign);
+        Ok(())
+    }
+
+    pub(super) fn append_rows(
+        &mut self,
+        id: &CampaignId,
+        known_rows: u32,
+        list: Vec<CallListPart>,
+    ) -> Result<(), Rejection> {
+        let campaign = self.find_campaign(id)?;
+        if campaign.has_ended(self.now()) {
+            return Err(Rejection::CampaignEnded { campaign: id.to_string() });
+        }
+        if campaign.progress.rows() != known_rows {
+            return Err(Rejection::InvalidConfig {
+                what: "other rows were added meanwhile; try again",
+            });
+        }
+        limit("parts of a list", campaign.list.len() + list.len(), limits::EXTENDED_PARTS_MAX)?;
+        let added: usize = list.iter().map(|part| part.rows as usize).sum();
+        let all: usize = self.campaigns().map(|it| it.progress.rows() as usize).sum();
+        limit("rows of a list", known_rows as usize + added, limits::ROWS_MAX)?;
+        limit("rows of all campaigns", all + added, limits::TOTAL_ROWS_MAX)?;
+        let campaign = self.revise_campaign(id)?;
+        campaign.list.extend(list);
+        campaign.progress.extend(added as u32);
         Ok(())
     }
 
@@ -149,6 +179,7 @@ impl Centre {
         state.by_id.remove(id);
         state.calls.retain(|_, call| call.campaign != *id);
         state.discard(list);
+        self.expire_attempts();
         Ok(())
     }
 

@@ -148,6 +148,12 @@ impl Campaign {
         }
         let day = self.day(start);
         let allowed = u64::from(day.answered) * u64::from(self.settings.abandon_limit_permille);
-        (allowed / 1_000).saturating_sub(day.abandoned.into()) as usize
+        // Each call in progress, and the next, may be a person who is mistaken for a machine.
+        let at_risk = self.settings.machine_error_permille.map_or(0, |error| {
+            u64::from(error)
+                * u64::from(self.progress.count(|it, _| it == RowResult::InProgress) + 1)
+        });
+        (allowed.saturating_sub(at_risk + u64::from(day.mistaken_permille)) / 1_000)
+            .saturating_sub(day.abandoned.into()) as usize
     }
 }

@@ -3,10 +3,12 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
+use proto::stored::v1::TrunkCapacity;
 use proto::stored::v1::{self, CampaignSettings, DialCause, RowResult};
 
 use super::dial_reports::validate_cause;
 use super::settings::validate_settings;
+use super::trunks::validate_capacity;
 use crate::asset::Asset;
 use crate::codec::stored::{
     Stored, stored_commands, stored_messages, stored_text, stored_words, validated,
@@ -140,6 +142,25 @@ pub enum CampaignCommand {
         /// The start of the next calling hours.
         until: LogTime,
     },
+    /// Adds rows to the end of a list.
+    Append {
+        /// The list's campaign.
+        campaign: CampaignId,
+        /// The length of the list in which the new rows have no duplicates.
+        known_rows: u32,
+        /// The new rows, which a majority of sites has stored.
+        list: Vec<CallListPart>,
+    },
+    /// Reports that an answering machine has taken a predictive line. Sent by the line's connector.
+    ReportMachine {
+        /// The line's contact.
+        contact: ContactId,
+    },
+    /// Reports what the sending connector's trunk can carry.
+    ReportTrunk {
+        /// The trunk's present capacity.
+        capacity: TrunkCapacity,
+    },
 }
 
 /// The status that a supervisor has given to a campaign.
@@ -200,6 +221,9 @@ stored_commands! {
         ReportDial { contact, token, failure, cause }
         ResetRows { campaign, result }
         PostponeCallback { contact; until as until_ms }
+        Append { campaign, known_rows, list }
+        ReportMachine { contact }
+        ReportTrunk { capacity }
     }
 }
 
@@ -214,6 +238,7 @@ stored_messages! {
 stored_words! { CampaignStatus { Running, Paused, Ended } }
 stored_text!(CampaignId);
 validated!(CampaignSettings by validate_settings, DialCause by validate_cause);
+validated!(TrunkCapacity by validate_capacity);
 
 impl From<&CampaignCommand> for v1::CampaignCommand {
     fn from(command: &CampaignCommand) -> Self {

@@ -82,6 +82,9 @@ impl Centre {
         }
         let (id, row, day) = (call.campaign.clone(), call.row, call.day);
         let Contact { site, seq, arrived, .. } = *self.contacts.get(slot);
+        if matches!(cause.fault(), DialFault::Carrier | DialFault::Trunk) {
+            self.refund_attempt(self.contacts.get(slot).attributes.value("to").as_deref(), arrived);
+        }
         let is_repeat = self.find_campaign(&id)?.progress.cause(row) == Some(cause);
         let call = CampaignCall { ringing: false, fallback: RowResult::Failed, ..call };
         self.features.campaigns.calls.insert(call.contact.clone(), call);

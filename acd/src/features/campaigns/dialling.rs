@@ -96,10 +96,14 @@ impl Centre {
         agent: Option<Slot<Agent>>,
         row: u32,
     ) -> Option<(PrincipalId, Slot<Site>)> {
+        let with_room =
+            self.campaign_connectors().filter(|(id, _)| self.trunk_room(id, self.now()) > 0);
+        let with_room = alloc::vec::Vec::from_iter(with_room);
         let working =
-            || self.campaign_connectors().filter(|(_, at)| campaign.next_probe(at).is_none());
-        let probing = self
-            .campaign_connectors()
+            || with_room.iter().copied().filter(|(_, at)| campaign.next_probe(at).is_none());
+        let probing = with_room
+            .iter()
+            .copied()
             .find(|(_, at)| campaign.next_probe(at).is_some_and(|due| due <= self.now()))
             .filter(|_| !campaign.was_rejected(row) || working().next().is_none());
         let local = agent.map(|slot| self.agents.get(slot)).and_then(|agent| {
@@ -140,7 +144,13 @@ impl Centre {
         let campaign = self.find_campaign(id)?;
         let (queue, row, to_reserve) =
             self.admit_order(campaign, order).ok_or(Rejection::DialRejected)?;
-        self.check_do_not_call(order.number.as_str())?;
+        self.check_marketing_call(order.number.as_str())?;
+        if self
+            .frequency_guard(self.now())
+            .is_some_and(|it| !it.allows(it.hash(order.number.as_str())))
+        {
+            return Err(Rejection::DialRejected);
+        }
         self.check_contact_limit()?;
         let idle = self.idle_agents(queue);
         let first = idle.first().copied();
@@ -165,6 +175,8 @@ impl Centre {
         }
         campaign.set_result(order.row, RowResult::InProgress, false, now);
         campaign.on_attempt_started(&site_id, order.row, now);
+        self.record_attempt(order.number.as_str());
+        self.book_trunk(&ingress);
         let call = CampaignCall {
             contact: contact.clone(),
             campaign: id.clone(),

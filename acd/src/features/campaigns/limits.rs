@@ -46,3 +46,7 @@ pub const LATE_DISPOSITION: Millis = Millis::minutes(2);
 pub const REJECTIONS_TO_SUSPEND: usize = 5;
 /// Maximum number of rows in a run of rejections.
 pub const REJECTED_ROWS_MAX: usize = 1_000;
+/// Maximum number of parts of a list with its additions.
+pub const EXTENDED_PARTS_MAX: usize = 2_000;
+/// The highest assumed number of people among 1,000 detected answering machines.
+pub const MACHINE_ERROR_PERMILLE_MAX: u32 = 500;

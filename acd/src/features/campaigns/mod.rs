@@ -25,7 +25,9 @@ mod command;
 mod dial_reports;
 mod dialling;
 mod duplicate_callbacks;
+mod frequency;
 pub mod limits;
+mod machines;
 mod progress;
 pub(crate) mod rejections;
 mod results;
@@ -34,6 +36,7 @@ mod samples;
 mod settings;
 mod snapshot;
 mod suspension;
+mod trunks;
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -41,6 +44,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use proto::stored::v1::RowResult;
+use proto::stored::v1::TrunkState;
 use proto::stored::v1::snapshot_item::Item;
 
 use self::callbacks::CallbackRequest;
@@ -54,6 +58,7 @@ use crate::features::dispatch::{hash_items, misrouted};
 use crate::features::{Feature, ItemKey, ItemKind, Merged, Sender};
 use crate::ids::{CampaignId, ContactId, NodeId, PrincipalId, QueueId, SiteId};
 use crate::island::{Island, IslandMerge};
+use crate::level::OUTBOUND_LIMITS;
 use crate::level::{CAMPAIGNS, DIAL_RESULTS};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
@@ -66,9 +71,10 @@ use crate::time::LogTime;
 pub use self::agents::Staffing;
 pub use self::campaign::Campaign;
 pub use self::command::{CallListPart, CampaignCommand, CampaignStatus, DialOrder};
+pub use self::frequency::FrequencyGuard;
 pub use self::progress::{Progress, RowState};
 pub(crate) use self::results::is_unanswered_attempt;
-pub use self::settings::{default_settings, validate_settings};
+pub use self::settings::{default_settings, settings_level, validate_settings};
 
 /// The contact attribute that names a call's campaign.
 pub const CAMPAIGN_ATTRIBUTE: &str = "campaign";
@@ -120,6 +126,9 @@ pub(crate) struct Campaigns {
     calls: BTreeMap<ContactId, CampaignCall>,
     /// The end of each site's pause after it had no free trunk channel.
     backoffs: BTreeMap<SiteId, LogTime>,
+    /// By connector.
+    trunks: BTreeMap<PrincipalId, TrunkState>,
+    recent_attempts: frequency::RecentAttempts,
     /// Replaced or deleted list assets, oldest first.
     discarded: Vec<Asset>,
     /// The callbacks that the current command has added to a queue. Empty between commands.
@@ -208,7 +217,12 @@ impl Feature for Campaigns {
             C::PostponeCallback { .. } => {
                 return node_only_metadata(DIAL_RESULTS, "only nodes send this command");
             }
-            C::ReportDial { .. } => {
+            C::Append { campaign, .. } => {
+                return scoped_admin_metadata("campaign add", OUTBOUND_LIMITS, MANAGERS)
+                    .with_subject(Subject::Other(campaign.as_str()))
+                    .via_dedicated_method(USAGE);
+            }
+            C::ReportMachine { .. } | C::ReportTrunk { .. } | C::ReportDial { .. } => {
                 return unaudited_metadata(DIAL_RESULTS, Roles::of(&[Role::Gateway]))
                     .via_dedicated_method(USAGE);
             }
@@ -220,7 +234,11 @@ impl Feature for Campaigns {
                 return unaudited(CUSTOMER_ACTION_ROLES);
             }
         };
-        let metadata = scoped_admin_metadata(name, CAMPAIGNS, MANAGERS)
+        let level = match command {
+            C::Create { settings, .. } | C::Configure { settings, .. } => settings_level(settings),
+            _ => CAMPAIGNS,
+        };
+        let metadata = scoped_admin_metadata(name, level, MANAGERS)
             .with_subject(Subject::Other(campaign.as_str()));
         match command {
             C::Create { .. } => metadata.via_dedicated_method(USAGE).previewable(),
@@ -252,6 +270,11 @@ impl Feature for Campaigns {
             C::ReplaceList { campaign, erasure, list } => {
                 centre.replace_list(&campaign, erasure, list)
             }
+            C::Append { campaign, known_rows, list } => {
+                centre.append_rows(&campaign, known_rows, list)
+            }
+            C::ReportMachine { contact } => centre.on_machine_detected(principal, &contact),
+            C::ReportTrunk { capacity } => centre.on_trunk_report(principal, capacity),
             C::ResetRows { campaign, result } => centre.reset_rows(&campaign, result),
             C::PostponeCallback { contact, until } => centre.postpone_callback(&contact, until),
             C::ReportDial { contact, token, failure, cause } => {
@@ -288,6 +311,7 @@ impl Feature for Campaigns {
             C::SetStatus { campaign, .. }
             | C::Delete { campaign }
             | C::Export { campaign, .. }
+            | C::Append { campaign, .. }
             | C::ResetRows { campaign, .. } => (campaign, None),
             _ => return false,
         };
@@ -306,7 +330,9 @@ impl Feature for Campaigns {
 
     fn hash(&self, mode: HashMode, digest: &mut Digest) -> u128 {
         let kinds = [ItemKind::Campaign, ItemKind::CampaignCall, ItemKind::DiallerState];
-        self.by_id.values().fold(hash_items::<Self>(self, &kinds, digest), |sum, campaign| {
+        let shared =
+            hash_items::<Self>(self, &kinds, digest).wrapping_add(self.recent_attempts.hash(mode));
+        self.by_id.values().fold(shared, |sum, campaign| {
             digest.start(ItemKind::CampaignProgress as u8);
             campaign.progress.digest(mode, digest.str(campaign.id.as_str()));
             sum.wrapping_add(digest.finish())
@@ -375,6 +401,7 @@ impl Feature for Campaigns {
     }
 
     fn on_erasure(centre: &mut Centre, _: &[u128], contacts: &[ContactId]) {
+        centre.expire_attempts();
         centre.mark_lists_for_erasure();
         for contact in contacts {
             if centre.features.campaigns.calls.contains_key(contact) {
@@ -393,6 +420,7 @@ impl Feature for Campaigns {
         let state = &mut centre.features.campaigns;
         match kind {
             ObjectKind::Queue => state.pause_where(|campaign| campaign.settings.queue == id),
+            ObjectKind::Principal => state.trunks.retain(|connector, _| connector.as_str() != id),
             ObjectKind::Site => {
                 state.backoffs.retain(|site, _| site.as_str() != id);
                 for campaign in state.by_id.values_mut() {

@@ -90,6 +90,12 @@ impl Progress {
         Self { rows, chunks: BTreeMap::new(), causes: BTreeMap::new(), counts, sum: 0 }
     }
 
+    /// Adds pending rows.
+    pub(super) fn extend(&mut self, rows: u32) {
+        self.rows += rows;
+        self.counts[RowState::PENDING as usize] += rows;
+    }
+
     /// Returns the number of rows in the list.
     pub fn rows(&self) -> u32 {
         self.rows

@@ -191,6 +191,9 @@ impl Centre {
             call.closed.is_none_or(can_change)
         });
         self.release_surplus_agents(&id);
+        if let Some(record) = record.filter(|_| !dialled) {
+            self.refund_attempt(record.attributes.value("to").as_deref(), record.arrived);
+        }
         if self.supports_level(level::DIAL_RESULTS)
             && let Some(record) = record.filter(|it| is_unanswered_attempt(it))
             && record.outcome != Outcome::Withdrawn

@@ -58,6 +58,15 @@ pub(super) fn commands() -> Vec<Command> {
             attributes: attributes(),
         },
         C::CancelCallback { contact: contact() },
+        C::Append { campaign: id(), known_rows: 4, list: list() },
+        C::ReportMachine { contact: contact() },
+        C::ReportTrunk {
+            capacity: proto::stored::v1::TrunkCapacity {
+                campaign_channels: Some(19),
+                interval_ms: 250,
+                is_unavailable: true,
+            },
+        },
         C::ReportDial {
             contact: contact(),
             token: Some(OfferToken(7)),

@@ -4,13 +4,16 @@ use alloc::vec::Vec;
 
 use proto::stored::v1::{CampaignSettings, DialMode};
 
+use super::limits::MACHINE_ERROR_PERMILLE_MAX;
 use super::limits::{
     ABANDON_LIMIT_PERMILLE_MAX, ATTEMPTS_MAX, ATTEMPTS_PER_DAY_MAX, CONVERSION_DISPOSITIONS_MAX,
     RETRY_DISPOSITIONS_MAX, RETRY_MINUTES_MAX,
 };
 use crate::codec::stored::missing;
 use crate::config::{PhoneNumber, limit};
+use crate::features::ivr::is_key;
 use crate::ids::{PromptId, QueueId};
+use crate::level;
 use crate::rejection::Rejection;
 use crate::text::Label;
 
@@ -32,6 +35,14 @@ pub fn default_settings() -> CampaignSettings {
     }
 }
 
+/// Returns the feature level that `settings` need.
+pub fn settings_level(settings: &CampaignSettings) -> u32 {
+    match settings.opt_out_key.is_some() || settings.machine_error_permille.is_some() {
+        true => level::OUTBOUND_LIMITS,
+        false => level::CAMPAIGNS,
+    }
+}
+
 /// Checks everything about `settings` that does not depend on the state or on time zone data.
 ///
 /// # Errors
@@ -47,6 +58,12 @@ pub fn validate_settings(settings: &CampaignSettings) -> Result<(), Rejection> {
         ("retry_busy_minutes", settings.retry_busy_minutes, 1, RETRY_MINUTES_MAX),
         ("retry_machine_minutes", settings.retry_machine_minutes, 1, RETRY_MINUTES_MAX),
         ("abandon_limit_permille", settings.abandon_limit_permille, 0, ABANDON_LIMIT_PERMILLE_MAX),
+        (
+            "machine_error_permille",
+            settings.machine_error_permille.unwrap_or(1),
+            1,
+            MACHINE_ERROR_PERMILLE_MAX,
+        ),
         ("to_minute", settings.to_minute, settings.from_minute.saturating_add(1), 24 * 60),
     ];
     let weekdays = settings.weekdays.iter().map(|day| ("weekdays", *day, 1, 7));
@@ -58,6 +75,9 @@ pub fn validate_settings(settings: &CampaignSettings) -> Result<(), Rejection> {
     }
     if settings.weekdays.is_empty() || !settings.weekdays.is_sorted_by(|a, b| a < b) {
         return Err(Rejection::InvalidConfig { what: "a campaign needs calling days, in order" });
+    }
+    if !settings.opt_out_key.as_deref().is_none_or(is_key) {
+        return Err(Rejection::InvalidConfig { what: "a key must be 0 to 9, * or #" });
     }
     match (settings.mode(), &settings.abandon_prompt) {
         (DialMode::Unspecified, _) => return Err(missing("CampaignSettings.mode")),

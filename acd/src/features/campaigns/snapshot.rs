@@ -73,7 +73,11 @@ pub(super) fn write(state: &Campaigns, kind: ItemKind, out: &mut impl FnMut(Item
         ItemKind::CampaignCall => {
             state.calls.values().for_each(|it| out(Item::CampaignCall(it.to_stored())))
         }
-        _ if state.discarded.is_empty() && state.backoffs.is_empty() => {}
+        ItemKind::RecentAttempts => {
+            state.recent_attempts.items().for_each(|it| out(Item::RecentAttempts(it)))
+        }
+        _ if state.discarded.is_empty() && state.trunks.is_empty() && state.backoffs.is_empty() => {
+        }
         _ => {
             let backoff = |(site, until): (&SiteId, &LogTime)| v1::TrunkBackoff {
                 site: site.to_string(),
@@ -82,6 +86,7 @@ pub(super) fn write(state: &Campaigns, kind: ItemKind, out: &mut impl FnMut(Item
             out(Item::DiallerState(v1::DiallerState {
                 discarded: state.discarded.iter().copied().map(Into::into).collect(),
                 backoffs: state.backoffs.iter().map(backoff).collect(),
+                trunks: state.trunks.values().cloned().collect(),
             }));
         }
     }
@@ -111,11 +116,15 @@ pub(super) fn restore(centre: &mut Centre, item: Item) -> Result<ItemKey, Reject
             centre.features.campaigns.calls.insert(call.contact.clone(), call);
             Ok(key)
         }
-        Item::DiallerState(v1::DiallerState { discarded, backoffs }) => {
+        Item::RecentAttempts(stored) => centre.features.campaigns.recent_attempts.restore(stored),
+        Item::DiallerState(v1::DiallerState { discarded, backoffs, trunks }) => {
             limit("parts of a list", discarded.len(), limits::DISCARDED_MAX)?;
             let state = &mut centre.features.campaigns;
             state.discarded =
                 discarded.into_iter().map(Asset::try_from).collect::<Result<_, _>>()?;
+            for trunk in trunks {
+                state.trunks.insert(PrincipalId::new(&trunk.connector)?, trunk);
+            }
             for v1::TrunkBackoff { site, until_ms } in backoffs {
                 state.backoffs.insert(SiteId::new(&site)?, LogTime(until_ms));
             }
@@ -132,7 +141,7 @@ fn restore_campaign(centre: &mut Centre, stored: v1::Campaign) -> Result<ItemKey
         settings: Stored::from_stored(stored.settings, "Campaign.settings")?,
         status: Stored::from_stored(stored.status, "Campaign.status")?,
         revision: Revision(stored.revision),
-        progress: centre.admit_list(&list)?,
+        progress: centre.admit_list(&list, limits::EXTENDED_PARTS_MAX)?,
         list,
         created_by: PrincipalId::new(&stored.created_by)?,
         created: LogTime(stored.created_ms),

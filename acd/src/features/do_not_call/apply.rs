@@ -4,6 +4,7 @@ use alloc::string::ToString;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use super::marketing_hash;
 use super::{
     DoNotCallChange, DoNotCallCommand, DoNotCallEntry, DoNotCallImport, DoNotCallState,
     hash_number, limits,
@@ -19,6 +20,7 @@ use crate::ids::{PrincipalId, Revision};
 use crate::rejection::Rejection;
 use crate::roles::Roles;
 use crate::state::centre::Centre;
+use crate::text::Label;
 use crate::time::LogTime;
 
 impl Centre {
@@ -34,8 +36,18 @@ impl Centre {
             }
             (None, _) => return Err(missing("DoNotCallState.key")),
         };
+        let is_marketing_only = matches!(command, DoNotCallCommand::ImportMarketing { .. });
         match command {
             DoNotCallCommand::SetKey { .. } => {}
+            DoNotCallCommand::AddMarketing { hash } => {
+                self.check_may_list(sender.principal, state.key, hash)?;
+                self.put_do_not_call_entry(sender, self.now(), marketing_hash(hash), true)?;
+            }
+            DoNotCallCommand::OptOut { hash } => {
+                let reason = Label::new("opt-out key").ok();
+                let sender = Sender { reason: reason.as_ref(), ..sender };
+                self.put_do_not_call_entry(sender, self.now(), marketing_hash(hash), true)?;
+            }
             DoNotCallCommand::Add { hash } => {
                 self.check_may_list(sender.principal, state.key, hash)?;
                 self.put_do_not_call_entry(sender, self.now(), hash, true)?;
@@ -43,7 +55,8 @@ impl Centre {
             DoNotCallCommand::Remove { hash } => {
                 self.put_do_not_call_entry(sender, self.now(), hash, false)?
             }
-            DoNotCallCommand::Import { list, parts } => {
+            DoNotCallCommand::Import { list, parts }
+            | DoNotCallCommand::ImportMarketing { list, parts } => {
                 state.imports.retain(|import| import.id != list);
                 limit("do-not-call lists", state.imports.len() + 1, limits::IMPORTS_MAX)?;
                 limit("parts of a list", parts.len(), limits::PARTS_MAX)?;
@@ -53,7 +66,9 @@ impl Centre {
                 let change = self.new_change(sender, self.now());
                 state.assets_revision = change.revision;
                 let at = state.imports.partition_point(|import| import.id < list);
-                state.imports.insert(at, DoNotCallImport { id: list, parts, change });
+                state
+                    .imports
+                    .insert(at, DoNotCallImport { id: list, parts, change, is_marketing_only });
             }
             DoNotCallCommand::DeleteImport { list } => {
                 let at = state.imports.iter().position(|import| import.id == list);
@@ -116,8 +131,10 @@ impl Centre {
         let entry = DoNotCallEntry { hash, listed, change: self.new_change(sender, at) };
         Arc::make_mut(&mut self.features.do_not_call.recent).insert(hash, entry);
         if listed {
-            let calls =
-                self.pending_calls().into_iter().filter(|(_, it)| hash_number(key, it) == hash);
+            let calls = self.pending_calls().into_iter().filter(|(call, it)| {
+                let own = hash_number(key, it);
+                own == hash || marketing_hash(own) == hash && self.is_marketing_call(call)
+            });
             let contacts: Vec<_> = calls.map(|(contact, _)| contact.id.clone()).collect();
             contacts.iter().for_each(|contact| self.withdraw_listed_call(contact));
         }

@@ -50,6 +50,23 @@ pub enum DoNotCallCommand {
         /// The calls' contacts.
         contacts: Vec<ContactId>,
     },
+    /// Lists a number for campaigns' calls only, and withdraws those that are pending.
+    AddMarketing {
+        /// The number's [hash](super::hash_number).
+        hash: u64,
+    },
+    /// Adds or replaces a bulk list for campaigns' calls only.
+    ImportMarketing {
+        /// The bulk list's id.
+        list: ImportId,
+        /// Assets of ascending 8-byte big-endian hashes.
+        parts: Vec<Asset>,
+    },
+    /// Like `AddMarketing`, for a customer who has pressed the opt-out key. Sent by connectors.
+    OptOut {
+        /// The number's [hash](super::hash_number).
+        hash: u64,
+    },
 }
 
 stored_commands! {
@@ -61,6 +78,9 @@ stored_commands! {
         DeleteImport { list }
         Archive { assets_revision, through, archive }
         Withdraw { contacts }
+        AddMarketing { hash }
+        ImportMarketing { list, parts }
+        OptOut { hash }
     }
 }
 

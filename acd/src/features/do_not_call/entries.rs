@@ -19,6 +19,14 @@ pub fn hash_number(key: u128, number: &str) -> u64 {
     hasher.finish()
 }
 
+/// Returns the hash of a number's entry for marketing calls only.
+///
+/// That entry is separate from the one for all calls, which it therefore never weakens. A later
+/// removal overrides both.
+pub fn marketing_hash(hash: u64) -> u64 {
+    !hash
+}
+
 /// Who changed the list, when and why.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DoNotCallChange {
@@ -52,6 +60,8 @@ pub struct DoNotCallImport {
     pub parts: Vec<Asset>,
     /// The latest import under this id.
     pub change: DoNotCallChange,
+    /// Whether the list blocks only campaigns' calls.
+    pub is_marketing_only: bool,
 }
 
 /// The key and the assets of the list.
@@ -77,7 +87,7 @@ impl DoNotCallState {
 stored_messages! {
     DoNotCallChange { revision, by, reason; at as at_ms }
     DoNotCallEntry { hash, listed, change }
-    DoNotCallImport { id, parts, change }
+    DoNotCallImport { id, parts, change, is_marketing_only }
     DoNotCallState { key, assets_revision, imports, archives }
 }
 

@@ -23,7 +23,9 @@ use crate::apply::Outcome;
 use crate::asset::Asset;
 use crate::codec::stored::Stored;
 use crate::collections::digest::Digest;
-use crate::command::metadata::{centre_wide_metadata, node_only_metadata, scoped_admin_metadata};
+use crate::command::metadata::{
+    centre_wide_metadata, node_only_metadata, scoped_admin_metadata, unaudited_metadata,
+};
 use crate::command::{Command, CommandMetadata, Subject};
 use crate::config::limit;
 use crate::event::ObjectKind;
@@ -33,16 +35,18 @@ use crate::features::{Feature, ItemKey, ItemKind, Merged, Sender};
 use crate::ids::{ContactId, NodeId, PrincipalId};
 use crate::island::Island;
 use crate::level::CAMPAIGNS;
+use crate::level::OUTBOUND_LIMITS;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::roles::Role::{Admin, Agent, Supervisor};
+use crate::roles::{Role, Roles};
 use crate::scope::Scope;
 use crate::state::centre::Centre;
 use crate::table::HashMode;
 
 pub use self::command::DoNotCallCommand;
 pub use self::entries::{
-    DoNotCallChange, DoNotCallEntry, DoNotCallImport, DoNotCallState, hash_number,
+    DoNotCallChange, DoNotCallEntry, DoNotCallImport, DoNotCallState, hash_number, marketing_hash,
 };
 
 /// The fewest digits of a number in E.164.
@@ -78,6 +82,14 @@ impl Feature for DoNotCall {
             C::Add { .. } => {
                 scoped_admin_metadata("dnc add", CAMPAIGNS, &[Supervisor, Admin, Agent])
             }
+            C::AddMarketing { .. } => {
+                scoped_admin_metadata("dnc add", OUTBOUND_LIMITS, &[Supervisor, Admin, Agent])
+            }
+            C::ImportMarketing { list, .. } => {
+                centre_wide_metadata("dnc import", OUTBOUND_LIMITS, MANAGERS)
+                    .with_subject(Subject::Other(list.as_str()))
+            }
+            C::OptOut { .. } => unaudited_metadata(OUTBOUND_LIMITS, Roles::of(&[Role::Gateway])),
             C::Remove { .. } => managed("dnc remove"),
             C::Import { list, .. } => {
                 managed("dnc import").with_subject(Subject::Other(list.as_str()))
@@ -117,6 +129,9 @@ impl Feature for DoNotCall {
             C::SetKey { key: 7 << 80 },
             C::Add { hash: 11 },
             C::Remove { hash: 11 },
+            C::AddMarketing { hash: 11 },
+            C::OptOut { hash: 11 },
+            C::ImportMarketing { list: list(), parts: [asset].into() },
             C::Import { list: list(), parts: [asset].into() },
             C::DeleteImport { list: list() },
             C::Archive { assets_revision: Revision(3), through: Revision(8), archive: asset },
@@ -171,7 +186,12 @@ impl Feature for DoNotCall {
     }
 
     fn is_allowed_on_island(command: &Command) -> bool {
-        matches!(command, Command::DoNotCall(DoNotCallCommand::Add { .. }))
+        matches!(
+            command,
+            Command::DoNotCall(
+                DoNotCallCommand::Add { .. } | DoNotCallCommand::AddMarketing { .. }
+            )
+        )
     }
 
     fn on_island_start(_: &mut Centre) {
@@ -180,9 +200,13 @@ impl Feature for DoNotCall {
 
     fn on_island_merge(centre: &mut Centre, _: &Island, merged: Merged<'_>) {
         if let Merged::AuditEntry(entry) = merged
-            && let Command::DoNotCall(DoNotCallCommand::Add { hash }) = entry.command
             && entry.refused.is_none()
         {
+            let hash = match entry.command {
+                Command::DoNotCall(DoNotCallCommand::Add { hash }) => hash,
+                Command::DoNotCall(DoNotCallCommand::AddMarketing { hash }) => marketing_hash(hash),
+                _ => return,
+            };
             let sender = Sender { principal: &entry.principal, reason: entry.reason.as_ref() };
             // A merge cannot be rejected. The audit entry remains if the list is full.
             let _ = centre.put_do_not_call_entry(sender, entry.at, hash, true);

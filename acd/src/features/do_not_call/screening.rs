@@ -98,6 +98,24 @@ impl Centre {
         }
     }
 
+    /// Rejects a campaign's call to `number` if the list forbids it in either scope. The command's
+    /// lookup covers the assets of both.
+    pub(crate) fn check_marketing_call(&self, number: &str) -> Result<(), Rejection> {
+        if let Some(state) = self.do_not_call() {
+            let revision = |hash| self.recent_do_not_call().get(&hash).map(|it| it.change.revision);
+            let hash = hash_number(state.key, number);
+            if revision(super::marketing_hash(hash)) > revision(hash) {
+                return Err(Rejection::DoNotCall);
+            }
+        }
+        self.check_do_not_call(number)
+    }
+
+    /// Returns whether `contact` is a campaign's attempt, which marketing entries forbid.
+    pub fn is_marketing_call(&self, contact: &Contact) -> bool {
+        contact.is_outgoing() && self.campaign_of_call(&contact.id).is_some()
+    }
+
     /// Rejects a new callback with `attributes` at `site` if the list forbids it.
     pub(crate) fn check_callback_number(
         &self,

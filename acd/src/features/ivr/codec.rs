@@ -85,6 +85,7 @@ stored_oneof! {
         Enqueue { queue, priority }
         Transfer { number }
         HangUp {}
+        DialExtension { attribute, first, last, otherwise }
     }
 }
 

@@ -180,6 +180,17 @@ pub enum Action {
     },
     /// Ends the call.
     HangUp {},
+    /// Ends the session by dialling the extension in an attribute.
+    DialExtension {
+        /// The attribute, usually from an input.
+        attribute: AttributeName,
+        /// The lowest permitted extension.
+        first: Extension,
+        /// The highest permitted extension, with as many digits as `first`.
+        last: Extension,
+        /// The step for any other value.
+        otherwise: StepId,
+    },
 }
 
 /// A key of a menu or a value of a branch, and its step.
@@ -248,6 +259,10 @@ pub enum Speech {
 }
 
 impl Flow {
+    pub(crate) fn dials_extensions(&self) -> bool {
+        self.steps.iter().any(|step| matches!(step.action, Action::DialExtension { .. }))
+    }
+
     /// Returns the position of the step `id`.
     pub fn position(&self, id: &StepId) -> Option<usize> {
         self.steps.iter().position(|step| step.id == *id)
@@ -310,7 +325,9 @@ impl Action {
         match self {
             Self::Goto { next } | Self::SetLanguage { next, .. } => vec![next],
             Self::Hours { open, closed, .. } => vec![open, closed],
-            Self::Menu { otherwise, .. } | Self::Input { otherwise, .. } => vec![otherwise],
+            Self::Menu { otherwise, .. }
+            | Self::Input { otherwise, .. }
+            | Self::DialExtension { otherwise, .. } => vec![otherwise],
             Self::Lookup { next, otherwise, on_error, .. } => vec![next, otherwise, on_error],
             Self::Branch { cases, otherwise, .. } => {
                 cases.iter().map(|case| &case.next).chain([otherwise]).collect()

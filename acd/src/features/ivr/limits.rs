@@ -24,3 +24,5 @@ pub const TIMEOUT_MAX: Millis = Millis::seconds(60);
 pub const CHOICES_MAX: usize = 64;
 /// The number of sessions whose ids are remembered, to recognise a retried report.
 pub const RECENT_SESSIONS_MAX: usize = 1_024;
+/// The most digits of an extension that a caller enters. Public numbers are longer.
+pub const EXTENSION_DIGITS_MAX: usize = 8;

@@ -7,6 +7,7 @@
 
 mod apply;
 mod codec;
+mod destination;
 mod flow;
 pub mod limits;
 mod object_kind;
@@ -40,6 +41,8 @@ use crate::rejection::Rejection;
 use crate::state::centre::Centre;
 use crate::table::HashMode;
 
+pub(crate) use self::destination::is_key;
+pub use self::destination::{Destination, QueueExits};
 pub use self::flow::{
     Action, AttributeName, Extension, Flow, FlowCase, FlowId, FlowStep, InputRetry, SoundName,
     Speech, StepId,

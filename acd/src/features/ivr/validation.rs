@@ -121,15 +121,26 @@ fn check_step(FlowStep { play, action, .. }: &FlowStep) -> Result<(), Rejection>
     }
     match action {
         Action::Menu { keys, .. } => {
-            let is_key = |key: &FlowCase| {
-                matches!(key.value.as_str().as_bytes(), [b'0'..=b'9' | b'*' | b'#'])
-            };
-            if !keys.iter().all(is_key) {
+            if !keys.iter().all(|key| super::is_key(key.value.as_str())) {
                 return Err(Rejection::InvalidConfig { what: "a menu's keys are 0 to 9, * and #" });
             }
             check_cases(keys)
         }
         Action::Branch { cases, .. } => check_cases(cases),
+        Action::DialExtension { first, last, .. } => {
+            let (first, last) = (first.as_str(), last.as_str());
+            let is_numeric = first.bytes().chain(last.bytes()).all(|it| it.is_ascii_digit());
+            if is_numeric
+                && first.len() == last.len()
+                && first.len() <= limits::EXTENSION_DIGITS_MAX
+                && first <= last
+            {
+                return Ok(());
+            }
+            Err(Rejection::InvalidConfig {
+                what: "a range needs two ascending extensions of equal length, up to 8 digits",
+            })
+        }
         Action::Input { attribute, digits_min, digits_max, .. } => {
             if RESERVED_ATTRIBUTES.contains(&attribute.as_str()) {
                 return Err(Rejection::InvalidConfig {

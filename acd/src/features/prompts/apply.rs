@@ -32,6 +32,9 @@ impl Centre {
         for (queue, prompts) in self.queue_prompts() {
             prompts.ids().for_each(|prompt| add(prompt, format!("queue {queue}")));
         }
+        for (queue, exits) in self.queue_exits() {
+            exits.prompts().for_each(|prompt| add(&prompt, format!("queue {queue}")));
+        }
         for flow in self.flows().map(|entry| &entry.flow) {
             flow.prompts().for_each(|prompt| add(prompt, format!("flow {}", flow.id)));
         }

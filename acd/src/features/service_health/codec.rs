@@ -12,7 +12,8 @@ stored_text!(ServiceName);
 
 stored_words! {
     ServiceKind {
-        Pbx, Trunk, InboxReceive, InboxSend, Crm, Webhook, Transcription, RecordingFiles, SentFolder
+        Pbx, Trunk, InboxReceive, InboxSend, Crm, Webhook, Transcription, RecordingFiles, SentFolder,
+        PbxFeature
     }
     ServiceState { Unknown, Healthy, Unreachable, Timeout, Credentials, Throttled, Rejected }
 }

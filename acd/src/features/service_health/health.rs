@@ -44,6 +44,8 @@ pub enum ServiceKind {
     RecordingFiles,
     /// The folder to which a mailbox copies its replies.
     SentFolder,
+    /// An optional part of the PBX: `amd`, or the sounds of a language.
+    PbxFeature,
 }
 
 impl ServiceKind {
@@ -55,6 +57,7 @@ impl ServiceKind {
             Self::InboxReceive => "inbox-receive",
             Self::InboxSend => "inbox-send",
             Self::SentFolder => "sent-folder",
+            Self::PbxFeature => "pbx-feature",
             Self::Crm => "crm",
             Self::Webhook => "webhook",
             Self::Transcription => "transcription",

@@ -193,16 +193,17 @@ table! {
     // Campaigns.
     C::Campaign(
         Cp::Create { .. } | Cp::Configure { .. } | Cp::SetStatus { .. } | Cp::Delete { .. } | Cp::Export { .. }
-        | Cp::ResetRows { .. }
+        | Cp::ResetRows { .. } | Cp::Append { .. }
     ) => Cp::Delete { campaign: campaigns::id() } => [Supervisor, Admin];
     C::Campaign(Cp::Dial { .. } | Cp::Exclude { .. } | Cp::ReplaceList { .. } | Cp::PostponeCallback { .. }) =>
         Cp::ReplaceList { campaign: campaigns::id(), erasure: 1, list: vec![] } => [Node];
-    C::Campaign(Cp::ReportLine { .. } | Cp::ReportDial { .. }) =>
+    C::Campaign(Cp::ReportLine { .. } | Cp::ReportDial { .. } | Cp::ReportMachine { .. } | Cp::ReportTrunk { .. }) =>
         Cp::ReportLine { contact: contact("c1"), failure: None } => [Gateway];
     C::Campaign(Cp::RequestCallback { .. } | Cp::CancelCallback { .. }) =>
         campaigns::callbacks::request("c1", 0, None) => [Ingress, Gateway];
-    C::DoNotCall(Dn::Add { .. }) => Dn::Add { hash: 1 } => [Supervisor, Admin, Agent];
-    C::DoNotCall(Dn::Remove { .. } | Dn::Import { .. } | Dn::DeleteImport { .. }) =>
+    C::DoNotCall(Dn::OptOut { .. }) => Dn::OptOut { hash: 1 } => [Gateway];
+    C::DoNotCall(Dn::Add { .. } | Dn::AddMarketing { .. }) => Dn::Add { hash: 1 } => [Supervisor, Admin, Agent];
+    C::DoNotCall(Dn::Remove { .. } | Dn::Import { .. } | Dn::ImportMarketing { .. } | Dn::DeleteImport { .. }) =>
         Dn::Remove { hash: 1 } => [Supervisor, Admin];
     C::DoNotCall(Dn::SetKey { .. } | Dn::Archive { .. } | Dn::Withdraw { .. }) =>
         Dn::Withdraw { contacts: vec![] } => [Node];
@@ -302,7 +303,7 @@ table! {
     C::Contact(K::ReportCaller { .. }) => crate::contacts::continuity::callers::present("c9", 9) => [Gateway];
     C::Contact(K::ScreenRescues { .. }) =>
         K::ScreenRescues { assets_revision: Default::default(), allowed: vec![], listed: vec![] } => [Node];
-    C::Contact(K::ReportControls { .. }) =>
+    C::Contact(K::ReportControls { .. } | K::LeaveQueue { .. } | K::FinishFlow { .. }) =>
         K::ReportControls { contact: c1(), token: TOKEN, state: None } => [Ingress, Gateway];
     C::Contact(K::ReportIvrSession { .. }) =>
         crate::features::ivr::report("c1", acd::features::ivr::IvrOutcome::Queued)

@@ -26,7 +26,7 @@ fn report(s: &mut Scene, state: Option<ConfirmedControls>) -> RequestedControls 
     let (contact, token) = (contact("c1"), s.token("c1"));
     s.apply_ok("edge-kyiv", ContactCommand::ReportControls { contact, token, state });
     match s.history("c1").pop() {
-        Some(ContactEvent::ControlsRequested(requested)) => **requested,
+        Some(ContactEvent::ControlsRequested(requested)) => (**requested).clone(),
         other => panic!("unexpected event: {other:?}"),
     }
 }

@@ -32,7 +32,9 @@ impl Model {
             ContactCommand::HangUp { contact } | ContactCommand::Interrupted { contact } => {
                 self.hang_up(who, &contact)
             }
-            ContactCommand::ReportControls { .. } => unreachable!("the model has no PBX state"),
+            ContactCommand::ReportControls { .. }
+            | ContactCommand::LeaveQueue { .. }
+            | ContactCommand::FinishFlow { .. } => unreachable!("the model has no PBX state"),
             ContactCommand::ReportIvrSession { .. } => unreachable!("the model has no IVR"),
             ContactCommand::ReportCaller { .. } | ContactCommand::ScreenRescues { .. } => {
                 unreachable!("the model has no complete telephone numbers")

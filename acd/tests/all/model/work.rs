@@ -362,6 +362,7 @@ impl Model {
             TransferTarget::Number(number) => {
                 return Err(unknown_object("colleague", number.as_str()));
             }
+            TransferTarget::Flow(_) => unreachable!("the model has no flows"),
         };
         let config = &self.find_queue(&queue)?.config;
         if let Some(agent) = &agent {

@@ -1,5 +1,7 @@
 //! The campaign, requested callbacks, and customers who object to being called.
 
+use std::ops::Range;
+
 use acd::Centre;
 use acd::asset::Asset;
 use acd::config::PhoneNumber;
@@ -20,6 +22,8 @@ use crate::history::Objection;
 use crate::sim::clock::START_MS;
 
 const ROWS: u32 = 32;
+/// The other rows are added while the campaign runs.
+const FIRST_ROWS: u32 = 24;
 /// The number of row 0. Customers who request callbacks have the numbers after the last row's.
 const FIRST_NUMBER: u64 = 380_501_000_000;
 const CALLBACKS: u32 = 6;
@@ -52,35 +56,51 @@ pub(super) fn rows(centre: &Centre) -> Vec<(String, RowState)> {
     (0..ROWS).filter_map(|row| Some((number_of(row), campaign.progress.get(row)?))).collect()
 }
 
-/// Creates the campaign, and waits until every row has a result and retries have started.
-pub(super) async fn run_campaign(environment: &Environment) {
-    let mut manager = environment.administrator("campaign");
+async fn upload(manager: &mut Actor<'_>, Range { start, end }: Range<u32>) -> Vec<CallListPart> {
     let upload = manager.call(|RpcAttempt { channel, origin, .. }| async move {
         let row = |row| CallListRow { number: number_of(row), ..CallListRow::default() };
-        let list = CallListRows { rows: (0..ROWS).map(row).collect(), ..Default::default() };
+        let list = CallListRows { rows: (start..end).map(row).collect(), ..Default::default() };
         CampaignsClient::with_origin(channel, origin).upload(list).await
     });
     let asset = valid(Asset::try_from(upload.await.asset.unwrap_or_default()));
+    vec![CallListPart { asset, rows: end - start }]
+}
+
+/// Creates the campaign, and waits until every row has a result and retries have started.
+pub(super) async fn run_campaign(environment: &Environment) {
+    let mut manager = environment.administrator("campaign");
+    let list = upload(&mut manager, 0..FIRST_ROWS).await;
     let create = CampaignCommand::Create {
         campaign: valid(CampaignId::new("spring")),
         settings: settings(environment.seed).into(),
-        list: vec![CallListPart { asset, rows: ROWS }],
+        list,
         paused: false,
     };
     manager.administer(create).await;
+    manager.pause(2_000, 10_000).await;
+    let list = upload(&mut manager, FIRST_ROWS..ROWS).await;
+    manager
+        .administer(CampaignCommand::Append {
+            campaign: valid(CampaignId::new("spring")),
+            known_rows: FIRST_ROWS,
+            list,
+        })
+        .await;
     let is_done = |centre: &Centre| {
         let rows = rows(centre);
         let is_settled = |row: &RowState| match row.result {
             RowResult::InProgress => false,
             result => result == RowResult::DoNotCall || row.attempts > 0,
         };
-        rows.iter().all(|(_, row)| is_settled(row)) && rows.iter().any(|(_, row)| row.attempts > 1)
+        rows.len() == ROWS as usize
+            && rows.iter().all(|(_, row)| is_settled(row))
+            && rows.iter().any(|(_, row)| row.attempts > 1)
     };
     manager.wait_until(is_done).await;
 }
 
 /// Lists numbers singly and in bulk. Some callbacks are requested before their objection, some
-/// after it, and some have none.
+/// after it, and some customers object only to marketing.
 pub(super) async fn run_objections(environment: &Environment) {
     let mut manager = environment.administrator("objections");
     let mut website = environment.actor("website", GATEWAY);
@@ -89,6 +109,9 @@ pub(super) async fn run_objections(environment: &Environment) {
         let (row, customer) = (manager.rng.below(ROWS.into()) as u32, ROWS + round);
         if round % 3 == 1 {
             import(environment, &mut manager, [row, customer]).await;
+        }
+        if round % 3 == 2 {
+            change_list(&mut manager, &Change::AddMarketing(number_of(customer))).await;
         }
         request_callback(&mut website, customer).await;
         if round % 3 == 0 {

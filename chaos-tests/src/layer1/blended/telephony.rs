@@ -5,7 +5,7 @@ use acd::contact::{Contact, Stage};
 use acd::features::campaigns::CampaignCommand;
 use acd::ids::{ContactId, NodeId, OfferToken, SiteId};
 use acd::time::{LogTime, Millis};
-use proto::stored::v1::{DialCause, DialFault};
+use proto::stored::v1::{DialCause, DialFault, TrunkCapacity};
 
 use super::actor::{Actor, Environment};
 use super::setup::{connector_name, valid};
@@ -32,6 +32,12 @@ pub(super) async fn run_connector(environment: &Environment, site: &str) {
         if is_detached {
             let (ingress, node) = (ingress.clone(), NodeId(actor.node));
             actor.submit(ContactCommand::Attach { ingress, node }).await;
+            let capacity = TrunkCapacity {
+                campaign_channels: Some(1),
+                interval_ms: 250,
+                is_unavailable: false,
+            };
+            actor.submit(CampaignCommand::ReportTrunk { capacity }).await;
         } else if let Some(contact) = contact
             && let Some(with) = contact.stage.engagement()
         {

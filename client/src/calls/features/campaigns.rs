@@ -5,7 +5,7 @@ use proto::api::v1 as api;
 use proto::api::v1::campaigns_client::CampaignsClient;
 use proto::stored::v1 as stored;
 use proto::stored::v1::campaign_command::{
-    CancelCallback, ReportDial, ReportLine, RequestCallback,
+    CancelCallback, ReportDial, ReportLine, ReportMachine, ReportTrunk, RequestCallback,
 };
 use tonic::transport::Channel;
 use tonic::{Response, Status};
@@ -31,6 +31,7 @@ pub(super) async fn administer(
 unary_calls! {
     CampaignsClient;
     read upload(stored::CallListRows, PART_BYTES_MAX) -> stored::CallListPart;
+    read upload_addition(api::UploadAdditionRequest, PART_BYTES_MAX) -> api::UploadAdditionResponse;
     read_fresh list(api::ListCampaignsRequest, 0) -> api::ListCampaignsResponse;
     read list_rows(api::ListCampaignRowsRequest, PART_BYTES_MAX) -> api::ListCampaignRowsResponse;
 }
@@ -57,6 +58,24 @@ impl Client {
         let send = |channel| async move {
             let request = request.clone();
             explain_missing_service(CampaignsClient::new(channel).report_dial(request).await)
+        };
+        self.command(send).await
+    }
+
+    /// Reports a detected answering machine. Sent by connectors. Needs feature level 6.
+    pub async fn report_machine(&self, request: &ReportMachine) -> Result<Committed, ClientError> {
+        let send = |channel| async move {
+            explain_missing_service(
+                CampaignsClient::new(channel).report_machine(request.clone()).await,
+            )
+        };
+        self.command(send).await
+    }
+
+    /// Reports the capacity of a trunk. Sent by connectors. Needs feature level 6.
+    pub async fn report_trunk(&self, request: &ReportTrunk) -> Result<Committed, ClientError> {
+        let send = |channel| async move {
+            explain_missing_service(CampaignsClient::new(channel).report_trunk(*request).await)
         };
         self.command(send).await
     }

@@ -25,6 +25,14 @@ impl Fresh for api::ListDoNotCallImportsResponse {
 }
 
 impl Client {
+    /// Reports a press of the opt-out key. Sent by connectors. Needs feature level 6.
+    pub async fn opt_out(&self, request: &api::OptOutRequest) -> Result<Committed, ClientError> {
+        let send = |channel| async move {
+            explain_missing_service(DoNotCallClient::new(channel).opt_out(request.clone()).await)
+        };
+        self.command(send).await
+    }
+
     /// Changes the do-not-call list, on behalf of `owner` if given. Retries apply the change once.
     pub async fn change_do_not_call(
         &self,

@@ -255,7 +255,11 @@ fn describe_target(command: &Command) -> String {
             format!("{agent}: {}", Vec::from_iter(contacts.iter().map(|id| id.as_str())).join(", "))
         }
         // The keyed hash links the entries about one number without revealing it.
-        Command::DoNotCall(DoNotCallCommand::Add { hash } | DoNotCallCommand::Remove { hash }) => {
+        Command::DoNotCall(
+            DoNotCallCommand::Add { hash }
+            | DoNotCallCommand::AddMarketing { hash }
+            | DoNotCallCommand::Remove { hash },
+        ) => {
             format!("{hash:016x}")
         }
         Command::Drill(DrillCommand::Abort { drill, .. }) => drill.to_string(),

@@ -32,7 +32,7 @@ pub(crate) fn format_days(settings: &CampaignSettings, names: &[&str]) -> String
 }
 
 /// Returns the options of `campaign set` that reproduce `settings`.
-pub(crate) fn setting_options(settings: &CampaignSettings) -> [(&'static str, String); 18] {
+pub(crate) fn setting_options(settings: &CampaignSettings) -> [(&'static str, String); 20] {
     let delay = |minutes: u32| Duration(Millis::minutes(minutes.into())).to_string();
     let ends = jiff::Timestamp::from_millisecond(settings.ends_ms.cast_signed());
     [
@@ -54,6 +54,13 @@ pub(crate) fn setting_options(settings: &CampaignSettings) -> [(&'static str, St
         ("abandon-prompt", settings.abandon_prompt().to_owned()),
         ("inbound-reserve", settings.inbound_reserve.map_or("auto".into(), |n| n.to_string())),
         ("consent", settings.consent().to_owned()),
+        ("opt-out-key", settings.opt_out_key().to_owned()),
+        (
+            "detect-machines",
+            settings
+                .machine_error_permille
+                .map_or("off".into(), |it| format!("{}%", f64::from(it) / 10.0)),
+        ),
     ]
 }
 

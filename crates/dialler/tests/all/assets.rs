@@ -66,7 +66,7 @@ fn archiving_changes_no_lookup() {
             DoNotCallIndex::new(sim.centre.do_not_call().unwrap().clone(), contents.clone())
                 .unwrap();
         let rejected =
-            numbers.map(|it| sim.centre.screen_number(it, Some(index.screen(it))).is_err());
+            numbers.map(|it| sim.centre.screen_number(it, Some(index.screen(it, false))).is_err());
         let found = numbers.map(|number| index.check(number, sim.centre.recent_do_not_call()));
         assert_eq!(
             [rejected, found.each_ref().map(|it| it.listed)],

@@ -3,6 +3,7 @@
 mod acme;
 mod channels;
 mod transfer_keys;
+mod trunk;
 
 use std::collections::BTreeMap;
 use std::io;
@@ -11,6 +12,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use acd::features::ivr::Destination;
 use acd::ids::{QueueId, SiteId};
 use acd::rejection::Rejection;
 use acd::text::Label;
@@ -32,6 +34,7 @@ use acme::AcmeToml;
 pub use acme::{AcmeConfig, is_domain_name};
 pub use channels::ChannelsConfig;
 use transfer_keys::TransfersToml;
+use trunk::TrunkToml;
 
 /// The default configuration file, which is optional if the environment has settings.
 pub const DEFAULT_CONFIG_FILE: &str = "gateway.toml";
@@ -129,6 +132,10 @@ struct GatewayToml {
     queues: BTreeMap<String, String>,
     #[serde(default)]
     breaks: BTreeMap<String, String>,
+    #[serde(default)]
+    flows: BTreeMap<String, String>,
+    #[serde(default)]
+    trunk: TrunkToml,
     #[serde(default)]
     lookups: LookupsToml,
     metrics: Option<MetricsToml>,
@@ -461,6 +468,8 @@ impl GatewayToml {
             ("[transfers]", self.transfers != TransfersToml::default()),
             ("[queues]", !self.queues.is_empty()),
             ("[breaks]", !self.breaks.is_empty()),
+            ("[flows]", !self.flows.is_empty()),
+            ("[trunk]", self.trunk != TrunkToml::default()),
         ];
         let unused =
             connector_tables.into_iter().filter(|(_, is_set)| *is_set && self.asterisk.is_none());
@@ -509,8 +518,21 @@ impl GatewayToml {
         let seconds = |given: Option<TomlDuration>, default: u64| {
             given.map_or(Duration::from_secs(default), |span| span.0)
         };
+        let trunk = self.trunk.validate(&self.numbers, outside.is_some())?;
+        let mut flows = BTreeMap::new();
+        for (number, flow) in self.flows {
+            if !is_keypad_number(&number) || self.queues.contains_key(&number) {
+                return Err(format!(
+                    "`flows`: {number:?} cannot be dialled, or is the number of a queue"
+                ));
+            }
+            let flow = Destination::new(&flow)
+                .map_err(|error| describe_rejection(&format!("flows.{number}"), &error))?;
+            flows.insert(number, flow);
+        }
         Ok(ConnectorConfig {
             site,
+            flows,
             asterisk,
             has_transfer_fix: false,
             prompts_listen: None,
@@ -518,6 +540,7 @@ impl GatewayToml {
             phones: PhoneRoutes {
                 sites,
                 outside,
+                trunk,
                 caller_id,
                 agent_ring_timeout: seconds(ring_for, 20),
                 customer_ring_timeout: seconds(ring_customers_for, 30),

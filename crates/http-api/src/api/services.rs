@@ -29,7 +29,7 @@ struct ExternalServices {
 /// An external service, as observed by one gateway.
 #[derive(Debug, Serialize, JsonSchema)]
 struct ExternalService {
-    /// `pbx`, `trunk`, `inbox-receive`, `inbox-send`, `sent-folder`, `crm`, `webhook`, `transcription` or
+    /// `pbx`, `pbx-feature`, `trunk`, `inbox-receive`, `inbox-send`, `sent-folder`, `crm`, `webhook`, `transcription` or
     /// `recording-files`.
     kind: &'static str,
     name: String,

@@ -191,6 +191,7 @@ pub(super) enum Target {
     Queue(String),
     Agent(String),
     Number(String),
+    Flow(String),
 }
 
 impl Target {
@@ -199,6 +200,7 @@ impl Target {
             Self::Queue(queue) => To::Queue(queue),
             Self::Agent(agent) => To::Agent(agent),
             Self::Number(number) => To::Number(number),
+            Self::Flow(flow) => To::Flow(flow),
         };
         Some(stored::TransferTarget { target: Some(target) })
     }

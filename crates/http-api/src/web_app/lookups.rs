@@ -83,14 +83,19 @@ async fn get_daily_stats(context: RequestContext) -> Result<Response<Body>, Prob
 
 async fn list_targets(context: RequestContext, query: Query) -> Result<Response<Body>, Problem> {
     let filter = query.text("filter").unwrap_or_default().to_owned();
-    let api::Targets { queues, colleagues } =
+    let api::Targets { queues, colleagues, flows } =
         context.query(api::ListTargetsRequest { filter }).await?;
     let queues = queues.iter().map(queue_json);
     let colleagues = colleagues.iter().map(|agent| {
             json!({ "id": agent.id, "name": agent.name, "ready": agent.ready, "site": agent.site })
         });
     let (queues, colleagues) = (queues.collect::<Vec<_>>(), colleagues.collect::<Vec<_>>());
-    Ok(ok(&json!({ "queues": queues, "colleagues": colleagues })))
+    let mut targets = json!({ "queues": queues, "colleagues": colleagues });
+    if !flows.is_empty() {
+        targets["flows"] =
+            flows.iter().map(|it| json!({ "id": it.destination, "name": it.name })).collect();
+    }
+    Ok(ok(&targets))
 }
 
 async fn list_own_queues(context: RequestContext) -> Result<Response<Body>, Problem> {

@@ -6,8 +6,11 @@ config-kind-flows = IVR flows
 flow-action-required = dead end: add next, or an action such as menu, queue or hang_up = true
 flow-dead-end = dead end: { $key } must name the step that follows
 flow-digits-required = an input needs digits, the number of digits to collect
+flow-key-invalid = a key must be 0 to 9, * or #
 flow-key-unused = { $key } does not belong to this step's action; a step has one action
 flow-loop = these steps would repeat for ever if the caller pressed no key: { $steps }
+flow-range-invalid = a range needs two ascending extensions of equal length, up to 8 digits
+flow-range-required = `dial` needs a `range` of extensions, such as "200-299"
 flow-speech-invalid = speech must be a prompt's id, or a table with sound, number, digits, date, or amount with unit and subunit
 flow-step-duplicate = another step has the same id
 flow-step-entry = flow { $flow }, step { $step }
@@ -97,6 +100,8 @@ help-report-ivr = Report containment by IVR flow, and choices and hang-ups by st
 
 ## Voicemail
 
+queue-empty-destination = an empty queue counts as closed, so `empty` can name only the flow or voicemail of `closed`
+queue-key-destination = `keys` maps 0 to 9, * and # to a flow or voicemail
 voicemail-limit-count = voicemails
 voicemail-limit-minutes = minutes of voicemail
 voicemail-kind = voicemail

@@ -6,8 +6,11 @@ config-kind-flows = IVR-сценарии
 flow-action-required = тупик: добавьте next или действие, например menu, queue или hang_up = true
 flow-dead-end = тупик: в { $key } нужно указать следующий шаг
 flow-digits-required = для input нужно digits — количество цифр
+flow-key-invalid = клавишей может быть 0–9, * или #
 flow-key-unused = { $key } не относится к действию этого шага; у шага одно действие
 flow-loop = эти шаги повторялись бы бесконечно, если бы абонент не нажимал клавиш: { $steps }
+flow-range-invalid = диапазон задают два внутренних номера одинаковой длины по возрастанию, до 8 цифр
+flow-range-required = для `dial` нужен диапазон внутренних номеров `range`, например "200-299"
 flow-speech-invalid = элемент речи — это идентификатор аудиосообщения или таблица с sound, number, digits, date либо amount с unit и subunit
 flow-step-duplicate = у другого шага такой же идентификатор
 flow-step-entry = сценарий { $flow }, шаг { $step }
@@ -97,6 +100,8 @@ help-report-ivr = Отчёт о самообслуживании по IVR-сце
 
 ## Voicemail
 
+queue-empty-destination = пустая очередь считается закрытой, поэтому в `empty` можно указать только сценарий или голосовую почту из `closed`
+queue-key-destination = `keys` сопоставляет клавиши 0–9, * и # со сценарием или голосовой почтой
 voicemail-limit-count = голосовые сообщения
 voicemail-limit-minutes = минуты голосовых сообщений
 voicemail-kind = голосовое сообщение

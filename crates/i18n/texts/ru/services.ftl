@@ -1,5 +1,8 @@
 ### The health of gateways and external services.
 
+advice-conversations-overdue = Их очереди заполнены более чем наполовину, или ни одна очередь не принимает их канал. Добавьте операторов или увеличьте `length_max`. Операторы также могут возобновить их из списка входящих.
+advice-pbx-feature-failing = Для `amd` загрузите app_amd и выполните `quorumcall gateway setup`; до этого каждый ответ попадает к оператору. Для звуков установите базовые звуки Asterisk на этом языке; до этого сценарии читают числа по-английски.
+advice-queue-exit-missing = Сценария не существует, или у очереди голосовой почты нет канала `message`. Исправьте `closed`, `overflow` или `keys` очереди.
 advice-sent-folder-failing = Клиенты получают ответы, и они есть в переписке. Проверьте квоту ящика и `sent_folder`. Следующий скопированный ответ снимет тревогу.
 service-gateway-reporting = отправляет отчёты
 service-gateway-silent = НЕТ ОТЧЁТОВ

@@ -6,8 +6,11 @@ config-kind-flows = IVR-сценарії
 flow-action-required = глухий кут: додайте next або дію, наприклад menu, queue чи hang_up = true
 flow-dead-end = глухий кут: у { $key } потрібно вказати наступний крок
 flow-digits-required = для input потрібне digits — кількість цифр
+flow-key-invalid = клавішею може бути 0–9, * або #
 flow-key-unused = { $key } не стосується дії цього кроку; крок має одну дію
 flow-loop = ці кроки повторювалися б нескінченно, якби абонент не натискав клавіш: { $steps }
+flow-range-invalid = діапазон задають два внутрішні номери однакової довжини за зростанням, до 8 цифр
+flow-range-required = для `dial` потрібен діапазон внутрішніх номерів `range`, наприклад "200-299"
 flow-speech-invalid = елемент мовлення — це ідентифікатор аудіоповідомлення або таблиця з sound, number, digits, date чи amount з unit і subunit
 flow-step-duplicate = інший крок має такий самий ідентифікатор
 flow-step-entry = сценарій { $flow }, крок { $step }
@@ -97,6 +100,8 @@ help-report-ivr = Звіт про самообслуговування за IVR-
 
 ## Voicemail
 
+queue-empty-destination = порожня черга вважається закритою, тому в `empty` можна вказати лише сценарій чи голосову пошту з `closed`
+queue-key-destination = `keys` зіставляє клавіші 0–9, * і # зі сценарієм або голосовою поштою
 voicemail-limit-count = голосові повідомлення
 voicemail-limit-minutes = хвилини голосових повідомлень
 voicemail-kind = голосове повідомлення

@@ -1,5 +1,8 @@
 ### The health of gateways and external services.
 
+advice-conversations-overdue = Їхні черги заповнені більш ніж наполовину, або жодна черга не приймає їхній канал. Додайте операторів або збільште `length_max`. Оператори також можуть відновити їх зі списку вхідних.
+advice-pbx-feature-failing = Для `amd` завантажте app_amd і виконайте `quorumcall gateway setup`; доти кожна відповідь потрапляє до оператора. Для звуків установіть базові звуки Asterisk цією мовою; доти сценарії читають числа англійською.
+advice-queue-exit-missing = Сценарію не існує, або черга голосової пошти не має каналу `message`. Виправте `closed`, `overflow` або `keys` черги.
 advice-sent-folder-failing = Клієнти отримують відповіді, і вони є в листуванні. Перевірте квоту скриньки та `sent_folder`. Наступна скопійована відповідь зніме тривогу.
 service-gateway-reporting = звітує
 service-gateway-silent = НЕ ЗВІТУЄ

@@ -216,6 +216,16 @@ impl Request {
         self.line.as_deref()
     }
 
+    /// Returns the dial string if this request creates a channel without dialling it.
+    pub fn created_endpoint(&self) -> Option<&str> {
+        self.body.as_ref().filter(|_| self.path == "channels/create")?["endpoint"].as_str()
+    }
+
+    /// Returns the channel if this request dials one.
+    pub fn dialled_channel(&self) -> Option<&str> {
+        self.ringing_channel().filter(|_| self.path.ends_with("/dial"))
+    }
+
     /// Returns the channel, bridge or device state (BLF lamp) that this request applies to.
     pub fn subject(&self) -> &str {
         self.ringing_channel().or_else(|| self.path.split('/').nth(1)).unwrap_or(&self.path)
@@ -431,6 +441,10 @@ impl Request {
     /// otherwise sends nothing while it records or waits, and carriers end such calls.
     pub fn send_silence(channel: &str) -> Self {
         Self::new("POST", format!("channels/{}/silence", encode_segment(channel)))
+    }
+
+    pub fn stop_silence(channel: &str) -> Self {
+        Self { method: "DELETE", ..Self::send_silence(channel) }
     }
 
     pub fn end_recording(name: &str) -> Self {

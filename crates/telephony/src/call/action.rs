@@ -44,6 +44,18 @@ pub enum CallAction {
     ReportLine(Option<BridgeFailure>),
     /// Report an unanswered call to a customer. The result goes to [`Call::on_dial_report_result`].
     ReportDial(ReportDial),
+    /// Report that an answering machine has taken the predictive line.
+    ReportMachine,
+    /// Report that answering-machine detection gave no result in time.
+    DetectionTimedOut,
+    /// List this number for marketing calls.
+    OptOut(String),
+    /// Run a flow on the customer's channel. The result goes to [`Call::on_flow_ended`].
+    StartFlow(Box<crate::ari::Channel>, proto::stored::v1::FlowTransfer),
+    /// End the flow on this channel early.
+    CancelFlow(String),
+    /// Send this channel, which has left the call, to its flow's exit.
+    FollowExit(String, ivr::Exit),
     /// Look up where to transfer a customer who is left without an agent. The cluster has assigned
     /// an agent, but that agent has no channel on this Asterisk.
     ///
@@ -150,6 +162,10 @@ pub enum CallTimer {
     Prompt(PromptTimer),
     /// A timer for a predictive line.
     Line(LineTimer),
+    /// Returns the customer from a flow. Holds a number that identifies stale timers.
+    FlowReturn(u32),
+    /// The winner of a ring-all, with this offer, has stayed on the line.
+    Settled(u64),
     /// Advances a transfer by DTMF keys. Holds the transfer's step, which identifies stale timers.
     KeyTransfer(u32),
     /// A timer for the replacement of a softphone's leg.

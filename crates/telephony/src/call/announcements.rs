@@ -80,7 +80,7 @@ impl Call {
     /// If it was the agent's monitoring warning beep, the supervisor is connected.
     pub fn on_playback_finished(&mut self, playback: &str) {
         if playback == self.abandon_playback_id() {
-            return self.end_abandon_message();
+            return self.on_abandon_message_played();
         }
         if let Some(snoop) = self.on_beep_finished(playback) {
             return self.start_monitoring(&snoop);

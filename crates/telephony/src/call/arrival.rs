@@ -288,6 +288,20 @@ impl Call {
             Command::Enqueue(_) => self.on_enqueue_result(result),
             Command::ReportControls(report) => self.on_controls_result(&report, result.err()),
             Command::PickUp(pick_up) => self.on_pickup_result(pick_up, result),
+            Command::LeaveQueue(_) => {
+                // A hang-up then ends the call, and the contact too if it is still open.
+                self.exit_key.take_if(|_| result.as_ref().err().is_none_or(is_final));
+                self.report_hang_up();
+            }
+            Command::FinishFlow(mut end) => match result {
+                Err(error) if !is_final(&error) => self.submit(Command::FinishFlow(end)),
+                // The attributes may be too large, which must not leave the call on hold.
+                Err(_) if !end.attributes.is_empty() => {
+                    end.attributes.clear();
+                    self.submit(Command::FinishFlow(end));
+                }
+                _ => {}
+            },
             // The command was for a consultation.
             Command::HangUp(consult) if consult.contact != self.contact => match result {
                 Err(error) if !is_final(&error) => self.submit(Command::HangUp(consult)),
@@ -373,10 +387,11 @@ impl Call {
         self.contact_state = self.contact_state.after_response();
         match result {
             Ok(Committed { reply: Reply::TurnedAway { why }, .. }) => {
-                self.return_to_dialplan(match why {
+                let outcome = match why {
                     acd::record::RejectReason::Closed => "closed",
                     acd::record::RejectReason::Full => "full",
-                });
+                };
+                self.leave_queue(outcome, false);
                 self.finish();
             }
             Ok(_) => {
@@ -434,6 +449,14 @@ impl Call {
             work::Command::End(_) if result.is_err() && is_final => {
                 self.actions.push(CallAction::Claim)
             }
+            // The flow has started, whatever the response to a retry says.
+            work::Command::Transfer(stored::work_command::Transfer {
+                to:
+                    Some(stored::TransferTarget {
+                        target: Some(stored::transfer_target::Target::Flow(_)),
+                    }),
+                ..
+            }) => {}
             // The queue rejected the transfer, so the contact ends with this conversation.
             work::Command::Transfer(lost) if result.is_err() && is_final => {
                 let (contact, token) = (lost.contact, lost.token);

@@ -19,11 +19,20 @@ impl Call {
         if self.leg.as_ref().is_some_and(|leg| leg.channel == channel) {
             return self.on_agent_dtmf(digit, duration);
         }
+        if self.abandoned_channel() == Some(channel) {
+            return self.on_abandoned_key(digit);
+        }
+        if !self.has_customer_channel(channel) {
+            return;
+        }
+        if self.flow.is_active() {
+            return self.restart_quiet_time();
+        }
         let is_callback_key = self.context.config.waiting.callback_key.as_deref() == Some(digit);
-        if is_callback_key
-            && self.has_customer_channel(channel)
-            && self.is_unanswered()
+        if self.is_unanswered()
             && !self.is_predictive_line()
+            && !self.on_exit_key(digit)
+            && is_callback_key
             && self.can_call_back()
         {
             let contact = self.contact.clone();
@@ -111,9 +120,8 @@ impl Call {
         // contact closes.
         let who = ("CALLERID(num)", self.arrival.callback_number().to_owned());
         let mut variables = vec![("QC_CONTACT", self.contact.clone()), who];
-        if let Some(shown) = self.outbound_caller_id() {
-            variables.push(("CONNECTEDLINE(all)", shown));
-        }
+        variables
+            .extend(config.phones.trunk.caller_id_variables(self.outbound_caller_id().as_deref()));
         let application = config.asterisk.application.clone();
         let args = format!("customer,{},{}", self.contact, self.arrival.queue);
         let request =

@@ -30,17 +30,22 @@ pub const NOT_DIALLED: BridgeFailure = BridgeFailure::AgentSiteUnreachable;
 pub const RING_TIME: Duration = Duration::from_millis(limits::RING_TIME.0);
 /// How long a customer who has answered a predictive line may wait for an agent.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
+/// The part of [`CONNECT_TIMEOUT`] that answering-machine detection may take.
+const DETECTION_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// How long an abandoned call waits for a restarted connector to download the message.
 const DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long after the expected end of its message an abandoned call is ended.
 const MESSAGE_MARGIN: Duration = Duration::from_secs(5);
 
 /// The settings of a campaign that apply to one call.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct CampaignDialling {
     /// The number that the customer sees.
     pub caller_id: String,
     pub abandon_prompt: Option<PromptId>,
+    /// The key with which the customer of an abandoned call opts out.
+    pub opt_out_key: Option<String>,
+    pub detects_machines: bool,
     /// Whether the call is an attempt of the campaign, rather than a callback promised in one.
     pub is_attempt: bool,
 }
@@ -50,6 +55,8 @@ pub struct CampaignDialling {
 pub enum LineTimer {
     /// The customer has waited too long for an agent.
     Connect,
+    /// Answering-machine detection should have ended.
+    Detection,
     /// The message for abandoned calls should have been downloaded.
     Download,
     /// Asterisk has not reported the end of the message in time.
@@ -61,6 +68,8 @@ enum LineStage {
     /// The cluster has yet to confirm that the customer may be dialled.
     Confirming,
     Ringing,
+    /// `AMD()` listens to the customer through a snoop channel.
+    Detecting,
     /// The customer is waiting for an agent, in silence.
     Answered,
     /// Asterisk has yet to confirm the bridge.
@@ -133,6 +142,12 @@ impl Call {
         Ok(())
     }
 
+    /// Fails the call to the customer, which was not dialled because the trunk is full.
+    pub fn on_trunk_full(&mut self) {
+        self.campaign.has_dialled = false;
+        self.on_customer_unreachable(self.no_line_failure());
+    }
+
     /// Returns whether the call is a predictive line that has not become a conversation.
     pub(super) fn is_predictive_line(&self) -> bool {
         self.campaign.line.is_some()
@@ -180,14 +195,16 @@ impl Call {
         let config = &self.context.config;
         let endpoint =
             config.phones.external_endpoint(&number).ok_or(BridgeFailure::CustomerWrongNumber)?;
-        let variables = [
+        let mut variables = vec![
             ("CALLERID(num)", number.clone()),
-            ("CONNECTEDLINE(all)", self.outbound_caller_id().unwrap_or_default()),
             // Asterisk ends the line even if no connector is running.
             ("TIMEOUT(absolute)", (limits::LINE_TIMEOUT.0 / 1_000).to_string()),
         ];
+        variables
+            .extend(config.phones.trunk.caller_id_variables(self.outbound_caller_id().as_deref()));
         let channel = format!("qc-{}-customer", self.contact);
-        let args = format!("customer,{},,{prompt}", self.contact);
+        let key = self.opt_out_key().map(|key| format!(",{key}")).unwrap_or_default();
+        let args = format!("customer,{},,{prompt}{key}", self.contact);
         let application = &config.asterisk.application;
         let request = Request::create(&channel, &endpoint, application, &args, None, &variables);
         self.actions.push(CallAction::OwnChannel(channel.clone()));
@@ -205,10 +222,15 @@ impl Call {
         channel: &Channel,
         args: &[String],
     ) -> Option<Self> {
-        let [kind, contact, _queue, prompt] = args else { return None };
+        let [kind, contact, _queue, prompt, key @ ..] = args else { return None };
         let mut call = (kind == "customer").then(|| Self::desktop_outbound(context, contact))?;
-        let (caller_id, abandon_prompt) = (String::new(), PromptId::new(prompt).ok());
-        let dialling = Some(CampaignDialling { caller_id, abandon_prompt, is_attempt: true });
+        let (opt_out_key, abandon_prompt) = (key.first().cloned(), PromptId::new(prompt).ok());
+        let dialling = Some(CampaignDialling {
+            opt_out_key,
+            abandon_prompt,
+            is_attempt: true,
+            ..Default::default()
+        });
         call.campaign =
             CampaignState { dialling, has_dialled: true, line: Some(LineStage::Ringing) };
         call.arrival.number.clone_from(&channel.caller.number);
@@ -239,12 +261,46 @@ impl Call {
         is_unanswered
     }
 
-    /// Requests an agent for the customer of a predictive line.
+    /// Starts the customer's wait for an agent, and any answering-machine detection.
     pub(super) fn on_line_answered(&mut self) {
-        if self.campaign.line == Some(LineStage::Ringing) {
+        let Some(line) = self.line().filter(|_| self.campaign.line == Some(LineStage::Ringing))
+        else {
+            return;
+        };
+        self.campaign.line = Some(LineStage::Detecting);
+        if self.campaign.dialling.as_ref().is_some_and(|it| it.detects_machines) {
+            let snoop = format!("qc-amd-{}-in", self.contact);
+            self.request(Request::spy(
+                &line,
+                &snoop,
+                &self.context.config.asterisk.application,
+                "in",
+            ));
+            self.actions.push(CallAction::OwnChannel(snoop));
+            self.set_timer(DETECTION_TIMEOUT, CallTimer::Line(LineTimer::Detection));
+        } else {
+            self.on_detection(false);
+        }
+        self.set_timer(CONNECT_TIMEOUT, CallTimer::Line(LineTimer::Connect));
+    }
+
+    pub(super) fn is_detector(&self, channel: &str) -> bool {
+        self.campaign.line == Some(LineStage::Detecting)
+            && channel == format!("qc-amd-{}-in", self.contact)
+    }
+
+    /// Requests an agent for a person. A machine hears the message, because it may be a person too.
+    pub fn on_detection(&mut self, is_machine: bool) {
+        let Some(line) = self.line().filter(|_| self.campaign.line == Some(LineStage::Detecting))
+        else {
+            return;
+        };
+        if is_machine {
+            self.start_abandon_message(line);
+            self.actions.push(CallAction::ReportMachine);
+        } else {
             self.campaign.line = Some(LineStage::Answered);
             self.actions.push(CallAction::ReportLine(None));
-            self.set_timer(CONNECT_TIMEOUT, CallTimer::Line(LineTimer::Connect));
         }
     }
 
@@ -293,12 +349,16 @@ impl Call {
     pub(super) fn abandon_line(&mut self) {
         let Some(channel) = self.line().filter(|_| self.is_predictive_line()) else { return };
         tracing::info!(contact = self.contact, "predictive call abandoned: no agent was connected");
+        self.start_abandon_message(channel);
+        self.report_hang_up();
+    }
+
+    fn start_abandon_message(&mut self, channel: String) {
         self.end_line();
         self.customer = Customer::Absent;
         self.pbx.remove(&channel);
         self.campaign.line = Some(LineStage::Abandoned { channel, is_finished: false });
         self.drop_agents();
-        self.report_hang_up();
         if !self.play_abandon_message() {
             self.set_timer(DOWNLOAD_TIMEOUT, CallTimer::Line(LineTimer::Download));
         }
@@ -328,6 +388,24 @@ impl Call {
         self.actions.push(CallAction::OwnChannel(id));
         self.set_timer(limit, CallTimer::Line(LineTimer::MessageOverdue));
         true
+    }
+
+    fn opt_out_key(&self) -> Option<&str> {
+        self.campaign.dialling.as_ref()?.opt_out_key.as_deref()
+    }
+
+    pub(super) fn on_abandoned_key(&mut self, key: &str) {
+        if self.opt_out_key() == Some(key) {
+            self.actions.push(CallAction::OptOut(self.arrival.number.clone()));
+            self.end_abandon_message();
+        }
+    }
+
+    /// Hangs up, unless the customer has [`MESSAGE_MARGIN`] left to press the opt-out key.
+    pub(super) fn on_abandon_message_played(&mut self) {
+        if self.opt_out_key().is_none() {
+            self.end_abandon_message();
+        }
     }
 
     /// Hangs up an abandoned call.
@@ -370,6 +448,11 @@ impl Call {
                 }
                 self.abandon_line();
             }
+            LineTimer::Detection if self.campaign.line == Some(LineStage::Detecting) => {
+                self.actions.push(CallAction::DetectionTimedOut);
+                self.on_detection(false);
+            }
+            LineTimer::Detection => {}
             LineTimer::Download => {
                 if !self.play_abandon_message() {
                     self.end_abandon_message();

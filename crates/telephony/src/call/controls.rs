@@ -145,6 +145,9 @@ impl Call {
 
     /// Applies the requested state of `contact`, which is this call or one of its consultations.
     pub(super) fn on_controls_requested(&mut self, contact: &str, requested: &RequestedControls) {
+        if let Some(flow) = &requested.flow {
+            self.on_flow_requested(requested.token, flow);
+        }
         let is_current = |leg: &Leg| leg.token == requested.token && leg.stage == LegStage::Talking;
         if !self.legs().any(is_current) {
             return;

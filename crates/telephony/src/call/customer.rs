@@ -130,27 +130,43 @@ impl Call {
     /// answered predictive line is abandoned instead.
     pub(super) fn return_to_dialplan(&mut self, outcome: &str) {
         self.abandon_line();
+        if self.release_to_flow(outcome) {
+            return;
+        }
         match std::mem::replace(&mut self.customer, Customer::Absent) {
             Customer::Absent => {}
             Customer::Ringing { channel } => self.deferred.push(Request::cancel(&channel, NORMAL)),
             Customer::OnLine { channel, by } => {
-                if let ChannelAudio::Announcement(playback) = self.pbx.audio(&channel) {
-                    self.deferred.push(Request::stop_playing(&playback));
-                }
-                self.pbx.remove(&channel);
-                self.deferred.extend([
-                    Request::stop_music(&channel),
-                    Request::end_after(&channel, UNATTENDED_TALK_MAX),
-                    Request::set_variable(&channel, "QC_OUTCOME", outcome),
-                    match by {
-                        CustomerOrigin::Inbound => Request::return_to_dialplan(&channel),
-                        CustomerOrigin::ThirdParty | CustomerOrigin::Outbound => {
-                            Request::continue_in_dialplan(&channel, OUTCOME_CONTEXT, outcome)
-                        }
-                    },
-                ]);
+                let has_survey = outcome == "handled" && !self.kind.is_outbound();
+                let survey = if has_survey { self.survey_requests(&channel) } else { Vec::new() };
+                let leave = match by {
+                    CustomerOrigin::Inbound => Request::return_to_dialplan(&channel),
+                    CustomerOrigin::ThirdParty | CustomerOrigin::Outbound => {
+                        Request::continue_in_dialplan(&channel, OUTCOME_CONTEXT, outcome)
+                    }
+                };
+                let outcome = Request::set_variable(&channel, "QC_OUTCOME", outcome);
+                self.release_channel(&channel, survey.into_iter().chain([outcome, leave]));
             }
         }
+    }
+
+    /// Stops the audio on the customer's `channel`, which then leaves the call by `requests`.
+    pub(super) fn release_channel(
+        &mut self,
+        channel: &str,
+        requests: impl Iterator<Item = Request>,
+    ) {
+        self.customer = Customer::Absent;
+        if let ChannelAudio::Announcement(playback) = self.pbx.audio(channel) {
+            self.deferred.push(Request::stop_playing(&playback));
+        }
+        self.pbx.remove(channel);
+        self.deferred.extend([
+            Request::stop_music(channel),
+            Request::end_after(channel, UNATTENDED_TALK_MAX),
+        ]);
+        self.deferred.extend(requests);
     }
 
     pub(super) fn on_customer_gone(&mut self, cause: u32) {
@@ -158,14 +174,19 @@ impl Call {
             return self.on_customer_unreachable(customer_failure(cause));
         }
         self.customer = Customer::Absent;
+        self.report_flow_end();
         self.end_line();
         self.drop_agents();
         self.report_hang_up();
     }
 
     /// Reports the customer's hang-up to the cluster. The command is retried until it is delivered.
-    pub(super) fn report_hang_up(&mut self) {
-        self.submit(Command::HangUp(HangUp { contact: self.contact.clone() }));
+    pub fn report_hang_up(&mut self) {
+        let contact = self.contact.clone();
+        self.submit(match self.exit_key.clone() {
+            Some(key) => Command::LeaveQueue(stored::contact_command::LeaveQueue { contact, key }),
+            None => Command::HangUp(HangUp { contact }),
+        });
     }
 
     /// Returns whether the customer has hung up and is not waiting for a callback.
@@ -227,10 +248,10 @@ impl Call {
 pub(super) const UNATTENDED_WAIT_MAX: Duration = Duration::from_secs(600);
 /// How long Asterisk keeps a conversation going after the connector has stopped. Matches the call
 /// time limit in the dial plan.
-pub(super) const UNATTENDED_TALK_MAX: Duration = Duration::from_secs(43_200);
+pub const UNATTENDED_TALK_MAX: Duration = Duration::from_secs(43_200);
 /// The dial plan context in which a customer's call continues after leaving the connector. It has
 /// one extension for each outcome, such as `handled` or `closed`.
-const OUTCOME_CONTEXT: &str = "quorumcall-outcome";
+pub const OUTCOME_CONTEXT: &str = "quorumcall-outcome";
 /// How long to wait, after the agent hangs up, for the cluster to report a transfer or the end of
 /// the call. Long enough for a leader election.
 const RELEASE_TIMEOUT: Duration = Duration::from_secs(2);

@@ -50,8 +50,7 @@ impl Call {
             return self.report_offer_failure(consultation, token, why);
         };
         let (channel, who) = (format!("qc-{token}"), format!("{EXTERNAL_PREFIX}{number}"));
-        let shown = config.phones.caller_id.clone().map(|shown| ("CONNECTEDLINE(all)", shown));
-        let variables: Vec<_> = shown.into_iter().collect();
+        let variables = config.phones.trunk.caller_id_variables(config.phones.caller_id.as_deref());
         let application = config.asterisk.application.clone();
         let queue = &self.arrival.queue;
         let args = format!("agent,{consultation},{token},{who},{},{queue}", self.contact);

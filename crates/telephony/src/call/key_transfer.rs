@@ -177,7 +177,9 @@ impl Call {
         match target {
             None => self.fail_key_transfer(),
             Some(Target::Agent(agent)) if agent == leg.agent => self.fail_key_transfer(),
-            Some(to) if dialled.is_attended && !leg.has_ended() => {
+            Some(to)
+                if dialled.is_attended && !leg.has_ended() && !matches!(to, Target::Flow(_)) =>
+            {
                 let consult =
                     format!("ask-{token}-{}-{}", self.context.started_at, leg.key_transfer.step);
                 leg.key_transfer
@@ -186,12 +188,21 @@ impl Call {
                 let command = work::Consult { contact, token, consult, to };
                 self.actions.push(CallAction::SubmitWork(WorkCommand::Consult(command)));
             }
+            Some(to) => self.transfer_or_return(to),
+        }
+    }
+
+    /// Transfers the customer, who returns to the agent if the transfer is rejected.
+    pub(super) fn transfer_or_return(&mut self, to: Target) {
+        let Some(leg) = &mut self.leg else { return };
+        match to {
             // A short code, which only the dial plan knows.
-            Some(Target::Number(number)) if !is_dialable(&number) => {
+            Target::Number(number) if !is_dialable(&number) => {
                 self.transfer_external_untracked(&number)
             }
-            Some(to) => {
+            to => {
                 leg.key_transfer.enter(Stage::Transferring);
+                let token = leg.token;
                 self.transfer_to(to, token);
             }
         }

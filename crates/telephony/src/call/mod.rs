@@ -32,7 +32,9 @@ mod controls;
 mod customer;
 mod dial_result;
 mod dtmf;
+mod early_media;
 mod external;
+mod flow_transfer;
 mod hold;
 mod key_transfer;
 mod leg;
@@ -43,6 +45,7 @@ mod outbound;
 mod pbx_state;
 mod pickup;
 mod prompts;
+mod queue_exits;
 mod reconcile;
 mod recorder_mute;
 mod recording;
@@ -76,6 +79,8 @@ pub use campaign::{CampaignDialling, NOT_DIALLED, RING_TIME, is_attempt_id};
 use campaign::{CampaignState, LineTimer};
 use consult::Consult;
 use customer::Customer;
+pub use customer::{OUTCOME_CONTEXT, UNATTENDED_TALK_MAX};
+pub use flow_transfer::FlowEnd;
 pub use key_transfer::DialledTarget;
 pub use leg::TRANSFER_TIMEOUT;
 use leg::{Leg, PhoneLocation, PhoneTransfer};
@@ -190,6 +195,11 @@ pub struct Call {
     unreported_bridge: Option<u64>,
     kind: CallKind,
     campaign: CampaignState,
+    flow: flow_transfer::FlowTransferState,
+    /// The key with which the caller has left the queue, if any.
+    exit_key: Option<String>,
+    /// The bridge in which the agent hears early media.
+    early_bridge: Option<String>,
     /// Whether the carrier has yet to show progress on the call to the customer.
     is_trunk_suspect: bool,
     /// The queue that rejected this caller's callback request, if any. Announcements in that queue
@@ -247,6 +257,9 @@ impl Call {
             unreported_bridge: None,
             kind: CallKind::Inbound,
             campaign: CampaignState::default(),
+            flow: Default::default(),
+            exit_key: None,
+            early_bridge: None,
             is_trunk_suspect: false,
             callback_rejected_by: None,
             leg: None,
@@ -446,7 +459,7 @@ impl Call {
             _ => "over",
         };
         self.drop_agents();
-        self.return_to_dialplan(word);
+        self.leave_queue(word, matches!(outcome, O::Flushed | O::WaitedTooLong));
         self.finish();
     }
 
@@ -518,6 +531,8 @@ impl Call {
             CallTimer::MusicStopped => self.retry_music_stop(),
             CallTimer::RetryRecorderMute => self.retry_recorder_mute(),
             CallTimer::Beep(count) => self.play_pending_beeps(count),
+            CallTimer::FlowReturn(timer) => self.on_flow_return_due(timer),
+            CallTimer::Settled(token) => _ = self.ring_all.unsettled.take_if(|it| *it == token),
             CallTimer::Line(timer) => self.on_line_timer(timer),
             CallTimer::Prompt(timer) => self.on_prompt_timer(timer),
             CallTimer::KeyTransfer(step) => self.on_key_transfer_timer(step),

@@ -98,7 +98,7 @@ fn playback_id(line: &str, count: usize) -> String {
 }
 
 impl Call {
-    fn current_queue(&self) -> &str {
+    pub(super) fn current_queue(&self) -> &str {
         self.prompts.queue.as_ref().unwrap_or(&self.arrival.queue)
     }
 

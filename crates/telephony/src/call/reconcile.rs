@@ -50,7 +50,11 @@ impl Call {
         // A consulted colleague is not bridged with another agent who gets the customer instead.
         let spare = self.standby_leg.as_ref().filter(|_| own.is_none());
         let agents = own.into_iter().chain(asked).chain(spare).map(|leg| leg.channel.clone());
-        self.line().filter(|_| self.is_customer_talking()).into_iter().chain(agents).collect()
+        self.line()
+            .filter(|_| self.is_customer_talking() && !self.flow.is_active())
+            .into_iter()
+            .chain(agents)
+            .collect()
     }
 
     /// Returns whether the customer should be in the conversation's bridge. After the agent hangs
@@ -77,6 +81,7 @@ impl Call {
         if let Some(line) = self.line() {
             let is_talking = talking_channels.contains(&line);
             let customers = match &agent {
+                _ if self.flow.is_active() => Some(ChannelAudio::Silence),
                 _ if !is_talking => self.can_play_music().then_some(ChannelAudio::Music),
                 Some(agent) => self.audio_for_hold(agent, &line),
                 None => Some(ChannelAudio::Silence),
@@ -137,6 +142,8 @@ impl Call {
         }
         // Asterisk's list may predate a new bridge. Other requests are safe to repeat.
         self.pbx.is_uncertain &= self.id_counter == made_before;
+        self.reconcile_early_media();
+        self.reconcile_flow();
         self.reconcile_prompts();
         self.schedule_announcement();
     }
@@ -264,7 +271,7 @@ impl Call {
                 own.iter().filter(|line| bridge.contains(line)).cloned().collect();
             (!channels.is_empty()).then(|| Bridge { id: bridge.id.clone(), channels })
         };
-        self.pbx.bridges = inventory.bridges.iter().filter_map(of_call).collect();
+        self.pbx.bridges = inventory.conversations().filter_map(of_call).collect();
         self.pbx.is_uncertain = false;
         let held = self.consults.values().filter(|consult| consult.audio == ConsultAudio::Nobody);
         let held = held.filter_map(|consult| Some(consult.leg.as_ref()?.channel.clone()));

@@ -30,7 +30,12 @@ pub struct Inventory {
 
 impl Inventory {
     pub(super) fn bridge_of(&self, channel: &str) -> Option<&Bridge> {
-        self.bridges.iter().find(|bridge| bridge.contains(channel))
+        self.conversations().find(|bridge| bridge.contains(channel))
+    }
+
+    /// Iterates over the bridges, except those for early media.
+    pub(super) fn conversations(&self) -> impl Iterator<Item = &Bridge> {
+        self.bridges.iter().filter(|bridge| !super::early_media::is_early_bridge(bridge))
     }
 }
 
@@ -220,7 +225,12 @@ impl Call {
 
     /// Returns the ids of this call's bridges.
     pub fn bridges(&self) -> impl Iterator<Item = &str> {
-        self.pbx.bridges.iter().map(|bridge| bridge.id.as_str()).chain(self.monitor_bridges())
+        self.pbx
+            .bridges
+            .iter()
+            .map(|bridge| bridge.id.as_str())
+            .chain(self.monitor_bridges())
+            .chain(self.early_bridge.as_deref())
     }
 
     /// Returns whether `channel` belongs to this call.
@@ -228,6 +238,7 @@ impl Call {
         self.expected_channels().iter().any(|line| line == channel)
             || self.is_monitor_channel(channel)
             || self.is_stereo_channel(channel)
+            || self.is_detector(channel)
     }
 
     /// Reconciles the call with Asterisk's list of channels and bridges (`inventory`), to make up
@@ -277,6 +288,8 @@ impl Call {
     /// [`Call::catch_up`] recovers them.
     pub fn on_asterisk_lost(&mut self) {
         self.pbx.on_asterisk_lost();
+        // The cluster requests a running flow again.
+        self.flow = Default::default();
         self.invalidate_recorder_mutes();
         self.invalidate_controls();
     }

@@ -5,6 +5,7 @@
 //! second is never bridged.
 
 use std::mem::take;
+use std::time::Duration;
 
 use proto::stored::v1 as stored;
 use proto::stored::v1::work_command::{Accept, Command as WorkCommand};
@@ -15,6 +16,9 @@ use crate::ari::cause::ANSWERED_ELSEWHERE;
 
 /// The end of the channel id of a ring-all leg, by which a restarted connector recognises the leg.
 pub(super) const CHANNEL_SUFFIX: &str = "-all";
+
+/// A winner who hangs up sooner has only silenced the phone, and the caller is requeued.
+const SETTLING_TIME: Duration = Duration::from_secs(1);
 
 pub(super) fn is_parallel_channel(channel: &str) -> bool {
     channel.ends_with(CHANNEL_SUFFIX)
@@ -27,6 +31,8 @@ pub(super) struct RingAll {
     /// The tokens of the offers whose phones have stopped ringing by themselves. A repeated `Ring`
     /// event must not ring them again.
     refused: Vec<u64>,
+    /// The winner's offer, until its phone has stayed up for [`SETTLING_TIME`].
+    pub unsettled: Option<u64>,
 }
 
 impl RingAll {
@@ -66,6 +72,8 @@ impl Call {
             self.drop_parallel_legs();
             self.drop_leg(ANSWERED_ELSEWHERE);
             self.leg = Some(winner);
+            self.ring_all.unsettled = Some(token);
+            self.set_timer(SETTLING_TIME, super::CallTimer::Settled(token));
         }
     }
 

@@ -136,6 +136,7 @@ impl Connector {
             self.unqueued.known_index = freshness.applied;
             self.unqueued.is_supported = cluster.version >= acd::level::CALLER_CONTINUITY;
             self.send_caller_reports();
+            self.report_trunk();
         }
         self.place_test_call_if_due();
         self.admission.with_quorum = if is_drained(cluster, self.context.config.site.as_str()) {

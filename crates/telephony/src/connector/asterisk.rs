@@ -229,12 +229,17 @@ impl Connector {
                 None => self.on_channel_started(&args, &channel),
             },
             Event::ChannelCreated { channel } => {
+                self.track_trunk_channel(&channel);
                 self.track_customer_channel(&channel);
                 self.track_phone_channel(&channel);
             }
             Event::Dial { peer, dialstatus } => {
                 if dialstatus == "PROGRESS" {
                     self.on_dial_progress(&peer, true);
+                    self.with_owner(&peer.id, Call::on_early_media);
+                } else if dialstatus.is_empty() {
+                    self.trunk_usage.on_dialled(&peer.id, Instant::now());
+                    self.release_dials();
                 }
             }
             Event::ChannelStateChange { channel } => {
@@ -263,6 +268,7 @@ impl Connector {
                 self.with_owner(&channel.id, |call, id| call.left(id));
             }
             Event::ChannelDestroyed { channel, cause, tech_cause } => {
+                self.trunk_usage.channels.remove(&channel.id);
                 self.on_dial_ended(&channel.id, tech_cause, cause);
                 tracing::debug!(channel = channel.id, cause, "channel hung up");
                 self.clear_second_call(&channel);

@@ -149,6 +149,8 @@ pub(super) enum BackgroundResult {
     QueueToggled { line: String, queue: String, is_closed: bool },
     /// The ids of the queues that are closed manually.
     ClosedQueues(Vec<String>),
+    /// The trunk's capacity as the cluster has committed it, or `None` if the report failed.
+    TrunkReported(Option<proto::stored::v1::TrunkCapacity>),
 }
 
 /// The queue through which the connector's background tasks deliver their results to its event
@@ -188,6 +190,10 @@ impl Connector {
                 self.background.retry = Some((command.clone(), happened)).into();
                 self.with_call(&about, |call| call.on_work_result(command, result));
                 self.background.retry = Retry::default();
+            }
+            BackgroundResult::TrunkReported(committed) => {
+                self.capacity_reports =
+                    super::trunk_limits::CapacityReports { committed, is_pending: false }
             }
             BackgroundResult::Ivr(event) => self.on_ivr_event(event),
             BackgroundResult::CrmLookup(looked_up) => self.enqueue_after_lookup(*looked_up),

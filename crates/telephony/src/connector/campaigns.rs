@@ -6,7 +6,7 @@ use acd::PromptId;
 use acd::features::campaigns::CAMPAIGN_ATTRIBUTE;
 use client::{ClientError, Committed};
 use proto::api::v1 as api;
-use proto::stored::v1::campaign_command::{ReportDial, ReportLine};
+use proto::stored::v1::campaign_command::{ReportDial, ReportLine, ReportMachine};
 use proto::stored::v1::{BridgeFailure, Channel};
 use tokio::time::Instant;
 use upstream::contact::decode_attributes;
@@ -15,6 +15,8 @@ use super::Connector;
 use super::background_requests::BackgroundResult;
 use super::nodes::ClusterAccess;
 use crate::call::{CampaignDialling, NOT_DIALLED, RING_TIME, is_attempt_id};
+
+const OPT_OUT_RETRY_DELAY: Duration = Duration::from_secs(10);
 
 /// Why a campaign call is not dialled.
 #[derive(Debug, thiserror::Error)]
@@ -42,6 +44,9 @@ pub(super) enum LineResponse {
     Confirmation(Result<LinePermit, DialDenial>),
     Report(Option<BridgeFailure>, Result<Committed, ClientError>),
     DialReport(ReportDial, Result<Committed, ClientError>),
+    MachineUnreported,
+    /// The opt-out of this number must be sent again.
+    OptOutFailed(String),
 }
 
 /// Lets a callback show the site's caller ID only if its campaign certainly does not exist: it was
@@ -94,7 +99,13 @@ impl ClusterAccess {
         let settings =
             report.and_then(|it| it.campaign?.settings).ok_or(DialDenial::UnknownCampaign)?;
         let abandon_prompt = settings.abandon_prompt.and_then(|id| PromptId::new(&id).ok());
-        Ok(CampaignDialling { caller_id: settings.caller_id, abandon_prompt, is_attempt })
+        Ok(CampaignDialling {
+            caller_id: settings.caller_id,
+            abandon_prompt,
+            opt_out_key: settings.opt_out_key,
+            detects_machines: settings.machine_error_permille.is_some(),
+            is_attempt,
+        })
     }
 
     async fn line_permit(&self, contact: String, until_ms: u64) -> Result<LinePermit, DialDenial> {
@@ -128,6 +139,33 @@ impl Connector {
         });
     }
 
+    pub(super) fn report_machine(&self, contact: &str) {
+        let (client, report) =
+            (self.cluster.client.clone(), ReportMachine { contact: contact.to_owned() });
+        self.spawn_request(async move {
+            client.report_machine(&report).await.err()?;
+            Some(BackgroundResult::Line {
+                contact: report.contact,
+                response: LineResponse::MachineUnreported,
+            })
+        });
+    }
+
+    /// Lists `number` for marketing calls, and retries until the cluster has committed the entry.
+    pub(super) fn report_opt_out(&self, contact: &str, number: String) {
+        let (client, contact) = (self.cluster.client.clone(), contact.to_owned());
+        let request = api::OptOutRequest { number };
+        self.spawn_request(async move {
+            let error = client.opt_out(&request).await.err()?;
+            tracing::error!(contact, %error, "failed to store a customer's opt-out; will retry");
+            tokio::time::sleep(OPT_OUT_RETRY_DELAY).await;
+            Some(BackgroundResult::Line {
+                contact,
+                response: LineResponse::OptOutFailed(request.number),
+            })
+        });
+    }
+
     pub(super) fn on_line_response(&mut self, contact: &str, response: LineResponse) {
         let permit = match response {
             LineResponse::Report(failure, result) => {
@@ -136,6 +174,11 @@ impl Connector {
             LineResponse::DialReport(report, result) => {
                 return self.with_call(contact, |call| call.on_dial_report_result(report, result));
             }
+            // The call then counts as abandoned.
+            LineResponse::MachineUnreported => {
+                return self.with_call(contact, crate::call::Call::report_hang_up);
+            }
+            LineResponse::OptOutFailed(number) => return self.report_opt_out(contact, number),
             LineResponse::Confirmation(_) if self.cluster.is_island() => Err(DialDenial::Island),
             LineResponse::Confirmation(Ok(permit)) if Instant::now() >= permit.expires => {
                 Err(DialDenial::Expired)

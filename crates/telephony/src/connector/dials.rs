@@ -26,6 +26,7 @@ impl Connector {
     pub(super) fn on_dial_response(&mut self, contact: &str, status: u16) {
         let channel = self.calls.get(contact).and_then(Call::dialling_channel);
         if let (Some(trunk), Some(channel), 500..) = (&mut self.trunk, channel, status) {
+            self.trunk_usage.channels.remove(channel);
             let result = trunk.on_not_created(channel);
             self.fail_dial(contact, result);
         }
@@ -62,6 +63,7 @@ impl Connector {
     }
 
     fn fail_dial(&mut self, contact: &str, (failure, cause): (BridgeFailure, DialCause)) {
+        self.report_trunk();
         self.with_call(contact, |call| call.on_dial_failed(failure, cause));
     }
 

@@ -23,6 +23,7 @@ mod offline;
 mod open_lines;
 mod orphaned_customers;
 mod owners;
+mod pbx_features;
 mod phone_features;
 mod phones;
 mod queries;
@@ -33,6 +34,7 @@ mod recording_playback;
 mod remote;
 mod transfer_fault;
 mod transfers;
+mod trunk_limits;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::pin::pin;
@@ -58,6 +60,7 @@ use crate::recording_upload::{PartEvent, RecordingUploader};
 use crate::recordings::Archive;
 use crate::status::ConnectorStatus;
 use crate::trunk::TrunkMonitor;
+use crate::trunk::TrunkUsage;
 use crate::voicemail::VoicemailSpool;
 
 use self::ivr::{Ivr, IvrEvent};
@@ -135,6 +138,8 @@ enum Scheduled {
     CopyRecording(String),
     /// A timer of the IVR.
     Ivr(IvrEvent),
+    /// Dial the next call that waits for the trunk's call rate.
+    Dial,
 }
 
 /// The connector between one Asterisk and the cluster.
@@ -161,6 +166,9 @@ pub struct Connector {
     customer_channels: CustomerChannels,
     /// `None` if the site cannot dial external numbers.
     trunk: Option<TrunkMonitor>,
+    trunk_usage: TrunkUsage,
+    capacity_reports: trunk_limits::CapacityReports,
+    pbx_features: pbx_features::PbxFeatures,
     transfers: Transfers,
     queue_lamps: queue_closures::QueueLamps,
     queue_log: Option<QueueLog>,
@@ -214,6 +222,9 @@ impl Connector {
             phones: SitePhones::new(cluster.endpoints.clone(), &sides),
             customer_channels: CustomerChannels::default(),
             trunk: config.phones.outside.as_ref().map(|it| TrunkMonitor::new(it, &config.services)),
+            trunk_usage: TrunkUsage::new(config.phones.trunk.clone()),
+            capacity_reports: Default::default(),
+            pbx_features: Default::default(),
             transfers: Transfers::default(),
             queue_lamps: queue_closures::QueueLamps::default(),
             queue_log: QueueLog::open(&config, &cluster.client),
@@ -312,12 +323,16 @@ impl Connector {
             CallAction::Submit(Command::Enqueue(new)) => {
                 tracing::debug!(contact, is_queue_entry = new.queue)
             }
+            CallAction::Submit(Command::FinishFlow(end)) => {
+                tracing::debug!(contact, flow_result = end.result)
+            }
             CallAction::Submit(command) => tracing::debug!(contact, tells = ?command),
             CallAction::SubmitWork(command) => tracing::debug!(contact, works = ?command),
             _ => {}
         }
         match action {
             CallAction::SendRequest(request, asked) => {
+                let Some(request) = self.admit_to_trunk(contact, request, asked) else { return };
                 if asked == RequestPurpose::CustomerChannel {
                     self.on_dial_started(contact);
                 }
@@ -355,6 +370,14 @@ impl Connector {
             CallAction::ConfirmLine(until_ms) => self.confirm_line(contact, until_ms),
             CallAction::ReportLine(failure) => self.report_line(contact, failure),
             CallAction::ReportDial(report) => self.report_dial(report),
+            CallAction::ReportMachine => self.report_machine(contact),
+            CallAction::DetectionTimedOut => self.note_detection(false),
+            CallAction::OptOut(number) => self.report_opt_out(contact, number),
+            CallAction::StartFlow(channel, flow) => {
+                self.start_flow_transfer(contact, *channel, flow)
+            }
+            CallAction::CancelFlow(channel) => self.cancel_flow_transfer(&channel),
+            CallAction::FollowExit(channel, exit) => self.follow_exit(&channel, &exit),
             CallAction::LookUpEstimate => self.look_up_estimate(contact),
             CallAction::LookUpNumber(token) => self.look_up_number(contact, token),
             CallAction::LookUpAgentlessHandling(token) => {
@@ -433,6 +456,7 @@ impl Connector {
                     self.release_agents_after_exit();
                 }
             }
+            Scheduled::Dial => self.on_dial_due(),
             Scheduled::Ivr(event) => self.on_ivr_event(event),
             Scheduled::ReviewRecordings => self.review_recordings(),
             Scheduled::PollErasures => self.poll_erasures(),

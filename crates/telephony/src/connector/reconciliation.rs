@@ -22,7 +22,8 @@ use crate::phone_agents::{KeypadRequest, Lamp};
 
 /// The kinds of channel that a connector creates or sets up. The kind is passed as the channel's
 /// first Stasis argument.
-const OWN_CHANNEL_KINDS: [&str; 6] = ["agent", "customer", "dial", "listener", "player", "snoop"];
+const OWN_CHANNEL_KINDS: [&str; 7] =
+    ["agent", "amd", "customer", "dial", "listener", "player", "snoop"];
 
 /// The state of the periodic reconciliation of the connector's calls with Asterisk's channels and
 /// bridges.
@@ -65,6 +66,8 @@ struct StateAtRequest {
     pairs: Vec<String>,
     /// The ids of the tracked customer channels, including those that belong to no call.
     customers: Vec<String>,
+    /// The ids of the channels on the trunk.
+    trunk: HashSet<String>,
 }
 
 /// The reason for the next reconciliation of the connector's calls with Asterisk's channels.
@@ -134,6 +137,7 @@ impl Connector {
             other_calls: self.phones.other_calls.channel_ids(),
             remote: self.phones.remote.channel_ids(),
             pairs: self.unowned.pairs.bridges(),
+            trunk: self.trunk_usage.channels.keys().cloned().collect(),
             customers: self.customer_channels.on_inventory_requested(),
         };
         self.reconciliation.request = Some(InventoryRequest {
@@ -193,6 +197,15 @@ impl Connector {
         for line in state_at_request.customers.iter().filter(|line| !exists(line)) {
             self.on_customer_channel_gone(line);
         }
+        self.trunk_usage
+            .channels
+            .retain(|id, _| exists(id) || !state_at_request.trunk.contains(id));
+        // A channel that was already known may have ended since the list was made.
+        for channel in
+            inventory.channels.values().filter(|it| !state_at_request.trunk.contains(&it.id))
+        {
+            self.track_trunk_channel(channel);
+        }
         self.reconcile_remote_channels(&state_at_request.remote, exists);
         self.reconcile_pairs(&state_at_request.pairs, &inventory.bridges);
         let application = self.context.config.asterisk.application.clone();
@@ -201,7 +214,10 @@ impl Connector {
         };
         let mut strays = Vec::new();
         for channel in inventory.channels.values().filter(is_ours) {
-            if self.unowned.contains(&channel.id) || self.transfers.is_ending(&channel.id) {
+            if self.unowned.contains(&channel.id)
+                || self.transfers.is_ending(&channel.id)
+                || self.ivr.has_transfer(&channel.id)
+            {
                 continue;
             }
             let owner = self.call_for_channel(&channel.id);

@@ -338,7 +338,7 @@ impl Connector {
         }
     }
 
-    /// Resolves the number dialled for a transfer to its target. The target is a queue, or the
+    /// Resolves the number dialled for a transfer to its target. The target is a queue, a flow or the
     /// agent who uses that extension at any site. Yields `None` if it is neither. In an attended
     /// transfer, `consulted` is the phone or trunk that the consultation call reached.
     pub(super) fn resolve_target(
@@ -346,15 +346,17 @@ impl Connector {
         dialled: &str,
         consulted: Option<String>,
     ) -> impl Future<Output = Result<Option<Target>, ClientError>> + Send + use<> {
-        let queue = self.context.config.queues.get(dialled).cloned();
+        let config = &self.context.config;
+        let flow = || config.flows.get(dialled).map(|flow| Target::Flow(flow.to_string()));
+        let mapped = config.queues.get(dialled).cloned().map(Target::Queue).or_else(flow);
         let local_agent = self.agent_of(consulted.as_deref().unwrap_or(dialled));
-        let is_here = queue.is_none().then(|| self.query_exists(dialled, phone(dialled)));
+        let is_here = mapped.is_none().then(|| self.query_exists(dialled, phone(dialled)));
         let (directory, shared) = (self.cluster.directory.clone(), self.context.clone());
         let dialled = dialled.to_owned();
         let is_new = !self.reconciliation.has_recovered() || self.reconciliation.is_first();
         let is_island = self.cluster.is_island();
         async move {
-            let Some(is_here) = is_here else { return Ok(queue.map(Target::Queue)) };
+            let Some(is_here) = is_here else { return Ok(mapped) };
             let agent = if let Some(agent) = local_agent.await? {
                 Some(agent)
             } else if consulted.is_none() && is_here.await {

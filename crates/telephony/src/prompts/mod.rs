@@ -20,6 +20,7 @@ use std::time::Duration;
 
 use acd::asset::{Asset, AssetId};
 use acd::config::QueuePrompts;
+use acd::features::ivr::QueueExits;
 use acd::features::prompts::{Prompt, PromptAudio};
 use acd::{Language, PromptId};
 use bytes::Bytes;
@@ -54,6 +55,7 @@ struct Contents {
     playable: BTreeMap<PromptId, Prompt>,
     emergency: Option<PromptId>,
     queues: HashMap<String, QueuePrompts>,
+    exits: HashMap<String, QueueExits>,
     audio: HashMap<AssetId, CachedAudio>,
 }
 
@@ -100,6 +102,10 @@ impl PromptLibrary {
         self.read().queues.get(queue).cloned().unwrap_or_default()
     }
 
+    pub(crate) fn exits_of(&self, queue: &str) -> QueueExits {
+        self.read().exits.get(queue).cloned().unwrap_or_default()
+    }
+
     /// Returns whether the cluster is known to have no prompts.
     pub(crate) fn is_unused(&self) -> bool {
         let contents = self.read();
@@ -123,6 +129,10 @@ impl PromptLibrary {
     pub(crate) fn set_catalogue(&self, catalogue: PromptCatalogue) {
         let PromptCatalogue { prompts, emergency, queues, .. } = catalogue;
         let prompts = prompts.into_iter().filter_map(|entry| entry.prompt?.try_into().ok());
+        let exits = queues
+            .iter()
+            .filter_map(|it| Some((it.id.clone(), it.exits.clone()?.try_into().ok()?)))
+            .collect();
         let queues = queues.into_iter();
         let queues = queues.filter_map(|queue| Some((queue.id, queue.prompts?.try_into().ok()?)));
         let mut contents = self.write();
@@ -130,6 +140,7 @@ impl PromptLibrary {
         contents.listed = prompts.collect();
         contents.emergency = emergency.and_then(|message| PromptId::new(&message.prompt).ok());
         contents.queues = queues.collect();
+        contents.exits = exits;
         contents.update_playable();
     }
 

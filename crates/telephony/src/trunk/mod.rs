@@ -4,8 +4,10 @@
 //! rejection is reported as `NoLine`, which costs no attempt, until the number is shown to be at fault.
 
 mod classify;
+mod config;
 #[cfg(test)]
 mod tests;
+mod usage;
 
 use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::time::Duration;
@@ -18,6 +20,11 @@ use upstream::service_health::{FailureKind, ServiceHandle, ServiceKind, ServiceR
 use self::classify::{DialPhases, classify};
 use crate::ari::cause::NO_ANSWER;
 
+pub use config::{NumberFormat, TrunkConfig};
+pub use usage::{ChannelUse, TrunkUsage};
+
+/// How long agents' calls avoid the trunk after a failure. The next call then tests it.
+const AVOIDANCE: Duration = Duration::from_secs(60);
 /// Maximum number of rejected callbacks that are remembered.
 const REJECTED_CALLBACKS_MAX: usize = 1_000;
 /// The uncounted rejections of an unavailable number, if no other number is rejected. A
@@ -66,6 +73,7 @@ pub struct TrunkMonitor {
     is_busy_run: bool,
     /// Whether the latest rejection followed ringing, which then does not show a repair.
     rings_before_rejecting: bool,
+    failed_at: Option<Instant>,
     /// Oldest first.
     rejected_callbacks: VecDeque<RejectedCallback>,
 }
@@ -87,7 +95,21 @@ impl TrunkMonitor {
             rejected_numbers: BTreeSet::new(),
             is_busy_run: false,
             rings_before_rejecting: false,
+            failed_at: None,
             rejected_callbacks: VecDeque::new(),
+        }
+    }
+
+    pub fn name(&self) -> &str {
+        &self.name
+    }
+
+    /// Returns whether the trunk is offline, or its latest call has recently failed.
+    pub fn is_failing(&self, now: Instant) -> bool {
+        match self.health.last_outcome() {
+            Some(Err(FailureKind::Unreachable)) => true,
+            Some(Err(_)) => self.failed_at.is_some_and(|at| now < at + AVOIDANCE),
+            _ => false,
         }
     }
 
@@ -157,6 +179,7 @@ impl TrunkMonitor {
         } else if !is_cancelled || phases.is_unresponsive() {
             self.end_other_kind_of_run(&dial.target, failure == BridgeFailure::CustomerBusy);
             self.on_rejected(&dial.target, cause, phases);
+            self.failed_at = Some(now);
             let is_run = self.rejected_numbers.len() >= REJECTIONS_TO_SUSPEND;
             if is_run && cause.fault() == DialFault::Number {
                 cause.set_fault(DialFault::Run);

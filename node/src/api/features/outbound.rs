@@ -76,6 +76,14 @@ pub(super) async fn catch_up<RT: AsyncRuntime>(node: &Node<RT>) -> Result<(), Fa
     }
 }
 
+/// Rejects a request that `needs` a higher feature level. The log would drop its new fields.
+pub(super) fn require_level<RT: AsyncRuntime>(node: &Node<RT>, needs: u32) -> Result<(), Failure> {
+    match node.state().view().centre().version() {
+        now if now < needs => Err(Rejection::NeedsUpgrade { now, needs }.into()),
+        _ => Ok(()),
+    }
+}
+
 /// Returns the hash key of the do-not-call list, and first has one committed if necessary.
 pub(super) async fn ensure_key<RT: AsyncRuntime>(node: &Node<RT>) -> Result<u128, Failure> {
     let key = || node.state().view().centre().do_not_call().map(|list| list.key);

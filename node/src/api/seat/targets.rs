@@ -5,11 +5,14 @@ use acd::board::{Board, QueueRow};
 use acd::channel::{Channel, Channels, Media, Medium};
 use acd::codec::channel_to_stored;
 use acd::config::Capacity;
+use acd::features::ivr::{Action, Destination};
 use acd::ids::AgentId;
+use acd::{Centre, level};
 use i18n::{CollationKey, SearchTerm, fold};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::targets::{Colleague, Queue};
+use std::collections::BTreeSet;
 use tonic::Status;
 
 use super::WorkspaceService;
@@ -29,8 +32,8 @@ impl<RT: AsyncRuntime> WorkspaceService<RT> {
         let scan = self.reads.scan(
             Viewer::Unscoped,
             false,
-            |_, _| Ok(()),
-            move |board, _, ()| targets(board, &agent, &text),
+            |centre, _| Ok(flow_targets(centre)),
+            move |board, _, flows| targets(board, flows, &agent, &text),
         );
         let (_, targets) = scan.await?;
         Ok(targets)
@@ -50,9 +53,38 @@ pub(super) fn queue_status(row: &QueueRow<'_>, name: String, needs_you: bool) ->
     }
 }
 
-fn targets(board: &Board, own: &AgentId, text: &str) -> api::Targets {
+/// Returns the flows, and the queues to which any flow or queue sends voicemail.
+fn flow_targets(centre: &Centre) -> Vec<api::FlowTarget> {
+    if centre.version() < level::FLOW_DESTINATIONS {
+        return Vec::new();
+    }
+    let flows = || centre.flows().map(|entry| &entry.flow);
+    let of_steps = flows().flat_map(|flow| &flow.steps).filter_map(|step| match &step.action {
+        Action::Voicemail { queue, .. } => Some(Destination::to_voicemail(queue, None)),
+        _ => None,
+    });
+    let of_queues = centre.queue_exits().flat_map(|(_, exits)| exits.routes.values().cloned());
+    let ids: BTreeSet<_> =
+        of_steps.chain(of_queues).filter_map(|it| Some(it.voicemail()?.0)).collect();
+    let queues = centre.tables().queues().filter(|queue| ids.contains(queue.id()));
+    let voicemails = queues.map(|it| {
+        (Destination::to_voicemail(it.id(), None).to_string(), it.config.name.to_string())
+    });
+    let all = flows()
+        .map(|flow| (flow.id.to_string(), flow.name.to_string()))
+        .chain(BTreeSet::from_iter(voicemails));
+    all.map(|(destination, name)| api::FlowTarget { destination, name }).collect()
+}
+
+fn targets(
+    board: &Board,
+    mut flows: Vec<api::FlowTarget>,
+    own: &AgentId,
+    text: &str,
+) -> api::Targets {
     let term = SearchTerm::new(text);
     let has_text = |id: &str, name: &str| id.contains(text) || term.occurs_in(&fold(name));
+    flows.retain(|flow| has_text(&flow.destination, &flow.name));
     let mut queues = board.queue_rows(None);
     queues.retain(|row| has_text(row.queue.id().as_str(), row.queue.config.name.as_str()));
     queues.sort_by_cached_key(|row| {
@@ -93,6 +125,7 @@ fn targets(board: &Board, own: &AgentId, text: &str) -> api::Targets {
         site: board.works_at(agent).to_string(),
     };
     api::Targets {
+        flows,
         queues: queues.into_iter().zip(names).map(queue).collect(),
         colleagues: colleagues.into_iter().zip(names_of_colleagues).map(colleague).collect(),
     }

@@ -22,6 +22,7 @@ fn list_with(archived: impl IntoIterator<Item = u64>) -> SavedList {
     let entries = archived.into_iter().map(entry).collect();
     let archive = stored::DoNotCallArchive { entries }.encode_to_vec();
     let import = |id: &str, byte| stored::DoNotCallImport {
+        is_marketing_only: false,
         id: id.into(),
         parts: vec![asset_of(&[byte; 8]).into()],
         change: change.clone(),

@@ -90,6 +90,9 @@ fn service_alarm(
             (name.to_string(), alarm::inbox_receive_failing(name, why), true)
         }
         ServiceKind::InboxSend => (name.to_string(), alarm::inbox_send_failing(name, why), true),
+        ServiceKind::PbxFeature => {
+            (format!("{name}@{site}"), alarm::pbx_feature_failing(site, name), false)
+        }
         ServiceKind::SentFolder => (name.to_string(), alarm::sent_folder_failing(name, why), false),
         // Many queues usually share one CRM.
         ServiceKind::Crm => (site.to_string(), alarm::crm_failing(site, why), false),

@@ -112,6 +112,11 @@ fn campaign_runs_from_a_spreadsheet_to_its_results() {
     olena.resize(1440, 900, 1);
     create_preview_campaign(&olena);
     olena.wait_for_all(&["No available agents"]);
+    olena.click("button", "Add rows");
+    choose_file(&olena, "More.csv", LIST);
+    olena.wait_for_all(&["Usable rows: 4"]);
+    submit(&olena);
+    olena.wait_for_all(&["Rows added: 0. Already in the campaign: 4."]);
 
     let iryna = centre.onboard("iryna", &centre.gateway);
     iryna.find("heading", "Not ready");

@@ -87,6 +87,12 @@ fn uploaded_prompt_is_added_to_a_flow() {
     assert_accessible(&page);
 
     page.select_option("Action", "Send to queue");
+    page.click("button", "Try it");
+    page.wait_for_all(&["Step menu waits for a key."]);
+    assert_accessible(&page);
+    page.click("button", "1");
+    page.wait_for_all(&["Prompt: welcome", "The caller joins queue Helpline."]);
+    page.click("button", "Done");
     page.click("button", "Review changes");
     page.fill("textbox", "Reason", "Add a greeting");
     page.wait_for_all(&["menu · Key 1", "operator · Speech"]);

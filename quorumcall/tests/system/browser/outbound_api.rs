@@ -100,6 +100,9 @@ fn callback_is_idempotent_screened_and_cancelled_by_its_requester() {
     assert_eq!(check()["list"], "registry");
     assert_eq!(request(409, "d", &body)["code"], "do-not-call");
     olena.expect(200, "POST /v1/do-not-call/remove", &number);
+    olena.expect(200, "POST /v1/do-not-call/add", json!({ "number": NUMBER, "marketing": true }));
+    olena.expect(200, "POST /v1/do-not-call/lists/tps?marketing=true", format!("phone\n{NUMBER}"));
+    assert_eq!([&check()["listed"], &check()["marketing"]], [true, true]);
     request(201, "d", &body);
 }
 
@@ -152,6 +155,15 @@ fn campaign_with_several_parts_is_created_changed_exported_and_deleted() {
     let mut export = olena.send("GET /v1/campaigns/renewals/results", "", "");
     export.body.read_to_string(&mut csv).expect("UTF-8");
     assert_eq!([csv.matches("surname").count(), csv.matches("'=1+1").count()], [1, 20_001]);
+
+    let more = "surname,phone\nKnown,+380670020000\nNew,+380630000001";
+    for duplicates in [1, 2] {
+        assert_eq!(
+            olena.expect(200, "POST /v1/campaigns/renewals/rows", more)["duplicates"],
+            duplicates
+        );
+    }
+    assert_eq!(centre.get("campaigns/renewals")["rows"], 20_002);
 
     assert_eq!(olena.expect(409, "DELETE /v1/campaigns/renewals", "")["code"], "campaign-active");
     olena.expect(200, "POST /v1/campaigns/renewals/reset", r#"{"result": "invalid-number"}"#);

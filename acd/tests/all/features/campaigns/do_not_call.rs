@@ -102,3 +102,21 @@ fn island_enforces_its_last_list_and_merges_new_entries() {
     merge(&mut s, &mut island);
     assert!(s.centre.screen_number(number(1).as_str(), None).is_err());
 }
+
+#[test]
+fn marketing_entry_stops_only_campaigns_and_never_weakens_another() {
+    let mut s = scene_with_key();
+    let marketing =
+        |row| DoNotCallCommand::AddMarketing { hash: hash_number(KEY, number(row).as_str()) };
+    s.apply_ok("olena", add(1));
+    for row in [0, 1] {
+        s.apply_ok("olena", marketing(row));
+    }
+    s.centre = restored(&s.centre);
+    s.apply_ok("node-1", order(&s, 0, false));
+    assert_eq!(row(&s, 0).0, RowResult::DoNotCall);
+    s.apply_ok("desk", request("asked", 0, None));
+    s.apply_ok("olena", marketing(0));
+    assert_eq!(s.centre.pending_calls().len(), 1);
+    assert_eq!(s.refused("desk", request("blocked", 1, None)).code(), "do-not-call");
+}

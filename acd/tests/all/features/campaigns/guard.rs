@@ -168,3 +168,31 @@ fn failures_leave_no_row_in_progress_and_no_agent_reserved() {
         assert_eq!(progress.count(|_, attempts| attempts == 1), days[0].attempts, "seed {seed}");
     }
 }
+
+#[test]
+fn share_of_detected_machines_counts_as_abandoned() {
+    let mut s = scene_with_budget();
+    let settings = CampaignSettings {
+        machine_error_permille: Some(500),
+        ..CampaignSettings::clone(&campaign(&s).settings)
+    };
+    s.apply_ok(
+        "olena",
+        CampaignCommand::Configure { campaign: id(), settings: settings.into(), revision: None },
+    );
+    // At a limit of 5 %, half an abandoned call needs ten conversations.
+    for at in 0..2 {
+        for row in (100 * (at + 1)..).take(10) {
+            assert_eq!(dial_error(&mut s, row, true), "dial-rejected");
+            let call = dial(&mut s, row, false);
+            s.bridge(&call);
+            s.complete(&call);
+        }
+        let line = dial(&mut s, at, true);
+        s.apply_ok("edge-kyiv", CampaignCommand::ReportMachine { contact: contact(&line) });
+        assert_eq!(row(&s, at), (RowResult::AnsweringMachine, 1));
+        s.centre = restored(&s.centre);
+    }
+    assert_eq!(campaign(&s).day(today(&s)).abandoned, 1);
+    assert_eq!(dial_error(&mut s, 2, true), "dial-rejected");
+}

@@ -5,6 +5,7 @@ pub mod callbacks;
 mod dial_results;
 mod do_not_call;
 mod guard;
+mod limits;
 
 use acd::command::{BridgeFailure, ContactCommand};
 use acd::config::{PhoneNumber, QueueConfig};

@@ -34,7 +34,7 @@ const DEFAULT_DURATION: Millis = Millis::days(30);
 
 /// Options for reading a call list.
 #[derive(Debug, Args)]
-struct CallListArgs {
+pub(super) struct CallListArgs {
     #[command(flatten)]
     common: ListFileArgs,
     /// Decide whether a value permits calls: `[COLUMN:]VALUE=call` or `=exclude`. Repeatable.
@@ -75,7 +75,7 @@ pub struct CampaignCreateArgs {
 
 /// How a file was interpreted.
 #[derive(Debug, Serialize)]
-struct ListSummary {
+pub(super) struct ListSummary {
     /// The attributes that agents see.
     columns: Vec<String>,
     /// The first usable row's number, which shows whether the right column was chosen.
@@ -83,7 +83,7 @@ struct ListSummary {
     /// The number of rows with their own time zone.
     rows_with_time_zone: usize,
     #[serde(flatten)]
-    file: FileSummary,
+    pub(super) file: FileSummary,
 }
 
 impl Printable for ListSummary {
@@ -102,7 +102,7 @@ impl Printable for ListSummary {
     }
 }
 
-fn read_list(
+pub(super) fn read_list(
     connection: &ClusterConnection,
     path: &Path,
     format: &CallListArgs,
@@ -213,7 +213,12 @@ fn initial_settings(
 }
 
 fn upload(connection: &ClusterConnection, part: CallListRows) -> Result<CallListPart, Failure> {
-    let stored = connection.read(part)?;
+    decode_part(connection.read(part)?)
+}
+
+pub(super) fn decode_part(
+    stored: proto::stored::v1::CallListPart,
+) -> Result<CallListPart, Failure> {
     let asset = Asset::try_from(stored.asset.unwrap_or_default());
     let asset = asset.map_err(|why| Failure::unexpected_response(format_rejection(&why)))?;
     Ok(CallListPart { asset, rows: stored.rows })

@@ -1,5 +1,6 @@
 //! `quorumcall campaign`: outbound campaigns.
 
+mod add;
 mod change;
 mod create;
 mod export;
@@ -36,6 +37,8 @@ pub enum CampaignVerb {
     Check(CampaignCheckArgs),
     /// Import a call list and start calling it.
     Create(Box<CampaignCreateArgs>),
+    /// Add rows to a campaign's list.
+    Add(Box<add::CampaignAddArgs>),
     /// List the campaigns with their progress.
     List(ReadArgs),
     /// Show a campaign's progress, results and settings.
@@ -63,6 +66,7 @@ impl Noun for CampaignVerb {
                 return Effect::Read;
             }
             Self::Create(args) => &args.consent,
+            Self::Add(args) => &args.consent,
             Self::Set(args) => &args.consent,
             Self::Reset(args) => &args.consent,
             Self::Pause(args) | Self::Resume(args) | Self::End(args) | Self::Delete(args) => {
@@ -86,6 +90,11 @@ impl Noun for CampaignVerb {
                 let flow = ChangeFlow { options, consent: &args.consent, terminal, out };
                 create::create(flow, connection, args)
             }
+            Self::Add(args) => add::add(
+                ChangeFlow { options, consent: &args.consent, terminal, out },
+                connection,
+                args,
+            ),
             Self::List(args) => read::list(options, connection, *args),
             Self::Show(args) => read::show(options, connection, args),
             Self::Set(args) => change::set(options, connection, args, terminal),
@@ -102,6 +111,7 @@ impl Noun for CampaignVerb {
         match self {
             Self::Check(args) => !files::is_dash(&args.file),
             Self::Create(args) => !files::is_dash(&args.list),
+            Self::Add(args) => !files::is_dash(&args.list),
             Self::Export(_) => true,
             _ => false,
         }
@@ -111,6 +121,7 @@ impl Noun for CampaignVerb {
         match self {
             Self::Check(args) => files::is_stdin(&args.file),
             Self::Create(args) => files::is_stdin(&args.list),
+            Self::Add(args) => files::is_stdin(&args.list),
             _ => false,
         }
     }

@@ -151,6 +151,7 @@ pub(super) struct AttemptCounts {
 impl From<CampaignDay> for AttemptCounts {
     fn from(day: CampaignDay) -> Self {
         let CampaignDay {
+            mistaken_permille: _,
             start_ms,
             attempts,
             answered,

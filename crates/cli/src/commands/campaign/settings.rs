@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use acd::config::PhoneNumber;
 use acd::customer_id::without_fillers;
 use acd::features::campaigns::limits::{
-    ABANDON_LIMIT_PERMILLE_MAX, ATTEMPTS_MAX, ATTEMPTS_PER_DAY_MAX, RETRY_MINUTES_MAX,
+    ABANDON_LIMIT_PERMILLE_MAX, ATTEMPTS_MAX, ATTEMPTS_PER_DAY_MAX, MACHINE_ERROR_PERMILLE_MAX,
+    RETRY_MINUTES_MAX,
 };
 use acd::features::campaigns::validate_settings;
 use acd::ids::QueueId;
@@ -74,6 +75,12 @@ pub(super) struct SettingsArgs {
     /// Prompt that an abandoned call hears; required in predictive mode.
     #[arg(long, value_name = "PROMPT")]
     abandon_prompt: Option<String>,
+    /// Key with which the customer of an abandoned call opts out of marketing calls.
+    #[arg(long, value_name = "KEY")]
+    opt_out_key: Option<String>,
+    /// Detect answering machines, and count this share of them as abandoned people, such as 10%. Initially `off`.
+    #[arg(long, value_name = "PERCENT", value_parser = parse_detection)]
+    detect_machines: Option<MachineError>,
     /// Number of the queue's agents to keep available for inbound contacts. Initially `auto`: a
     /// tenth of those who also take inbound calls.
     #[arg(long, value_name = "N", value_parser = parse_reserve)]
@@ -112,6 +119,8 @@ impl SettingsArgs {
             abandon_prompt: optional(&self.abandon_prompt, base.abandon_prompt),
             inbound_reserve: self.inbound_reserve.unwrap_or(base.inbound_reserve),
             consent: optional(&self.consent, base.consent),
+            opt_out_key: optional(&self.opt_out_key, base.opt_out_key),
+            machine_error_permille: self.detect_machines.unwrap_or(base.machine_error_permille),
         };
         validate_settings(&settings).map_err(|why| invalid(&format_rejection(&why)))?;
         Ok(settings)
@@ -214,13 +223,25 @@ fn parse_minutes(text: &str) -> Result<u32, String> {
     }
 }
 
-fn parse_permille(text: &str) -> Result<u32, String> {
+fn to_permille(text: &str) -> Option<u32> {
     let number = text.trim_end_matches(['%', ' ']);
     let (whole, tenths) = number.split_once(['.', ',']).unwrap_or((number, "0"));
-    match format!("{whole}{tenths}").parse() {
-        Ok(limit @ 0..=ABANDON_LIMIT_PERMILLE_MAX) if !whole.is_empty() && tenths.len() == 1 => {
-            Ok(limit)
-        }
-        _ => Err(tr!("campaign-expected-limit").into()),
+    format!("{whole}{tenths}").parse().ok().filter(|_| !whole.is_empty() && tenths.len() == 1)
+}
+
+fn parse_permille(text: &str) -> Result<u32, String> {
+    to_permille(text)
+        .filter(|it| *it <= ABANDON_LIMIT_PERMILLE_MAX)
+        .ok_or_else(|| tr!("campaign-expected-limit").into())
+}
+
+/// The assumed number of people among 1,000 detected machines, or `None` for `off`.
+type MachineError = Option<u32>;
+
+fn parse_detection(text: &str) -> Result<MachineError, String> {
+    match to_permille(text) {
+        Some(error @ 1..=MACHINE_ERROR_PERMILLE_MAX) => Ok(Some(error)),
+        _ if text.is_empty() || text.eq_ignore_ascii_case("off") => Ok(None),
+        _ => Err(tr!("campaign-expected-detection").into()),
     }
 }

@@ -19,7 +19,7 @@ impl SettingsView {
     }
 
     /// Returns each setting's localised name and value. An absent setting has an empty value.
-    fn facts(&self) -> [(&'static str, String); 14] {
+    fn facts(&self) -> [(&'static str, String); 16] {
         let it = &self.0;
         let days = format_days(it, &tr!("campaign-weekdays").split(' ').collect::<Vec<_>>());
         let delays = [it.retry_no_answer_minutes, it.retry_busy_minutes, it.retry_machine_minutes];
@@ -39,6 +39,16 @@ impl SettingsView {
             (tr!("campaign-fact-conversion-codes"), it.conversion_dispositions.join(", ")),
             (tr!("campaign-fact-limit"), self.abandon_limit()),
             (tr!("campaign-fact-prompt"), it.abandon_prompt().into()),
+            (tr!("campaign-fact-opt-out"), it.opt_out_key().into()),
+            (
+                tr!("campaign-fact-detection"),
+                it.machine_error_permille.map_or_else(String::new, |error| {
+                    tr!(
+                        "campaign-detection-share",
+                        share = percent(Ratio { part: error.into(), of: 1_000 })
+                    )
+                }),
+            ),
             (
                 tr!("campaign-fact-reserve"),
                 it.inbound_reserve.map_or("auto".into(), |n| n.to_string()),
@@ -88,6 +98,8 @@ impl Serialize for SettingsView {
             "abandon_prompt": it.abandon_prompt,
             "inbound_reserve": it.inbound_reserve,
             "consent": it.consent,
+            "opt_out_key": it.opt_out_key,
+            "machine_error_permille": it.machine_error_permille,
         });
         fields.serialize(out)
     }

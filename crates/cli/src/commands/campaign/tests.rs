@@ -69,6 +69,7 @@ fn invalid_settings_are_rejected() {
 fn details_compare_abandonment_with_the_limit() {
     let describe = |abandoned| {
         let day = CampaignDay {
+            mistaken_permille: 0,
             start_ms: NOW.0,
             attempts: 400,
             answered: 100,

@@ -40,6 +40,16 @@ pub struct DncNumberArgs {
     pub(super) consent: Consent,
 }
 
+/// Arguments of `quorumcall dnc add`.
+#[derive(Debug, Args)]
+pub struct DncAddArgs {
+    #[command(flatten)]
+    pub(super) common: DncNumberArgs,
+    /// Block only campaigns' calls, and allow callbacks and agents' own calls.
+    #[arg(long)]
+    marketing: bool,
+}
+
 /// Arguments of `quorumcall dnc import`.
 #[derive(Debug, Args)]
 pub struct DncImportArgs {
@@ -49,6 +59,10 @@ pub struct DncImportArgs {
     /// CSV, XLSX, XLS or ODS file of up to 128 MiB, or `-` for standard input.
     #[arg(value_name = "FILE")]
     pub(super) file: PathBuf,
+    /// Block only campaigns' calls, and allow callbacks and agents' own calls.
+    #[arg(long)]
+    marketing: bool,
+
     #[command(flatten)]
     format: ListFileArgs,
     #[command(flatten)]
@@ -80,6 +94,8 @@ struct DncPlan {
     /// Whether the numbers of the previous list stay blocked, because the file has unusable rows.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     keeps_previous: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    marketing: bool,
     #[serde(skip)]
     name: String,
     /// Describes the numbers that the change allows again, if there may be any.
@@ -95,7 +111,10 @@ impl DncPlan {
 
 impl Plan for DncPlan {
     fn name(&self) -> String {
-        sanitise(&self.name).into_owned()
+        match self.marketing {
+            true => format!("{} ({})", sanitise(&self.name), tr!("dnc-marketing-only")),
+            false => sanitise(&self.name).into_owned(),
+        }
     }
 
     fn text(&self) -> String {
@@ -119,7 +138,7 @@ impl Plan for DncPlan {
 pub(super) fn add(
     flow: ChangeFlow<'_>,
     connection: &ClusterConnection,
-    args: &DncNumberArgs,
+    DncAddArgs { common: args, marketing }: &DncAddArgs,
 ) -> Result<CommandOutput, Failure> {
     // Only a dry run needs the lookup, which fails while a node is loading an import.
     let number = match args.consent.dry_run {
@@ -128,10 +147,13 @@ pub(super) fn add(
     };
     let plan = DncPlan {
         name: tr!("dnc-add-plan", number),
+        marketing: *marketing,
         number: Some(number.clone()),
         ..DncPlan::default()
     };
-    submit(flow, connection, plan, || Ok(Change::Add(number)))
+    submit(flow, connection, plan, || {
+        Ok(if *marketing { Change::AddMarketing(number) } else { Change::Add(number) })
+    })
 }
 
 pub(super) fn remove(
@@ -171,6 +193,7 @@ pub(super) fn import(
         },
         keeps_previous,
         number: None,
+        marketing: args.marketing,
         list: Some(list.clone()),
         file: Some(args.format.assess(&args.file, report)),
         unblocks: replaced.map(|count| format_outline(&[], &[effect(count)])),
@@ -185,7 +208,8 @@ pub(super) fn import(
                 connection.read(api::ListDoNotCallImportsRequest { linearizable: true })?.imports;
             keep_previous(&mut parts, &list, imports);
         }
-        Ok(Change::Import(Import { list, parts }))
+        let import = Import { list, parts };
+        Ok(if args.marketing { Change::ImportMarketing(import) } else { Change::Import(import) })
     })
 }
 

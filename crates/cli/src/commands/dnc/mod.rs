@@ -22,7 +22,7 @@ use crate::terminal::Terminal;
 #[derive(Debug, Subcommand)]
 pub enum DncVerb {
     /// Block outbound calls to a number.
-    Add(DncNumberArgs),
+    Add(change::DncAddArgs),
     /// Allow calls to a number again, even if an imported list has it.
     Remove(DncNumberArgs),
     /// Show whether a number is blocked, by whom and why.
@@ -39,7 +39,8 @@ impl Noun for DncVerb {
     fn effect(&self) -> Effect {
         let consent = match self {
             Self::Check(_) | Self::List(_) => return Effect::Read,
-            Self::Add(args) | Self::Remove(args) => &args.consent,
+            Self::Add(args) => &args.common.consent,
+            Self::Remove(args) => &args.consent,
             Self::Import(args) => &args.consent,
             Self::Delete(args) => &args.consent,
         };
@@ -55,7 +56,7 @@ impl Noun for DncVerb {
         let (connection, out) = (&ClusterConnection::open(options)?, &mut io::sink());
         match self {
             Self::Add(args) => {
-                let flow = ChangeFlow { options, consent: &args.consent, terminal, out };
+                let flow = ChangeFlow { options, consent: &args.common.consent, terminal, out };
                 change::add(flow, connection, args)
             }
             Self::Remove(args) => {

@@ -41,6 +41,8 @@ pub(super) struct Lookup {
     /// The number in E.164.
     pub number: String,
     listed: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    marketing: bool,
     import: Option<String>,
     change: Option<ChangeRow>,
 }
@@ -52,6 +54,9 @@ impl Printable for Lookup {
             &self.number,
             if self.listed { tr!("dnc-listed") } else { tr!("dnc-not-listed") },
         );
+        if self.marketing {
+            facts.fact(tr!("dnc-fact-scope"), tr!("dnc-marketing-only"));
+        }
         if let Some(list) = &self.import {
             facts.fact(tr!("dnc-fact-list"), list);
         }
@@ -65,19 +70,26 @@ impl Printable for Lookup {
 }
 
 pub(super) fn check(connection: &ClusterConnection, number: &str) -> Result<Lookup, Failure> {
-    let api::CheckDoNotCallResponse { number, listed, change, import } =
-        connection.read(api::CheckDoNotCallRequest { number: number.to_owned() })?;
+    let api::CheckDoNotCallResponse {
+        number,
+        listed,
+        change,
+        import,
+        is_marketing_only: marketing,
+    } = connection.read(api::CheckDoNotCallRequest { number: number.to_owned() })?;
     if change.is_some() {
         // This response names the centre's time zone. If it fails, the time is shown in UTC.
         _ = list(connection, false);
     }
-    Ok(Lookup { number, listed, import, change: change.map(Into::into) })
+    Ok(Lookup { number, listed, marketing, import, change: change.map(Into::into) })
 }
 
 #[derive(Debug, Serialize)]
 struct ImportRow {
     id: String,
     numbers: u64,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    marketing: bool,
     change: ChangeRow,
 }
 
@@ -100,8 +112,11 @@ impl Printable for Imports {
         let reason = left("REASON").wrappable();
         let mut table =
             Table::new([whole("ID"), right("NUMBERS"), left("CHANGED"), left("BY"), reason]);
-        for ImportRow { id, numbers, change: ChangeRow { by, at_ms, reason } } in &self.imports {
-            let reason = reason.clone().unwrap_or_default();
+        for ImportRow { id, numbers, marketing, change: ChangeRow { by, at_ms, reason } } in
+            &self.imports
+        {
+            let scope = marketing.then_some(tr!("dnc-marketing-only"));
+            let reason = Vec::from_iter(scope.into_iter().chain(reason.as_deref())).join(": ");
             table.row([id.clone(), numbers.to_string(), time(*at_ms), by.clone(), reason]);
         }
         format!(
@@ -117,6 +132,7 @@ pub(super) fn list(connection: &ClusterConnection, linearizable: bool) -> Result
     let response = connection.read(api::ListDoNotCallImportsRequest { linearizable })?;
     let rows = response.imports.into_iter().map(|list| ImportRow {
         id: list.id,
+        marketing: list.is_marketing_only,
         numbers: list.parts.iter().map(|part| part.bytes / HASH_BYTES).sum(),
         change: list.change.unwrap_or_default().into(),
     });

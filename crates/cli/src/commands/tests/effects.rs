@@ -91,6 +91,7 @@ const LINES: &[(&str, Effect)] = &[
     ("campaign set spring --attempts 2", Effect::Change),
     ("campaign pause spring", Effect::Change),
     ("campaign resume spring", Effect::Change),
+    ("campaign add spring --list -", Effect::Change),
     ("campaign reset spring --result busy", Effect::Change),
     ("campaign end spring", Effect::Change),
     ("campaign export spring a.csv", Effect::Read),

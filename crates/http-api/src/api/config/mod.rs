@@ -5,6 +5,7 @@
 
 mod change;
 mod errors;
+mod flow_trial;
 mod import;
 mod settings;
 
@@ -107,6 +108,7 @@ pub(super) fn routes() -> Vec<Route> {
     ];
     routes.extend(change::routes());
     routes.extend(import::routes());
+    routes.push(flow_trial::route());
     routes.extend(settings::routes());
     routes
 }

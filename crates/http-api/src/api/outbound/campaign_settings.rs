@@ -53,6 +53,10 @@ pub(super) struct CampaignSettings {
     abandon_limit_permille: u32,
     /// The prompt that an abandoned call hears. Required in predictive mode.
     abandon_prompt: Option<String>,
+    /// The key with which the customer of an abandoned call opts out of marketing calls.
+    opt_out_key: Option<String>,
+    /// Enables answering-machine detection: of 1,000 detected machines, 1 to 500 count as abandoned people.
+    machine_error_permille: Option<u32>,
     /// The number of the queue's agents that stay available for inbound contacts. If null, a tenth
     /// of those who also take inbound calls.
     inbound_reserve: Option<u32>,
@@ -96,6 +100,8 @@ impl From<stored::CampaignSettings> for CampaignSettings {
             conversion_dispositions: settings.conversion_dispositions,
             abandon_limit_permille: settings.abandon_limit_permille,
             abandon_prompt: settings.abandon_prompt,
+            opt_out_key: settings.opt_out_key,
+            machine_error_permille: settings.machine_error_permille,
             inbound_reserve: settings.inbound_reserve,
             consent: settings.consent,
         }
@@ -134,6 +140,8 @@ impl TryFrom<CampaignSettings> for stored::CampaignSettings {
             conversion_dispositions: settings.conversion_dispositions,
             abandon_limit_permille: settings.abandon_limit_permille,
             abandon_prompt: settings.abandon_prompt,
+            opt_out_key: settings.opt_out_key,
+            machine_error_permille: settings.machine_error_permille,
             inbound_reserve: settings.inbound_reserve,
             consent: settings.consent,
         })

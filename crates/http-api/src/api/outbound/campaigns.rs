@@ -16,7 +16,7 @@ use hyper::{Response, StatusCode};
 use proto::api::v1 as api;
 use proto::stored::v1::any_command::Command as Group;
 use proto::stored::v1::campaign_command::{
-    Command, Configure, Create, Delete, ResetRows, SetStatus,
+    Append, Command, Configure, Create, Delete, ResetRows, SetStatus,
 };
 use proto::stored::v1::{self as stored, CampaignStatus};
 use schemars::JsonSchema;
@@ -62,6 +62,15 @@ struct UploadedList {
     list: Vec<String>,
     /// The columns that become attributes of the calls.
     columns: Vec<String>,
+    #[serde(flatten)]
+    report: ListReport,
+}
+
+/// The rows that were added to a campaign.
+#[derive(Serialize, JsonSchema)]
+struct AddedRows {
+    /// The usable rows that were left out, because the campaign already has their numbers.
+    duplicates: usize,
     #[serde(flatten)]
     report: ListReport,
 }
@@ -150,6 +159,28 @@ pub(super) fn routes() -> Vec<Route> {
             .with_body::<String>()
             .with_request_media_type("application/octet-stream")
             .with_response::<UploadedList>(&[(200, "The usable and unusable rows.")]),
+        Route::post("/v1/campaigns/{campaign}/rows", Access::KeyOrSession, add_rows)
+            .calls("Campaigns/UploadAddition")
+            .with_docs(
+                "addCampaignRows",
+                "Add a spreadsheet's new numbers to a campaign",
+                MANAGER_ROLES,
+            )
+            .with_parameters(&[
+                NUMBER_COLUMN,
+                REASON,
+                ENCODING,
+                SHEET,
+                COLUMN,
+                INCLUDE_HIDDEN,
+                CONSENT_VALUE,
+            ])
+            .with_body::<String>()
+            .with_request_media_type("application/octet-stream")
+            .with_response::<AddedRows>(&[(
+                200,
+                "The usable and unusable rows. A retry adds nothing.",
+            )]),
         Route::get("/v1/campaigns", Access::KeyOrSession, list)
             .calls("Campaigns/List")
             .with_docs("listCampaigns", "List the campaigns with their progress", READER_ROLES)
@@ -238,6 +269,39 @@ async fn upload(
         }
     }
     Ok(ok(&UploadedList { list, columns, report }))
+}
+
+async fn add_rows(
+    State(state): State<Arc<AppState>>,
+    context: RequestContext,
+    ResourceId(campaign): ResourceId,
+    query: Query,
+    request: Request,
+) -> Result<Response<Body>, Problem> {
+    let (head, body) = request.into_parts();
+    let language = language_of(&head.headers);
+    authorise::<stored::CallListRows>(&context).await?;
+    let (CallList { parts, report, .. }, _permit) =
+        receive(&state, &context, &query, body, language, true, read_call_list).await?;
+    let report = ListReport::new(report, &query, language)?;
+    let mut append = Append { campaign, known_rows: u32::MAX, list: Vec::new() };
+    let offered: usize = parts.iter().map(|part| part.rows.len()).sum();
+    for rows in parts {
+        let stored = context
+            .query(api::UploadAdditionRequest {
+                campaign: append.campaign.clone(),
+                rows: Some(rows),
+            })
+            .await?;
+        append.known_rows = append.known_rows.min(stored.known_rows);
+        append.list.extend(stored.part);
+    }
+    let duplicates = offered - append.list.iter().map(|part| part.rows as usize).sum::<usize>();
+    if !append.list.is_empty() {
+        let idempotency = Idempotency::of(&head, append.known_rows.to_string().as_bytes())?;
+        context.commit(&idempotency, reason(&query), wrap(Command::Append(append))).await?;
+    }
+    Ok(ok(&AddedRows { duplicates, report }))
 }
 
 /// Formats a reference to a stored part as `SHA256-BYTES-ROWS`.

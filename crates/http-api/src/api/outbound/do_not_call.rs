@@ -27,12 +27,18 @@ use crate::cluster::administration::Idempotency;
 use crate::cluster::request_context::RequestContext;
 use crate::protocol::mapping::{COLUMN, ENCODING, SHEET};
 use crate::protocol::problem::Problem;
-use crate::protocol::query::Query;
+use crate::protocol::query::{Parameter, Query};
 use crate::protocol::responses::{Body, DONE, Done, no_content, ok};
 use crate::routing::docs::{LIVE_STATUSES, OPTIONAL_PAGING, READER_ROLES};
 use crate::routing::{Access, AppState, Change, Header, Json, ResourceId, Route};
 use crate::server::language_of;
 use crate::views::{self, Page, Time, format_time};
+
+const MARKETING: Parameter = Parameter {
+    name: "marketing",
+    description: "`true` blocks only campaigns, so that agents and callbacks can call the numbers.",
+    ..PREVIEW
+};
 
 /// A request to add or remove a number.
 #[derive(Deserialize, JsonSchema)]
@@ -42,6 +48,9 @@ struct DoNotCallRequest {
     number: String,
     /// Stored with the entry, even after the customer's erasure. At most 200 bytes.
     reason: Option<String>,
+    /// Whether an added number is blocked only for campaigns. A removal applies to both scopes.
+    #[serde(default)]
+    marketing: bool,
 }
 
 /// A request to look up a number.
@@ -58,6 +67,9 @@ struct DoNotCallStatus {
     number: String,
     /// Whether the number must not be called.
     listed: bool,
+    /// Present if only campaigns' calls are blocked.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    marketing: bool,
     /// The change that listed or removed the number, if any.
     change: Option<DoNotCallChange>,
     /// The ID of the bulk list, if that change is an import.
@@ -84,6 +96,9 @@ struct DoNotCallList {
     id: String,
     /// The number of entries.
     numbers: u64,
+    /// Present if only campaigns' calls are blocked.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    marketing: bool,
     change: DoNotCallChange,
 }
 
@@ -141,6 +156,7 @@ pub(super) fn routes() -> Vec<Route> {
                 NUMBER_COLUMN,
                 DRY_RUN,
                 REASON,
+                MARKETING,
                 PREVIEW,
                 SKIP_INVALID,
                 ENCODING,
@@ -168,7 +184,11 @@ async fn change_number(
     Change(idempotency, request): Change<DoNotCallRequest>,
     kind: fn(String) -> ListChange,
 ) -> Result<Response<Body>, Problem> {
-    commit(&context, &idempotency, request.reason, kind(request.number)).await?;
+    let change = match kind(request.number) {
+        ListChange::Add(number) if request.marketing => ListChange::AddMarketing(number),
+        change => change,
+    };
+    commit(&context, &idempotency, request.reason, change).await?;
     Ok(ok(&DONE))
 }
 
@@ -176,15 +196,27 @@ async fn check(
     context: RequestContext,
     Json(DoNotCallQuery { number }): Json<DoNotCallQuery>,
 ) -> Result<Response<Body>, Problem> {
-    let api::CheckDoNotCallResponse { number, listed, change, import } =
-        context.query(api::CheckDoNotCallRequest { number }).await?;
-    Ok(ok(&DoNotCallStatus { number, listed, change: change.map(Into::into), list: import }))
+    let api::CheckDoNotCallResponse {
+        number,
+        listed,
+        change,
+        import,
+        is_marketing_only: marketing,
+    } = context.query(api::CheckDoNotCallRequest { number }).await?;
+    Ok(ok(&DoNotCallStatus {
+        number,
+        listed,
+        marketing,
+        change: change.map(Into::into),
+        list: import,
+    }))
 }
 
 async fn list(context: RequestContext, query: Query) -> Result<Response<Body>, Problem> {
     let response = context.query(api::ListDoNotCallImportsRequest::default()).await?;
     let lists = response.imports.into_iter().map(|import| DoNotCallList {
         id: import.id,
+        marketing: import.is_marketing_only,
         numbers: import.parts.iter().map(|part| part.bytes / size_of::<u64>() as u64).sum(),
         change: import.change.unwrap_or_default().into(),
     });
@@ -203,6 +235,11 @@ async fn import(
     let (head, body) = request.into_parts();
     let (is_dry_run, language) = (is_dry_run(&query)?, language_of(&head.headers));
     authorise::<api::UploadDoNotCallRequest>(&context).await?;
+    let change = if query.parse_bool(MARKETING.name)? {
+        ListChange::ImportMarketing
+    } else {
+        ListChange::Import
+    };
     let skip_invalid = query.parse_bool(SKIP_INVALID.name)?;
     let (NumberList { numbers, report }, _permit) =
         receive(&state, &context, &query, body, language, skip_invalid, read_numbers).await?;
@@ -230,7 +267,7 @@ async fn import(
             context.query(api::ListDoNotCallImportsRequest { linearizable: true }).await?.imports;
         keep_previous(&mut import.parts, &import.list, imports);
     }
-    commit(&context, &idempotency, reason(&query), ListChange::Import(import)).await?;
+    commit(&context, &idempotency, reason(&query), change(import)).await?;
     Ok(ok(&report))
 }
 

@@ -54,6 +54,9 @@ impl Call {
             let ring_timeout = self.customer_ring_timeout();
             return self.request(Request::dial(channel, ring_timeout));
         }
+        if self.is_detector(channel) {
+            return self.request(Request::continue_in_dialplan(channel, "quorumcall-amd", "s"));
+        }
         if self.on_monitor_started(channel) {
             return;
         }

@@ -125,8 +125,9 @@ impl Call {
             return self.on_colleague_gone(channel, cause);
         };
         let (contact, token) = (self.contact.clone(), leg.token);
-        let is_lost =
-            leg.transfer == PhoneTransfer::Rejected || CHANNEL_LOST_CAUSES.contains(&cause);
+        let is_lost = leg.transfer == PhoneTransfer::Rejected
+            || CHANNEL_LOST_CAUSES.contains(&cause)
+            || self.ring_all.unsettled == Some(token);
         match leg.stage {
             LegStage::HungUp | LegStage::Gone => {}
             // The phone did not wait for the outcome of its transfer.

@@ -22,7 +22,13 @@ fn context(has_trunk: bool) -> Arc<CallContext> {
 
 fn dialling() -> CampaignDialling {
     let abandon_prompt = acd::PromptId::new("sorry").ok();
-    CampaignDialling { caller_id: "+380440009999".into(), abandon_prompt, is_attempt: true }
+    CampaignDialling {
+        opt_out_key: None,
+        detects_machines: false,
+        caller_id: "+380440009999".into(),
+        abandon_prompt,
+        is_attempt: true,
+    }
 }
 
 fn assign_agent(call: &mut Call) {
@@ -132,7 +138,7 @@ fn line_without_agent_hears_the_whole_message() {
     for cause in causes {
         let mut scenario = answered_line();
         cause(&mut scenario.call);
-        assert_eq!(scenario.take_actions(), ["POST play", "tell hang-up", "wake line"]);
+        assert_eq!(scenario.take_actions(), ["POST play", "wake line", "tell hang-up"]);
         close(&mut scenario.call);
         assert!(scenario.take_actions().is_empty() && scenario.call.owns_channel(LINE));
         scenario.call.on_playback_finished(&scenario.call.abandon_playback_id());

@@ -49,7 +49,9 @@ fn shared() -> Arc<CallContext> {
         services: Default::default(),
         channels: Default::default(),
         numbers: NumberPlan::default(),
+        flows: Default::default(),
         phones: PhoneRoutes {
+            trunk: Default::default(),
             sites: BTreeMap::new(),
             outside: Some("PJSIP/{number}@trunk".into()),
             caller_id: None,

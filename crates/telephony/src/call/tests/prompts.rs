@@ -31,7 +31,7 @@ fn with_prompts() -> Arc<CallContext> {
             entry("jazz", &[(None, JAZZ)]),
         ],
         emergency: Some(stored::EmergencyMessage { prompt: "storm".into(), ..Default::default() }),
-        queues: vec![Queue { id: "support".into(), prompts: Some(prompts) }],
+        queues: vec![Queue { exits: None, id: "support".into(), prompts: Some(prompts) }],
         calls: Vec::new(),
     });
     (STORM..=JAZZ)

@@ -35,7 +35,7 @@ fn only_the_confirmed_answer_is_bridged() {
     scenario.accept(8);
     assert_eq!(
         scenario.take_actions()[2..],
-        ["POST addChannel", "DELETE qc-7-all", "DELETE qc-9-all"]
+        ["POST addChannel", "DELETE qc-7-all", "DELETE qc-9-all", "wake settled"]
     );
     let late = work::Accept { contact: CALLER.into(), token: 7 };
     scenario.call.on_work_result(WorkCommand::Accept(late), Err(refused()));
@@ -81,4 +81,20 @@ fn answer_during_a_restart_is_submitted_before_bridging() {
     scenario.accept(8);
     assert!(scenario.take_actions().contains(&"DELETE qc-7-all".to_owned()));
     assert_eq!(scenario.call.bridged_token(), Some(8));
+}
+
+#[test]
+fn caller_waits_again_if_the_winner_hangs_up_at_once() {
+    for has_settled in [false, true] {
+        let mut scenario = ringing();
+        scenario.call.on_channel_state("qc-8-all", true);
+        scenario.accept(8);
+        scenario.call.on_response(RequestPurpose::Bridging(8), 204);
+        if has_settled {
+            scenario.call.on_timer(CallTimer::Settled(8));
+        }
+        scenario.take_actions();
+        scenario.call.on_channel_gone("qc-8-all", 16);
+        assert_eq!(scenario.take_actions().contains(&"POST moh".to_owned()), !has_settled);
+    }
 }

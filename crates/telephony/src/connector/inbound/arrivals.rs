@@ -25,6 +25,12 @@ impl Connector {
                 self.on_agent_dialled(args, channel)
             }
             Some(FLOW_CALLER) => self.on_flow_caller(args, channel),
+            Some("amd") => {
+                let is_machine = args.get(1).is_some_and(|status| status == "MACHINE");
+                self.note_detection(true);
+                self.with_owner(&channel.id, |call, _| call.on_detection(is_machine));
+                self.request(Request::hang_up(&channel.id, NORMAL));
+            }
             Some("duty") => self.on_feature_code(args, channel),
             Some("player") => self.on_player_started(channel),
             Some(TEST_CALLER) => self.on_test_call_answered(channel),

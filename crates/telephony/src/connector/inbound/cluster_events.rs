@@ -23,6 +23,9 @@ impl Connector {
                 self.unqueued.on_attached();
                 self.send_caller_reports();
                 if streams == 1 {
+                    // The cluster may have been restored from a backup.
+                    self.capacity_reports.committed = None;
+                    self.report_trunk();
                     // The last reconciliation may have had no response, or one from the other side
                     // (cluster or island).
                     self.find_lost_calls();
@@ -201,6 +204,8 @@ fn command_contact_id(command: &Command) -> Option<&str> {
         Command::ReportControls(command) => &command.contact,
         Command::SetRecording(command) => &command.contact,
         Command::WithdrawCallback(command) => &command.contact,
+        Command::LeaveQueue(command) => &command.contact,
+        Command::FinishFlow(command) => &command.contact,
         Command::PickUp(command) => &command.contact,
         _ => return None,
     })

@@ -2,12 +2,14 @@
 //!
 //! Sessions use only this copy, so they continue without a quorum, and without any node.
 
+use std::collections::BTreeSet;
 use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 use acd::codec::calendar_from_stored;
 use acd::config::Calendar;
+use acd::features::ivr::{Action, Speech};
 use acd::features::ivr::{Flow, FlowEntry};
 use acd::ids::CalendarId;
 use acd::time::LogTime;
@@ -32,7 +34,27 @@ pub(super) struct Catalogue {
 
 impl Catalogue {
     pub fn flow(&self, id: &str) -> Option<Arc<Flow>> {
-        self.flows.get(id).cloned()
+        self.flows.get(id).cloned().or_else(|| super::voicemail::flow_for(id).map(Arc::new))
+    }
+
+    /// Returns the languages other than English in which flows read values, in Asterisk's notation.
+    fn spoken_languages(&self) -> BTreeSet<String> {
+        let is_value = |it: &Speech| !matches!(it, Speech::Prompt { .. } | Speech::Sound { .. });
+        let flows = self
+            .flows
+            .values()
+            .filter(|flow| flow.steps.iter().flat_map(|it| &it.play).any(is_value));
+        let languages = flows.flat_map(|flow| {
+            let chosen = flow.steps.iter().filter_map(|step| match &step.action {
+                Action::SetLanguage { language, .. } => Some(language),
+                _ => None,
+            });
+            chosen.chain(&flow.language)
+        });
+        languages
+            .filter(|it| !it.as_str().starts_with("en"))
+            .map(|it| it.as_str().replace('-', "_"))
+            .collect()
     }
 
     /// Returns whether a calendar is open by this host's clock. Like a queue's calendar, it counts
@@ -81,6 +103,7 @@ impl Connector {
         self.ivr.catalogue.is_initialised = true;
         if let Some(response) = response {
             self.ivr.catalogue.update(response);
+            self.check_sounds(self.ivr.catalogue.spoken_languages());
         }
     }
 }

@@ -13,6 +13,7 @@ mod continued_typing;
 mod media;
 mod requests;
 mod retained_secrets;
+mod transfers;
 mod voicemail;
 
 use std::collections::HashMap;
@@ -51,6 +52,8 @@ pub(super) struct Ivr {
     catalogue: Catalogue,
     /// By channel id.
     callers: HashMap<String, IvrCaller>,
+    /// The callers whom agents have transferred to flows, by channel id.
+    transfers: HashMap<String, transfers::TransferredCaller>,
     /// The callers who arrived before the flows were loaded, with their Stasis arguments.
     early: HashMap<String, (Vec<String>, Channel)>,
     /// The channel of each unanswered request to play or record, by ARI request number.
@@ -84,6 +87,12 @@ struct IvrCaller {
 /// A timer or a background result of the IVR.
 pub(super) enum IvrEvent {
     PollFlows,
+    /// A transferred caller has left the bridge. Holds the channel's flow state and the contact's attributes.
+    TransferReady {
+        channel: String,
+        state: Option<String>,
+        attributes: Option<ivr::Attributes>,
+    },
     /// The flows, or `None` if no node responded.
     Flows(Option<Box<api::ListFlowsResponse>>),
     /// The result of an instruction for the caller on `channel`.
@@ -114,6 +123,10 @@ impl Ivr {
         self.callers.contains_key(channel)
     }
 
+    pub fn has_transfer(&self, channel: &str) -> bool {
+        self.transfers.contains_key(channel)
+    }
+
     /// Forgets all callers, because events were lost. Reconciliation resumes those who remain.
     pub fn on_asterisk_lost(&mut self, spool: &VoicemailSpool) {
         for (_, caller) in self.callers.drain() {
@@ -122,6 +135,7 @@ impl Ivr {
             }
         }
         self.early.clear();
+        self.transfers.clear();
         self.plays.clear();
     }
 
@@ -157,6 +171,9 @@ impl Connector {
             (self.ivr.catalogue.flow(id), Arrival::new(&self.context, args, &without_state))
         else {
             tracing::error!(flow = id, "unknown IVR flow; returning the caller to the dial plan");
+            if self.ivr.has_transfer(&channel.id) {
+                return self.end_flow_transfer(&channel.id, Exit::HangUp, None);
+            }
             return self.request(Request::return_to_dialplan(&channel.id));
         };
         let (state, is_resumed) = match FlowState::of(channel) {
@@ -170,11 +187,17 @@ impl Connector {
             None => (FlowState::default(), false),
         };
         let catalogue = &self.ivr.catalogue;
+        let mut attributes = arrival.all_attributes();
+        attributes.extend(
+            self.ivr.transfers.get(&channel.id).into_iter().flat_map(|it| it.attributes.clone()),
+        );
         let (session, instruction) =
-            Session::start(flow, state.progress.clone(), arrival.all_attributes(), &|calendar| {
+            Session::start(flow, state.progress.clone(), attributes, &|calendar| {
                 catalogue.is_open(calendar)
             });
-        self.register_flow_caller(channel, &session);
+        if !self.ivr.has_transfer(&channel.id) {
+            self.register_flow_caller(channel, &session);
+        }
         let mut caller = IvrCaller {
             channel: channel.clone(),
             session,
@@ -203,7 +226,10 @@ impl Connector {
         }
         self.request(Request::answer(channel));
         self.request(Request::set_variable(channel, FLOW_VARIABLE, id));
-        let emergency_message = self.context.prompts.emergency_message().map(Utterance::Prompt);
+        // A caller who comes from a queue has heard the message there.
+        let is_new = caller.channel.variable("QC_CONTACT").is_none();
+        let emergency_message =
+            self.context.prompts.emergency_message().filter(|_| is_new).map(Utterance::Prompt);
         if self.play_to_caller(&mut caller, emergency_message.as_slice()) {
             caller.hears_emergency_message = true;
             caller.deferred = Some(instruction);
@@ -216,6 +242,9 @@ impl Connector {
     pub(super) fn on_ivr_event(&mut self, event: IvrEvent) {
         match event {
             IvrEvent::PollFlows => self.poll_flows(),
+            IvrEvent::TransferReady { channel, state, attributes } => {
+                self.on_transfer_ready(&channel, state.as_deref(), attributes)
+            }
             IvrEvent::Flows(response) => {
                 self.on_flows(response.map(|response| *response));
                 for (args, channel) in std::mem::take(&mut self.ivr.early).into_values() {
@@ -303,7 +332,9 @@ impl Connector {
             // The channel has probably ended. If not, the dial plan's fallback takes it.
             tracing::debug!(channel, status, "failed to play an IVR step");
             if self.ivr.callers.contains_key(&channel) {
-                self.request(Request::return_to_dialplan(&channel));
+                if !self.ivr.has_transfer(&channel) {
+                    self.request(Request::return_to_dialplan(&channel));
+                }
                 self.on_flow_caller_gone(&channel);
             }
         }
@@ -313,6 +344,7 @@ impl Connector {
     /// Ends the session on `channel`, if there is one, because the caller has hung up.
     pub(super) fn on_flow_caller_gone(&mut self, channel: &str) {
         self.ivr.early.remove(channel);
+        self.on_transferred_caller_gone(channel);
         if let Some(call) = self.ivr.callers.get(channel).map(|it| contact_id_of(&it.channel)) {
             self.unregister_caller(&call);
         }
@@ -326,6 +358,8 @@ impl Connector {
     /// Saves the session in its channel, and executes `instruction`. Nothing may be playing.
     fn instruct(&mut self, mut caller: IvrCaller, instruction: Instruction) {
         let channel = caller.channel.id.clone();
+        let is_cancelled = self.ivr.transfers.get(&channel).is_some_and(|it| it.is_cancelled);
+        let instruction = if is_cancelled { Instruction::Exit(Exit::HangUp) } else { instruction };
         self.ivr.last_turn += 1;
         caller.turn = self.ivr.last_turn;
         if matches!(instruction, Instruction::Exit(Exit::HangUp | Exit::Transfer(_))) {
@@ -379,6 +413,11 @@ impl Connector {
                 }
             }
             Instruction::RecordVoicemail(queue) => self.record_voicemail(&mut caller, queue),
+            Instruction::Exit(exit) if self.ivr.has_transfer(&channel) => {
+                self.end_flow_transfer(&channel, exit, Some(caller.session.progress()));
+                self.report_flow_session(&caller);
+                return self.retain_secrets(caller);
+            }
             Instruction::Exit(exit) => {
                 self.leave_flow(&channel, &exit, caller.asterisk_language().as_deref());
                 self.report_flow_session(&caller);

@@ -2,8 +2,10 @@
 
 use std::time::Duration;
 
+use acd::features::ivr::{Action, Destination, Flow, FlowId, FlowStep, SoundName, Speech, StepId};
 use acd::features::voicemail::limits::{DURATION_MAX, DURATION_MIN};
 use acd::ids::QueueId;
+use acd::text::Label;
 use ivr::{Input, Instruction};
 use tokio::time::Instant;
 
@@ -23,6 +25,28 @@ const END_TIMEOUT: Duration = Duration::from_secs(10);
 pub(super) enum VoicemailPhase {
     Beep,
     Recording { message: RecordedMessage, has_hung_up: bool },
+}
+
+/// Returns the flow of a `destination` that is a queue's voicemail.
+pub(super) fn flow_for(destination: &str) -> Option<Flow> {
+    let (queue, greeting) = Destination::new(destination).ok()?.voicemail()?;
+    let sound = |name| SoundName::new(name).ok().map(|sound| Speech::Sound { sound });
+    let greeting =
+        greeting.map(|prompt| Speech::Prompt { prompt }).or_else(|| sound("vm-intro"))?;
+    let step =
+        |id, speech, action| FlowStep { id, play: vec![speech], is_self_service: false, action };
+    let end = StepId::new("end").ok()?;
+    let record = Action::Voicemail { queue, next: end.clone(), otherwise: end.clone() };
+    let steps = vec![
+        step(StepId::new("record").ok()?, greeting, record),
+        step(end, sound("vm-goodbye")?, Action::HangUp {}),
+    ];
+    Some(Flow {
+        id: FlowId::new("voicemail").ok()?,
+        name: Label::new("Voicemail").ok()?,
+        language: None,
+        steps,
+    })
 }
 
 impl Connector {

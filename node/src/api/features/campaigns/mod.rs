@@ -1,5 +1,6 @@
 //! The `Campaigns` service, and the leader's tasks that dial and that apply erasures to lists.
 
+mod additions;
 mod dialling;
 mod erasure;
 mod promises;
@@ -10,7 +11,8 @@ use std::sync::Arc;
 use acd::Centre;
 use acd::asset::Asset;
 use acd::command::Submission;
-use acd::features::campaigns::limits::{PART_BYTES_MAX, PARTS_MAX};
+use acd::features::campaigns::limits::{EXTENDED_PARTS_MAX, PART_BYTES_MAX};
+use acd::features::campaigns::settings_level;
 use acd::features::campaigns::{Campaign, CampaignCommand, MANAGERS, RowState};
 use acd::ids::{CampaignId, QueueId};
 use acd::rejection::Rejection;
@@ -29,6 +31,7 @@ use proto::stored::v1::{self as stored, CallListRows, RowResult};
 use tonic::{Request, Response, Status};
 
 use super::StateGauge;
+use super::outbound::require_level;
 use super::outbound::{Failure, catch_up, complete_number, compute, number_plan, prepare_upload};
 use crate::api::auth::permissions::AccessRule::AnyOf;
 use crate::api::auth::permissions::ScopePolicy::{Commands, Filtered, Irrelevant};
@@ -57,6 +60,10 @@ pub(super) const METHODS: &[Method] = &[
         .api_keys(ApiKeyUse::WithQuorum),
     Method::new("/quorumcall.api.v1.Campaigns/ReportLine", AnyOf(&[Gateway]), Commands),
     Method::new("/quorumcall.api.v1.Campaigns/ReportDial", AnyOf(&[Gateway]), Commands),
+    Method::new("/quorumcall.api.v1.Campaigns/ReportMachine", AnyOf(&[Gateway]), Commands),
+    Method::new("/quorumcall.api.v1.Campaigns/ReportTrunk", AnyOf(&[Gateway]), Commands),
+    Method::new("/quorumcall.api.v1.Campaigns/UploadAddition", AnyOf(MANAGERS), Filtered)
+        .api_keys(ApiKeyUse::WithQuorum),
     Method::new(
         "/quorumcall.api.v1.Campaigns/RequestCallback",
         AnyOf(&[Ingress, Gateway]),
@@ -81,6 +88,11 @@ pub(super) const GAUGES: &[StateGauge] = &[
         name: "quorumcall_campaigns_suspended",
         help: "Number of running campaigns that are suspended at a site whose carrier rejects their calls.",
         read: |centre| running(centre).filter(|it| it.suspensions().next().is_some()).count(),
+    },
+    StateGauge {
+        name: "quorumcall_trunks_unavailable",
+        help: "Number of trunks that are full or failing, so that outbound calls prefer another site.",
+        read: Centre::unavailable_trunks,
     },
     StateGauge {
         name: "quorumcall_campaign_rows_remaining",
@@ -118,7 +130,7 @@ pub(super) fn add_to<RT: AsyncRuntime>(routes: Routes, context: &ServiceContext<
         administration,
         refusals: Default::default(),
     });
-    routes.add_service(server.max_decoding_message_size(PART_BYTES_MAX))
+    routes.add_service(server.max_decoding_message_size(PART_BYTES_MAX + additions::OVERHEAD_BYTES))
 }
 
 /// Reads and decodes a list asset.
@@ -147,7 +159,12 @@ impl<RT: AsyncRuntime> CampaignService<RT> {
     async fn check_creation(&self, create: &wire::Create) -> Result<(), Failure> {
         prepare_upload(&self.node).await?;
         dialler::parse_zone(create.settings.as_ref().map_or("", |it| &it.time_zone))?;
-        for part in create.list.iter().take(PARTS_MAX) {
+        require_level(&self.node, create.settings.as_ref().map_or(0, settings_level))?;
+        self.check_parts(&create.list).await
+    }
+
+    async fn check_parts(&self, list: &[stored::CallListPart]) -> Result<(), Failure> {
+        for part in list.iter().take(EXTENDED_PARTS_MAX) {
             let asset = Asset::try_from(part.asset.clone().unwrap_or_default())?;
             let content = self.node.assets().read(asset).await?;
             if compute::<RT, _>(|| dialler::list::count_rows(content)).await? != part.rows as usize
@@ -193,15 +210,23 @@ impl<RT: AsyncRuntime> Campaigns for CampaignService<RT> {
     ) -> Result<Response<api::Answer>, Status> {
         let caller = authenticated_caller(&message)?;
         let api::SubmitCampaignRequest { request, reason, command } = message.into_inner();
-        let Some(Command::Create(create)) = command.as_ref().and_then(|it| it.command.as_ref())
-        else {
-            let command = command.map(Group::Campaign);
-            return self
-                .administration
-                .administer_checked(caller, request, reason, command, None)
-                .await;
+        let checked = match command.as_ref().and_then(|it| it.command.as_ref()) {
+            Some(Command::Create(create)) => self.check_creation(create).await,
+            Some(Command::Append(append)) => self.check_parts(&append.list).await,
+            Some(Command::Configure(wire::Configure { settings: Some(settings), .. }))
+                if settings_level(settings) > acd::level::CAMPAIGNS =>
+            {
+                require_level(&self.node, settings_level(settings))
+            }
+            _ => {
+                let command = command.map(Group::Campaign);
+                return self
+                    .administration
+                    .administer_checked(caller, request, reason, command, None)
+                    .await;
+            }
         };
-        if let Err(failure) = self.check_creation(create).await {
+        if let Err(failure) = checked {
             return Ok(failure.response());
         }
         self.administration.administer(caller, request, reason, command.map(Group::Campaign)).await
@@ -325,11 +350,31 @@ impl<RT: AsyncRuntime> Campaigns for CampaignService<RT> {
         message: Request<wire::ReportDial>,
     ) -> Result<Response<api::Answer>, Status> {
         // Until the upgrade is finalised, every unanswered call would log a rejected command.
-        let (now, needs) = (self.node.state().view().centre().version(), acd::level::DIAL_RESULTS);
-        if now < needs {
-            return Ok(Failure::from(Rejection::NeedsUpgrade { now, needs }).response());
+        if let Err(failure) = require_level(&self.node, acd::level::DIAL_RESULTS) {
+            return Ok(failure.response());
         }
         self.submit_unaudited(message, Command::ReportDial).await
+    }
+
+    async fn report_machine(
+        &self,
+        message: Request<wire::ReportMachine>,
+    ) -> Result<Response<api::Answer>, Status> {
+        self.submit_unaudited(message, Command::ReportMachine).await
+    }
+
+    async fn report_trunk(
+        &self,
+        message: Request<wire::ReportTrunk>,
+    ) -> Result<Response<api::Answer>, Status> {
+        self.submit_unaudited(message, Command::ReportTrunk).await
+    }
+
+    async fn upload_addition(
+        &self,
+        message: Request<api::UploadAdditionRequest>,
+    ) -> Result<Response<api::UploadAdditionResponse>, Status> {
+        self.store_addition(&caller(&message)?, message.into_inner()).await.map(Response::new)
     }
 
     async fn request_callback(

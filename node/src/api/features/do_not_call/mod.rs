@@ -9,7 +9,7 @@ use acd::features::campaigns::MANAGERS;
 use acd::features::do_not_call::hash_number;
 use acd::features::do_not_call::limits::{PART_NUMBERS_MAX, PARTS_MAX};
 use acd::rejection::Rejection;
-use acd::roles::Role::{Admin, Agent, Ingress, Supervisor};
+use acd::roles::Role::{Admin, Agent, Gateway, Ingress, Supervisor};
 use dialler::do_not_call::{encode_part, is_part};
 use i18n::error_text;
 use openraft_rt::AsyncRuntime;
@@ -17,7 +17,9 @@ use proto::api::v1 as api;
 use proto::api::v1::change_do_not_call_request::Change;
 use proto::api::v1::do_not_call_server::{DoNotCall, DoNotCallServer};
 use proto::stored::v1 as stored;
-use proto::stored::v1::do_not_call_command::{Add, Command, DeleteImport, Remove};
+use proto::stored::v1::do_not_call_command::{
+    Add, AddMarketing, Command, DeleteImport, Import, ImportMarketing, OptOut, Remove,
+};
 use proto::stored::v1::submission::Command as Group;
 use tonic::{Request, Response, Status};
 
@@ -27,7 +29,7 @@ use crate::api::auth::permissions::AccessRule::AnyOf;
 use crate::api::auth::permissions::ScopePolicy::{Commands, Denied, Irrelevant};
 use crate::api::auth::permissions::{ApiKeyUse, Method, READERS};
 use crate::api::commands::administration::AdministrationService;
-use crate::api::common::intake::{authenticated_caller, caller};
+use crate::api::common::intake::{Intake, authenticated_caller, caller};
 use crate::api::context::ServiceContext;
 use crate::api::reads::service::{ReadsService, Viewer};
 use crate::errors;
@@ -43,6 +45,7 @@ pub(super) const METHODS: &[Method] = &[
     )
     .administrative()
     .api_keys(ApiKeyUse::WithQuorum),
+    Method::new("/quorumcall.api.v1.DoNotCall/OptOut", AnyOf(&[Gateway]), Commands),
     Method::new("/quorumcall.api.v1.DoNotCall/Upload", AnyOf(MANAGERS), Denied)
         .api_keys(ApiKeyUse::WithQuorum),
     Method::new(
@@ -96,18 +99,30 @@ impl<RT: AsyncRuntime> DoNotCallService<RT> {
                 ensure_key(&self.node).await?;
                 Command::DeleteImport(DeleteImport { list })
             }
+            Change::AddMarketing(number) => {
+                Command::AddMarketing(AddMarketing { hash: self.hash(&number).await? })
+            }
             Change::Import(import) => {
-                prepare_upload(&self.node).await?;
-                for part in import.parts.iter().take(PARTS_MAX) {
-                    let asset = Asset::try_from(part.clone())?;
-                    if !is_part(&self.node.assets().read(asset).await?) {
-                        return Err(malformed("Import.parts").into());
-                    }
-                    self.node.assets().replicate(asset).await?;
-                }
+                self.check_parts(&import.parts).await?;
                 Command::Import(import)
             }
+            Change::ImportMarketing(Import { list, parts }) => {
+                self.check_parts(&parts).await?;
+                Command::ImportMarketing(ImportMarketing { list, parts })
+            }
         })
+    }
+
+    async fn check_parts(&self, parts: &[stored::Asset]) -> Result<(), Failure> {
+        prepare_upload(&self.node).await?;
+        for part in parts.iter().take(PARTS_MAX) {
+            let asset = Asset::try_from(part.clone())?;
+            if !is_part(&self.node.assets().read(asset).await?) {
+                return Err(Rejection::Malformed { what: "Import.parts".into() }.into());
+            }
+            self.node.assets().replicate(asset).await?;
+        }
+        Ok(())
     }
 }
 
@@ -124,6 +139,20 @@ impl<RT: AsyncRuntime> DoNotCall for DoNotCallService<RT> {
             Err(failure) => return Ok(failure.response()),
         };
         self.administration.administer(caller, request, reason, Some(command)).await
+    }
+
+    async fn opt_out(
+        &self,
+        message: Request<api::OptOutRequest>,
+    ) -> Result<Response<api::Answer>, Status> {
+        let principal = caller(&message)?.to_string();
+        let command = match self.hash(&message.get_ref().number).await {
+            Ok(hash) => Some(Command::OptOut(OptOut { hash })),
+            Err(failure) => return Ok(failure.response()),
+        };
+        let command = Some(Group::DoNotCall(stored::DoNotCallCommand { command }));
+        let submission = stored::Submission { principal, command, ..Default::default() };
+        Ok(Intake::new(self.node.router().clone()).submit(submission).await)
     }
 
     async fn upload(

@@ -89,7 +89,7 @@ async fn screen_rescues<RT: AsyncRuntime>(node: &Node<RT>) -> Result<(), Failure
     }
     let (mut allowed, mut listed) = (Vec::new(), Vec::new());
     for (contact, number) in rescues {
-        match index.check(&number, &recent).listed {
+        match index.check_call(&number, &recent, false).listed {
             true => listed.push(contact),
             false => allowed.push(contact),
         }
@@ -105,14 +105,18 @@ async fn withdraw_listed_calls<RT: AsyncRuntime>(node: &Node<RT>) -> Result<(), 
             it.callback().rescued || it.details.as_ref().is_none_or(|it| it.origin.is_none())
         };
         let calls = view.centre().pending_calls().into_iter().filter(|(it, _)| is_outbound(it));
-        let calls: Vec<_> = calls.map(|(it, number)| (it.id.clone(), it.seq, number)).collect();
+        let calls: Vec<_> = calls
+            .map(|(it, number)| {
+                (it.id.clone(), it.seq, number, view.centre().is_marketing_call(it))
+            })
+            .collect();
         (calls, view.centre().recent_do_not_call().clone())
     };
     let index = node.state().do_not_call_index();
     let find = move || {
         // A later contact has passed its own check, or is exempt.
-        let listed = calls.into_iter().filter(|(_, seq, number)| {
-            let found = index.check(number, &recent);
+        let listed = calls.into_iter().filter(|(_, seq, number, is_marketing)| {
+            let found = index.check_call(number, &recent, *is_marketing);
             found.listed && found.change.is_some_and(|change| change.revision > seq.0)
         });
         Ok(listed.map(|(contact, ..)| contact).collect::<Vec<_>>())

@@ -157,8 +157,15 @@ fn catalogue(centre: &Centre) -> api::PromptCatalogue {
         prompt: Some(prompt.into()),
         used_by: users.remove(&prompt.id).unwrap_or_default(),
     });
-    let queues = centre.queue_prompts();
-    let queues = queues.map(|(id, it)| Queue { id: id.to_string(), prompts: Some(it.into()) });
+    let queues = centre.tables().queues().filter_map(|queue| {
+        let (prompts, exits) =
+            (queue.treatment.prompts.as_deref(), queue.treatment.exits.as_deref());
+        (prompts.is_some() || exits.is_some()).then(|| Queue {
+            id: queue.id().to_string(),
+            prompts: Some(prompts.map(Into::into).unwrap_or_default()),
+            exits: exits.map(Into::into),
+        })
+    });
     let mut queues: Vec<_> = queues.collect();
     queues.sort_by(|one, other| one.id.cmp(&other.id));
     api::PromptCatalogue {

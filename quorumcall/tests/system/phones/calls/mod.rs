@@ -5,6 +5,7 @@ pub mod cross_site;
 mod dial_plan;
 mod dialled_numbers;
 pub mod external_parties;
+mod flow_destinations;
 mod ivr;
 mod one_call;
 pub mod outbound;

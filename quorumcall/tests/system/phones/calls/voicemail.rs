@@ -51,7 +51,7 @@ fn spool(asterisk: &Asterisk) -> Vec<u64> {
 }
 
 /// Waits until the spool has `count` messages of at least two seconds.
-fn wait_for_speech(asterisk: &Asterisk, count: usize) {
+pub(super) fn wait_for_speech(asterisk: &Asterisk, count: usize) {
     poll_until("the message is recorded", || {
         spool(asterisk).iter().filter(|bytes| **bytes >= TWO_SECONDS_BYTES).count() == count
     });
@@ -65,7 +65,7 @@ fn dial(phone: &Phone) -> Call {
     phone.dial(Dial::to(FLOW_NUMBER).from(CUSTOMER))
 }
 
-async fn voices_in(centre: &PhoneFixture, contact: &str) -> Vec<String> {
+pub(super) async fn voices_in(centre: &PhoneFixture, contact: &str) -> Vec<String> {
     let client = Client::new(&centre.identity("quality"), &[], TEST_TIMEOUT).expect("a node");
     let file = centre.file("voicemail.wav");
     fs::write(&file, client.voicemail_audio(None, contact).await.expect("audio"))

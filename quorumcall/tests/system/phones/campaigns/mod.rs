@@ -2,9 +2,11 @@
 
 mod callbacks;
 mod carrier_fault;
+mod machines;
 mod predictive;
 mod preview;
 mod site_loss;
+mod trunks;
 
 use std::time::{Duration, Instant};
 
@@ -74,6 +76,16 @@ impl Supervisor {
 
     /// Starts a campaign with one attempt per row, in a time zone where it is noon.
     pub async fn start_campaign(&self, mode: DialMode, rows: Vec<CallListRow>) {
+        self.start_with(CAMPAIGN, mode, rows, default_settings()).await;
+    }
+
+    async fn start_with(
+        &self,
+        id: &str,
+        mode: DialMode,
+        rows: Vec<CallListRow>,
+        other_settings: CampaignSettings,
+    ) {
         let part = self.0.ask(CallListRows { rows, ..Default::default() }).await.expect("uploaded");
         let asset = part.asset.expect("an asset").try_into().expect("a valid asset");
         let settings = CampaignSettings {
@@ -86,10 +98,10 @@ impl Supervisor {
             attempts: 1,
             abandon_limit_permille: 50,
             abandon_prompt: (mode == DialMode::Predictive).then(|| ABANDON_PROMPT.into()),
-            ..default_settings()
+            ..other_settings
         };
         let create = CampaignCommand::Create {
-            campaign: CampaignId::new(CAMPAIGN).expect("a valid id"),
+            campaign: CampaignId::new(id).expect("a valid id"),
             settings: settings.into(),
             list: vec![CallListPart { asset, rows: part.rows }],
             paused: false,

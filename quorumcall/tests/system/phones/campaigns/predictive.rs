@@ -2,10 +2,11 @@
 
 use std::time::{Duration, Instant};
 
+use acd::features::campaigns::default_settings;
 use phone_lab::{Asterisk, AutoResponse, Phone, with_asterisk};
-use proto::stored::v1::{DialMode, RowResult};
+use proto::stored::v1::{CampaignSettings, DialMode, RowResult};
 
-use super::{ABANDON_PROMPT, Supervisor, answer_next, row_of, rows};
+use super::{ABANDON_PROMPT, CAMPAIGN, Supervisor, answer_next, row_of, rows};
 use crate::phones::calls::prompts::upload_lasting;
 use crate::phones::fixture::{Connector, PhoneFixture};
 use crate::phones::{kyiv_config, log_in};
@@ -26,6 +27,10 @@ struct Dialler {
 impl Dialler {
     /// Starts the campaign, and holds conversations until it dials its first predictive line.
     async fn warm_up(name: &str, row_count: usize) -> Self {
+        Self::warm_up_with(name, row_count, default_settings()).await
+    }
+
+    async fn warm_up_with(name: &str, row_count: usize, settings: CampaignSettings) -> Self {
         let centre = PhoneFixture::bootstrap_centre(name);
         upload_lasting(&centre, ABANDON_PROMPT, "default", ABANDON_PROMPT, Duration::from_secs(2));
         let kyiv = Asterisk::start(kyiv_config());
@@ -34,8 +39,10 @@ impl Dialler {
         let (customers, anna) = (kyiv.caller("ann"), kyiv.phone("anna"));
         log_in(&anna).await;
         let supervisor = Supervisor::of(&centre);
-        supervisor.start_campaign(DialMode::Predictive, rows(row_count)).await;
-        for _ in 0..WARM_UP_CALLS {
+        // Detection errors use a part of the allowance.
+        let calls = WARM_UP_CALLS + u32::from(settings.machine_error_permille.is_some());
+        supervisor.start_with(CAMPAIGN, DialMode::Predictive, rows(row_count), settings).await;
+        for _ in 0..calls {
             anna.next_incoming_call().await.answer();
             supervisor.end_conversation(&answer_next(&customers, "anna").await).await;
         }
@@ -70,8 +77,9 @@ fn lines_are_bridged_cancelled_or_abandoned_with_a_message() {
         supervisor.end_conversation(&call).await;
         let report = supervisor.wait_until(|report| report.remaining == 0).await;
         assert!(!report.can_overdial, "{report:?}");
-        let expected = [RowResult::Busy, RowResult::Reached, RowResult::Abandoned];
-        assert_eq!(supervisor.results().await[21..], expected);
+        let expected =
+            [RowResult::DoNotCall, RowResult::Busy, RowResult::Reached, RowResult::Abandoned];
+        assert_eq!(supervisor.results().await[20..], expected);
         assert_eq!(customers.incoming_count(), 24);
     });
 }
@@ -85,6 +93,38 @@ fn phone_that_does_not_auto_answer_abandons_only_one_call() {
         dialler.anna.until_ended().await;
         dialler.centre.wait_for_presence("anna", "not-ready");
         assert_eq!(dialler.supervisor.results().await[20], RowResult::Abandoned);
+    });
+}
+
+#[test]
+fn person_reaches_an_agent_and_suspected_machine_can_opt_out() {
+    with_asterisk(async || {
+        let settings = CampaignSettings {
+            opt_out_key: Some("9".into()),
+            machine_error_permille: Some(10),
+            ..default_settings()
+        };
+        let dialler = Dialler::warm_up_with("campaign-machines", 23, settings).await;
+        let Dialler { supervisor, customers, anna, centre, .. } = &dialler;
+        let person = customers.next_incoming_call().await;
+        person.answer();
+        person.mute(true);
+        person.say(&phone_lab::voice_samples("ann", Duration::from_millis(300))).await;
+        person.until_hears("anna").await;
+        supervisor.end_conversation(&person).await;
+
+        // A continuous tone sounds like a recorded greeting.
+        let machine = answer_next(customers, ABANDON_PROMPT).await;
+        machine.send_dtmf("9");
+        machine.until_ended().await;
+        assert_eq!(anna.incoming_count(), WARM_UP_CALLS as usize + 2);
+        centre
+            .cli()
+            .watch_until(&["dnc", "check", &machine.number()], |json| json["listed"] == true);
+        assert_eq!(
+            supervisor.results().await[21..],
+            [RowResult::Reached, RowResult::AnsweringMachine]
+        );
     });
 }
 

@@ -6,6 +6,7 @@
 mod benchmark;
 mod failures;
 mod features;
+mod firefox;
 mod firewall;
 pub mod laptop;
 mod site;
