@@ -237,6 +237,15 @@ function consultRow(workspace, interaction, consult) {
 const callout = (tone, name, ...content) =>
   h('p', {class: `callout is-${tone}`}, icon(name), h('span', {class: 'grow'}, ...content))
 
+/** Shows the state of a transfer to a flow. @param {import('./model.js').Contact} contact */
+function flowCallout({state, attributes: {transfer_flow: flow, transfer_result: result}}) {
+  if (!flow || (flow.startsWith('voicemail:') && result !== 'unavailable')) return undefined
+  if (!result && state === 'held') return callout('accent', 'flow', t('agent-flow-running', {flow}))
+  if (result === 'unavailable') return callout('warn', 'alert', t('agent-flow-unavailable', {flow}))
+  if (!result || result.startsWith('cancelled:')) return callout('warn', 'alert', t('agent-flow-interrupted', {flow}))
+  return callout('neutral', 'flow', t('agent-flow-ended', {flow, step: result}))
+}
+
 /** Builds the badges of a call's recording and mute state. @param {Workspace} workspace @param {Interaction} interaction */
 function stateBadges({session}, {contact, saved, isMuted, legs}) {
   if (!isTalking(contact)) return []
@@ -264,6 +273,7 @@ export function callCard(workspace, interaction) {
   ])
   const reason = routingReason(screenPop?.why ?? '', contact.channel)
   const callouts = [
+    flowCallout(contact),
     isUnverified(contact) &&
       callout('warn', 'alert', h('b', null, t('agent-redial-title')), ' ', t('agent-redial-detail')),
     notes && callout('neutral', 'file', h('bdi', {class: 'note'}, notes)),

@@ -43,13 +43,13 @@ import {describeChoices, ivrPathOf} from '../reports/ivr-choices.js'
  *   page: CrmPage | null, script?: import('./script-card.js').ContactScript,
  *   links?: {contact: string, ids: string[], agent: string}[],
  * }} ScreenPop
- * @typedef {{agent?: string, queue?: string, number?: string}} Target Exactly one field is set.
+ * @typedef {{agent?: string, queue?: string, number?: string, flow?: string}} Target Exactly one field is set.
  */
 
 const CALL_CHANNELS = ['voice', 'callback', 'outgoing']
 const CHANNELS = [...CALL_CHANNELS, 'chat', 'email', 'message', 'voicemail']
 /** Attributes that have their own place in the workspace. */
-const SHOWN_ATTRIBUTES = ['from', 'to', 'name', 'callback', 'notes']
+const SHOWN_ATTRIBUTES = ['from', 'to', 'name', 'callback', 'notes', 'transfer_flow', 'transfer_result']
 /** Contact states, the most urgent first. */
 const URGENCY = ['offered', 'connected', 'held', 'accepted', 'wrap-up']
 /** A national prefix after the country code, as in `+380 (0)44`. In Italy the zero is part of the number. */

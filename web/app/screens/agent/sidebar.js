@@ -141,7 +141,7 @@ export class Sidebar {
     const open = async () => (await lazy.conversation()).openInbox(workspace)
     return h(
       'div',
-      {key: 'inbox', class: 'pane__note'},
+      {key: 'inbox', class: 'pane__inbox'},
       button(t('agent-inbox'), {icon: 'mail', ...bind('I'), ...workspace.trigger('inbox', open)}),
     )
   }

@@ -89,6 +89,22 @@ export async function editCampaign(context, {id, settings, revision, created_at}
 }
 
 /** @param {import('./model.js').Campaign} campaign @param {AbortSignal} signal */
+export function addRows({id}, signal) {
+  const file = listFileFields('/v1/call-lists', t('campaigns-add-hint'), {hasId: false})
+  return openDialog({
+    title: t('campaigns-add'),
+    subtitle: id,
+    body: file.element,
+    submitLabel: t('campaigns-add'),
+    signal,
+    async onSubmit() {
+      const {rows, duplicates} = await file.store(`/v1${campaignPath(id)}/rows`)
+      toast(t('campaigns-done-add', {added: formatNumber(rows - duplicates), duplicates: formatNumber(duplicates)}))
+    },
+  })
+}
+
+/** @param {import('./model.js').Campaign} campaign @param {AbortSignal} signal */
 export function resetRows(campaign, signal) {
   const options = resettableResults(campaign).map(value => ({value, label: t(`campaigns-result-${value}`)}))
   return confirmPlan({

@@ -8,7 +8,7 @@ import {LOCALE, t} from '../../core/i18n.js'
 import {download} from '../../core/transfer.js'
 import {saveFile} from '../admin/section.js'
 import {factList, plainTable, ratio, urlOf} from '../dashboard/shared.js'
-import {canManage, confirmAction, editCampaign, resetRows} from './actions.js'
+import {addRows, canManage, confirmAction, editCampaign, resetRows} from './actions.js'
 import {
   abandonRate,
   activityOf,
@@ -180,6 +180,8 @@ export function showCampaign(context, id) {
         (status === 'paused' ? action('resume', {icon: 'play', kind: 'primary'}) : action('pause', {icon: 'hold'})),
       status !== 'ended' &&
         button(t('campaigns-edit'), {key: 'edit', onclick: () => editCampaign(context, campaign).then(refresh)}),
+      activity !== 'ended' &&
+        button(t('campaigns-add'), {key: 'add', onclick: () => addRows(campaign, signal).then(refresh)}),
       activity !== 'ended' &&
         resettableResults(campaign).length > 0 &&
         button(t('campaigns-reset'), {key: 'reset', onclick: () => resetRows(campaign, signal).then(refresh)}),

@@ -48,7 +48,7 @@ function problemsView({problems, file}) {
 }
 
 /** Builds the fields `file` and `id`, and the mapping step. @param {string} checkPath Takes a preview of each chosen file. @param {string} hint */
-export function listFileFields(checkPath, hint) {
+export function listFileFields(checkPath, hint, {hasId = true} = {}) {
   const fields = [
     field({
       label: t('campaigns-file'),
@@ -139,7 +139,7 @@ export function listFileFields(checkPath, hint) {
   })
 
   return {
-    element: h('div', {class: 'stack list-file'}, fields[0], view, mapping.element, problems, fields[1]),
+    element: h('div', {class: 'stack list-file'}, fields[0], view, mapping.element, problems, hasId && fields[1]),
     hasUnusableRows: () => Boolean(report?.unusable),
     /** Uploads the file, provided that the user has seen its report. @param {string} path @param {Record<string, string>} [query] */
     store(path, query = {}) {

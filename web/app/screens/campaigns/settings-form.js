@@ -62,7 +62,7 @@ export function settingsFields(settings, directory, prompts) {
     field({name, label, value: settings[name] ?? '', required: true, ...attributes})
   /** @type {typeof input} */
   const number = (name, label, attributes) => input(name, label, {type: 'number', ...attributes})
-  /** @param {'queue' | 'abandon_prompt' | 'machine_disposition'} name @param {string} label @param {Option[]} options @param {object} [attributes] */
+  /** @param {'queue' | 'abandon_prompt' | 'opt_out_key' | 'machine_disposition'} name @param {string} label @param {Option[]} options @param {object} [attributes] */
   const choice = (name, label, options, attributes) =>
     input(name, label, {options: [{value: '', label: '–'}, ...including(options, [settings[name]])], ...attributes})
   const named = (/** @type {string} */ value) => ({value, label: value})
@@ -82,6 +82,18 @@ export function settingsFields(settings, directory, prompts) {
     }),
     choice('abandon_prompt', t('campaigns-abandon-prompt'), prompts.map(named), {
       hint: t('campaigns-abandon-prompt-hint'),
+    }),
+    choice('opt_out_key', t('campaigns-opt-out-key'), [...'1234567890*#'].map(named), {
+      required: false,
+      hint: t('campaigns-opt-out-key-hint'),
+    }),
+    number('machine_error_permille', t('campaigns-machine-error'), {
+      value: settings.machine_error_permille ? settings.machine_error_permille / 10 : '',
+      required: false,
+      min: 0.1,
+      max: 50,
+      step: 0.1,
+      hint: t('campaigns-machine-error-hint'),
     }),
   )
   const onMode = (/** @type {string} */ mode) => {
@@ -184,6 +196,8 @@ export function readSettings(form, createdAt) {
     retry_dispositions: data.getAll('retry_dispositions'),
     conversion_dispositions: data.getAll('conversion_dispositions'),
     abandon_limit_permille: isPredictive ? Math.round(10 * Number(text('abandon_limit_permille'))) : undefined,
+    opt_out_key: (isPredictive && text('opt_out_key')) || null,
+    machine_error_permille: (isPredictive && Math.round(10 * Number(text('machine_error_permille')))) || null,
     abandon_prompt: isPredictive ? text('abandon_prompt') : undefined,
   }
 }

@@ -8,6 +8,7 @@ import {t} from '../../core/i18n.js'
 import {listFileFields} from '../campaigns/list-file.js'
 import {watch} from '../campaigns/watch.js'
 import {formValue, urlOf} from '../dashboard/shared.js'
+import {isMarketingOnly, scopeField} from './scope.js'
 
 /** @typedef {import('../../api-types.js').DoNotCallList} List */
 
@@ -32,14 +33,16 @@ export function listsCard(canEdit, onChange, signal) {
     const file = listFileFields(`/v1${listPath('new')}`, t('dnc-file-hint'))
     confirm({
       title: t('dnc-import'),
-      fields: file.element,
+      fields: [file.element, scopeField()],
       submitLabel: t('dnc-import'),
       done: t('dnc-imported'),
       plan: form => {
         const isReplacement = lists.some(({id}) => id === formValue(form, 'id'))
-        return t(isReplacement && !file.hasUnusableRows() ? 'dnc-effect-replace' : 'dnc-effect-import')
+        if (isReplacement && !file.hasUnusableRows()) return t('dnc-effect-replace')
+        return t(isMarketingOnly(form) ? 'dnc-effect-marketing' : 'dnc-effect-import')
       },
-      apply: ({form, reason}) => file.store(`/v1${listPath(formValue(form, 'id'))}`, {reason}),
+      apply: ({form, reason}) =>
+        file.store(`/v1${listPath(formValue(form, 'id'))}`, {reason, marketing: isMarketingOnly(form) ? 'true' : ''}),
     })
   }
 
@@ -57,12 +60,17 @@ export function listsCard(canEdit, onChange, signal) {
     })
 
   /** @param {List} list */
-  const item = ({id, numbers, change: {by, at, reason}}) =>
+  const item = ({id, numbers, marketing, change: {by, at, reason}}) =>
     h(
       'li',
       {key: id},
       h('span', {class: 'glyph is-neutral hide-sm'}, icon('file')),
-      h('span', {class: 'lines grow'}, h('b', null, id), h('small', null, joinParts([by, formatDateTime(at), reason]))),
+      h(
+        'span',
+        {class: 'lines grow'},
+        h('b', null, id),
+        h('small', null, joinParts([marketing ? t('dnc-marketing') : '', by, formatDateTime(at), reason])),
+      ),
       h('span', {class: 'num'}, t('dnc-numbers', {count: formatNumber(numbers)})),
       canEdit && button(t('dnc-delete'), {small: true, onclick: () => deleteList(id)}),
     )

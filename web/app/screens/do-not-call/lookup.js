@@ -7,6 +7,7 @@ import {h, patch} from '../../core/dom.js'
 import {formatDateTime, formatPhone, joinParts} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
 import {formValue} from '../dashboard/shared.js'
+import {isMarketingOnly, scopeField} from './scope.js'
 
 /** @param {boolean} canRemove @param {AbortSignal} signal */
 export function lookupCard(canRemove, signal) {
@@ -50,18 +51,23 @@ export function lookupCard(canRemove, signal) {
       danger: action === 'remove',
       reasonRequired: action === 'remove',
       signal,
-      plan: () => t(`dnc-effect-${action}`),
-      apply: ({reason}) => change('POST', `/v1/do-not-call/${action}`, {number, reason}),
+      fields: action === 'add' ? scopeField() : undefined,
+      plan: form => t(`dnc-effect-${isMarketingOnly(form) ? 'marketing' : action}`),
+      apply: ({form, reason}) =>
+        change('POST', `/v1/do-not-call/${action}`, {number, reason, marketing: isMarketingOnly(form) || undefined}),
     })
     if (isApplied) check(number)
   }
 
   /** @param {import('../../api-types.js').DoNotCallStatus} status */
-  function statusBanner({number, listed, change: last, list}) {
-    const action = listed ? 'remove' : 'add'
+  function statusBanner({number, listed, marketing, change: last, list}) {
+    const action = (/** @type {'add' | 'remove'} */ name) =>
+      button(t(`dnc-${name}`), {onclick: () => confirm(name, number)})
     return banner({
-      tone: listed ? 'bad' : 'good',
-      title: t(listed ? 'dnc-listed' : 'dnc-not-listed', {number: formatPhone(number)}),
+      tone: marketing ? 'warn' : listed ? 'bad' : 'good',
+      title: t(marketing ? 'dnc-listed-marketing' : listed ? 'dnc-listed' : 'dnc-not-listed', {
+        number: formatPhone(number),
+      }),
       detail:
         last &&
         joinParts([
@@ -70,7 +76,7 @@ export function lookupCard(canRemove, signal) {
           formatDateTime(last.at),
           last.reason,
         ]),
-      actions: (!listed || canRemove) && button(t(`dnc-${action}`), {onclick: () => confirm(action, number)}),
+      actions: [(!listed || marketing) && action('add'), listed && canRemove && action('remove')],
     })
   }
 

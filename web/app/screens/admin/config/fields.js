@@ -22,7 +22,9 @@ import {formatDay, formatDurationText, formatHours, weekdayName} from './values.
 const LABELLED = new Set(
   `auto_answer calendar call_back_abandoned channels closed empty greeting holidays home_site key length_max music name
   offer_timeout only overflow periodic_announcement phone pick queues recording resolves ring_all roles site softphone
-  strategy target.percent target.within teams time_zone wait_max web_owned work wrap_up`.split(/\s+/),
+  strategy survey survey.csat survey.nps target.percent target.within teams time_zone wait_max web_owned work wrap_up`.split(
+    /\s+/,
+  ),
 )
 const DURATIONS = new Set(['offer_timeout', 'target.within', 'wait_max', 'wrap_up'])
 
@@ -41,12 +43,13 @@ function parseValue(toml) {
 
 /**
  * Describes what happens to contacts that a queue does not admit.
- * @param {string | {queue: string}} treatment
+ * @param {string | Record<string, string>} treatment
  * @param {Config} [config]
  */
 export function describeTreatment(treatment, config) {
   if (typeof treatment === 'string') return t(`config-treatment-${treatment}`)
-  return t('config-treatment-queue', {name: nameIn(config, 'queue', treatment.queue)})
+  const [[kind, id]] = Object.entries(treatment)
+  return t(`config-treatment-${kind}`, {name: nameIn(config, kind === 'flow' ? kind : 'queue', id)})
 }
 
 /** Returns a language's name in the user's language. @param {string} code */
@@ -73,6 +76,8 @@ function labelOf(field, config) {
       return t('config-row-name', {language: languageName(key)})
     case 'canned_replies':
       return t('config-canned-row', {name: key})
+    case 'keys':
+      return t('config-row-key', {key})
     case 'weekly':
       return weekdayName(key)
     case 'special':
@@ -98,6 +103,10 @@ function describeValue(field, toml, config) {
   if (/^(weekly|special)\./.test(field)) return formatHours(value)
   if (/^queues\./.test(field)) return t('config-priority', {number: value})
   if (/^(step 1\.)?skills\./.test(field)) return t('config-level', {number: value})
+  if (/^(closed|empty|overflow|keys\..)$/.test(field)) {
+    const [, kind, id] = /(\w+) = "(.*)"/.exec(toml) ?? []
+    return describeTreatment(kind ? {[kind]: id} : value, config)
+  }
   switch (field) {
     case 'holidays':
       return formatDay(toml)
@@ -125,12 +134,6 @@ function describeValue(field, toml, config) {
     case 'recording': {
       const [share, keep] = [/share = (\d+)/, /keep = "(.*?)"/].map(it => it.exec(toml)?.[1] ?? '')
       return t('config-recording-summary', {share, keep: formatDurationText(keep)})
-    }
-    case 'closed':
-    case 'empty':
-    case 'overflow': {
-      const queue = /queue = "(.*)"/.exec(toml)?.[1]
-      return describeTreatment(queue ? {queue} : value, config)
     }
     case 'phone':
       return toml.replace(

@@ -7,7 +7,7 @@ const SETS = new Set(['channels', 'holidays', 'queues', 'roles', 'sites', 'teams
 const isTable = value => typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** The tables that are one value, because they hold exactly one alternative. */
-const ALTERNATIVES = new Set(['closed', 'overflow', 'phone', 'site_policy'])
+const ALTERNATIVES = new Set(['closed', 'keys', 'overflow', 'phone', 'site_policy'])
 
 /**
  * Compares JSON values, ignoring the order of keys.

@@ -17,6 +17,7 @@ import {ACTION_GLYPHS} from './labels.js'
 import {addStep, LIMITS, removeStep, startAt, toDraft, toEntry} from './model.js'
 import {findProblems, locateError} from './problems.js'
 import {actionOptions, bound, stepFields} from './step-form.js'
+import {tryFlow} from './trial.js'
 
 /** @typedef {import('../config/model.js').Config} Config */
 /** @typedef {import('./model.js').Step} Step */
@@ -251,8 +252,14 @@ export function createEditor(options) {
           run: () => restructure(() => addStep(draft, value)),
         }))
   const add = isEditable && menu({label: t('flows-add-step'), trigger: [icon('plus'), t('flows-add-step')], items})
+  const onTry = () => {
+    const problems = findProblems(draft)
+    if (problems.length) showProblems(problems)
+    else tryFlow(toEntry(draft), config, signal)
+  }
+  const actions = [button(t('flows-try'), {icon: 'play', onclick: onTry}), add]
   const diagram = card(
-    {title: t('flows-graph'), subtitle: t('flows-graph-hint'), actions: add, class: 'admin-card flow-diagram'},
+    {title: t('flows-graph'), subtitle: t('flows-graph-hint'), actions, class: 'admin-card flow-diagram'},
     graph.element,
     legend(),
   )

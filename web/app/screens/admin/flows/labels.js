@@ -20,12 +20,15 @@ export const ACTION_GLYPHS = {
   voicemail: ['voicemail', 'teal'],
   queue: ['headset', 'good'],
   transfer: ['transfer', 'violet'],
+  dial: ['phone', 'violet'],
   hang_up: ['phone-end', 'neutral'],
 }
 
 /** The keys of a step, except `menu` and `cases`, whose entries are fields of their own. */
 const STEP_KEYS = `play self_service language calendar open closed input digits min_digits sensitive attempts timeout
-  invalid lookup on_error branch callback voicemail queue priority transfer hang_up next otherwise`.split(/\s+/)
+  invalid lookup on_error branch callback voicemail queue priority transfer dial range hang_up next otherwise`.split(
+  /\s+/,
+)
 const STEP_FIELD = new RegExp(`^step (.+?)\\.(?:(menu|cases)\\.(.+)|(${STEP_KEYS.join('|')}))$`)
 
 /** @param {Action} action */
@@ -36,7 +39,7 @@ export const keyLabel = key => t(`flows-key-${key.replace('_', '-')}`)
 /** Names the condition under which an action takes an exit. @param {Action} action @param {import('./model.js').Exit} exit */
 export function exitLabel(action, exit) {
   const isSpecific =
-    ['menu', 'input', 'lookup', 'branch', 'callback', 'voicemail'].includes(action) && exit !== 'on_error'
+    ['menu', 'input', 'lookup', 'branch', 'dial', 'callback', 'voicemail'].includes(action) && exit !== 'on_error'
   return isSpecific ? t(`flows-exit-${action}-${exit}`) : keyLabel(exit)
 }
 

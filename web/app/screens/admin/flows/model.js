@@ -37,6 +37,7 @@ export const ACTIONS = /** @type {const} */ ({
   voicemail: ['next', 'otherwise'],
   queue: [],
   transfer: [],
+  dial: ['otherwise'],
   hang_up: [],
   language: ['next'],
   next: ['next'],
@@ -78,7 +79,7 @@ function writeSpeech({kind, value, unit, subunit}) {
 /** @param {Record<string, any>} table @param {number} key @param {Map<string, number>} keys @returns {Step} */
 function parseStep(table, key, keys) {
   const action = actionOf(table)
-  const scalars = [...(hasOperand(action) ? [action] : []), ...(NUMBERS[action] ?? []), 'timeout']
+  const scalars = [...(hasOperand(action) ? [action] : []), ...(NUMBERS[action] ?? []), 'timeout', 'range']
   const cases = (/** @type {Record<string, string>} */ all = {}) =>
     Object.entries(all).map(([value, id]) => ({value, target: keys.get(id)}))
   return {
@@ -116,6 +117,7 @@ function writeStep(step, ids) {
   if (hasOperand(action)) table[action] = values[action] ?? ''
   if (action === 'menu') table.menu = cases
   if (action === 'branch') table.cases = cases
+  if (action === 'dial') table.range = values.range
   if (action === 'hang_up') table.hang_up = true
   if (action === 'input' && step.isSensitive) table.sensitive = true
   if (waitsForKeys(action) && values.timeout) table.timeout = values.timeout

@@ -45,6 +45,7 @@ function checkStep(step, isDuplicate) {
     }
   }
   if (hasOperand(action)) checks.push([action, required(step.values[action])])
+  if (action === 'dial') checks.push(['range', required(step.values.range)])
   const numbers = [
     ...(action === 'input' ? ['digits', 'min_digits'] : action === 'queue' ? ['priority'] : []),
     ...(waitsForKeys(action) ? ['attempts', 'timeout'] : []),

@@ -252,6 +252,13 @@ function actionFields(context) {
       return [languageField(prompts, operand())]
     case 'transfer':
       return [field({...operand(), inputmode: 'tel', hint: t('flows-transfer-hint')})]
+    case 'dial':
+      return [
+        fieldPair(
+          attributeField(context, operand()),
+          field({label: keyLabel('range'), placeholder: '200-299', ...boundValue(step, 'range')}),
+        ),
+      ]
     case 'branch':
       return [attributeField(context, operand())]
     case 'input':

@@ -3,12 +3,12 @@
 import {field} from '../../../components/field.js'
 import {h} from '../../../core/dom.js'
 import {t} from '../../../core/i18n.js'
-import {describeTreatment} from '../config/fields.js'
 import {fieldPair, formSection, notifyInput, switchField, toOptions} from '../config/form.js'
 import {durationMs} from '../config/values.js'
 import {listEditor} from '../list-editor.js'
 import {inputValue} from '../section.js'
 import {cannedRepliesSection} from './canned-replies.js'
+import {decodeTreatment, EXITS_LEVEL, flowTreatments, keysSection, readKeys, treatmentList} from './exits.js'
 import {readRecording, recordingSection} from './recording.js'
 
 const CHANNELS = ['voice', 'callback', 'chat', 'email', 'message']
@@ -17,9 +17,8 @@ const SECONDS_MAX = 400 * 86_400
 /** The feature level that added ring-all, the rule for queues without agents, and prompts. */
 const PBX_FEATURES_LEVEL = 5
 const CANNED_REPLIES_LEVEL = 5
+const SURVEYS = ['csat', 'nps']
 const PERIODIC = 'periodic_announcement'
-/** The prefix of the options that send contacts to another queue. */
-const TO_QUEUE = 'queue:'
 
 /** The values that the form proposes for a new queue. */
 const NEW_QUEUE = {
@@ -83,8 +82,8 @@ function channelsField(checked) {
   )
 }
 
-/** @param {Record<string, any>} queue @param {string[] | null} prompts */
-function promptsSection(queue, prompts) {
+/** @param {Record<string, any>} queue @param {string[] | null} prompts @param {boolean} hasSurvey */
+function promptsSection(queue, prompts, hasSurvey) {
   /** @param {string} name @param {string} value @param {string} [none] */
   function promptField(name, value = '', none = t('config-none')) {
     const options = [...new Set(['', ...(prompts ?? []), value])].map(id => ({value: id, label: id || none}))
@@ -109,6 +108,7 @@ function promptsSection(queue, prompts) {
     !prompts?.length && h('small', null, t(prompts ? 'config-no-prompts' : 'config-prompts-unavailable')),
     fieldPair(promptField('greeting', queue.greeting), promptField('music', queue.music, t('config-pbx-music'))),
     fieldPair(periodic, every),
+    hasSurvey && fieldPair(...SURVEYS.map(name => promptField(`survey.${name}`, queue.survey?.[name]))),
   )
 }
 
@@ -120,6 +120,7 @@ function promptsSection(queue, prompts) {
  */
 export function queueForm(entry, config, prompts) {
   const hasPbxFeatures = config.feature_level >= PBX_FEATURES_LEVEL
+  const hasExits = config.feature_level >= EXITS_LEVEL
   /** @type {Record<string, any>} */
   const queue = {...NEW_QUEUE, ...entry}
   const [firstStep, ...laterSteps] = queue.step
@@ -131,11 +132,13 @@ export function queueForm(entry, config, prompts) {
 
   /** @param {string} name @param {string} [none] The label for no treatment, if the field is optional. */
   function treatmentField(name, none) {
-    const key = (/** @type {any} */ it) => (it.queue ? TO_QUEUE + it.queue : it)
-    const treatments = ['reject', 'callback', ...others.map(queue => ({queue}))]
-    const options = treatments.map(it => ({value: key(it), label: describeTreatment(it, config)}))
-    if (none) options.unshift({value: '', label: none})
-    return selectField(name, key(queue[name] ?? ''), options)
+    const treatments = [
+      'reject',
+      'callback',
+      ...others.map(queue => ({queue})),
+      ...(none ? [] : flowTreatments(config)),
+    ]
+    return treatmentList({label: labelOf(name), name, current: queue[name], none}, treatments, config)
   }
 
   /** @type {Element} */
@@ -188,7 +191,8 @@ export function queueForm(entry, config, prompts) {
         ),
       switchField(labelOf('pick'), 'pick', queue.pick),
     ),
-    hasPbxFeatures && promptsSection(queue, prompts),
+    hasExits && keysSection(queue.keys ?? {}, config),
+    hasPbxFeatures && promptsSection(queue, prompts, hasExits),
     recordingSection(queue.recording),
     config.feature_level >= CANNED_REPLIES_LEVEL && replies.element,
   ]
@@ -198,10 +202,8 @@ export function queueForm(entry, config, prompts) {
     const data = new FormData(form)
     const number = (/** @type {string} */ name) => Number(inputValue(form, name))
     const duration = (/** @type {string} */ name) => `${Math.round(number(name) * 1000)}ms`
-    const treatment = (/** @type {string} */ name) => {
-      const value = inputValue(form, name)
-      return value.startsWith(TO_QUEUE) ? {queue: value.slice(TO_QUEUE.length)} : value
-    }
+    const treatment = (/** @type {string} */ name) => decodeTreatment(inputValue(form, name))
+    const [csat, nps] = SURVEYS.map(name => inputValue(form, `survey.${name}`) || undefined)
     const prompt = inputValue(form, PERIODIC)
     return {
       channels: data.getAll('channels'),
@@ -227,6 +229,8 @@ export function queueForm(entry, config, prompts) {
       greeting: inputValue(form, 'greeting') || undefined,
       music: inputValue(form, 'music') || undefined,
       [PERIODIC]: prompt ? {prompt, interval: duration('interval')} : undefined,
+      keys: readKeys(data, errors),
+      survey: csat || nps ? {csat, nps} : undefined,
       recording: readRecording(form),
       canned_replies: replies.read(form, errors),
     }
@@ -238,7 +242,7 @@ export function queueForm(entry, config, prompts) {
     if (name === 'recording') return 'recording.keep'
     // The server cannot name a required member of the target.
     if (name === 'target') return percent.querySelector(':invalid') ? 'target.percent' : 'target.within'
-    return name.replace(/\.queue$/, '')
+    return name.replace(/\.(queue|flow|voicemail)$/, '')
   }
   return {content, read, controlOf}
 }

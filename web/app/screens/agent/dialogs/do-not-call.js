@@ -17,6 +17,7 @@ export function confirmDoNotCall({contact}) {
     subtitle: formatPhone(number),
     body: [
       h('p', {class: 'callout is-warn'}, icon('alert'), t('agent-do-not-call-effect')),
+      field({label: t('agent-do-not-call-marketing'), name: 'marketing', type: 'checkbox'}),
       field({label: t('plan-reason'), name: 'reason', value: t('agent-do-not-call-reason'), maxlength: 100}),
     ],
     submitLabel: t('agent-do-not-call'),
@@ -24,7 +25,11 @@ export function confirmDoNotCall({contact}) {
     async onSubmit(form) {
       const reason = String(new FormData(form).get('reason')).trim()
       // Agents may not use idempotency keys, and a repeated or late request does no harm.
-      await post('/v1/do-not-call/add', {number, reason}).catch(error => {
+      await post('/v1/do-not-call/add', {
+        number,
+        reason,
+        marketing: new FormData(form).has('marketing') || undefined,
+      }).catch(error => {
         // Wrap-up may time out while the dialog is open.
         throw codeOf(error) === 'not-permitted' ? new FieldError('number', t('agent-do-not-call-late')) : error
       })

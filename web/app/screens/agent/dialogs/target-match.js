@@ -25,7 +25,9 @@ const wordsOf = text => (fold(text).match(/[\p{L}\p{N}]+/gu) ?? []).map(searchKe
 export function matchTarget(options, text, wasSeen) {
   if (!text) return 'empty'
   const named = options.filter(({name}) => fold(name) === fold(text))
-  const [option, ...others] = named.length ? named : options
+  // A queue's voicemail must not make the queue's own name ambiguous.
+  const direct = (named.length ? named : options).filter(({to}) => !to.flow)
+  const [option, ...others] = direct.length ? direct : named.length ? named : options
   if (!option) return 'none'
   if (others.length) return 'several'
   const hasWholeWords = 'number' in option.to || wordsOf(text).every(word => wordsOf(option.name).includes(word))

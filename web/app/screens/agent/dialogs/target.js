@@ -15,10 +15,11 @@ import {queuesAccepting} from './queue-options.js'
 import {matchTarget} from './target-match.js'
 
 /**
- * @typedef {import('./target-match.js').Option & {group: 'number' | 'queues' | 'agents', detail: string, tone: string}} Option
+ * @typedef {import('./target-match.js').Option & {group: 'number' | 'queues' | 'flows' | 'agents', detail: string, tone: string}} Option
  * @typedef {{
  *   queues: {id: string, name: string, waiting: number, open: boolean, longest_wait_ms: number | null, channels?: string[]}[],
  *   colleagues: {id: string, name: string, ready: boolean, site: string}[],
+ *   flows?: {id: string, name: string}[],
  * }} Targets
  * @typedef {import('../model.js').Contact} Contact
  */
@@ -28,13 +29,13 @@ const DEBOUNCE_MS = 150
 const REACTION_MS = 500
 /** After this time, an agent who pressed Enter has turned to something else. */
 const ENTER_VALID_MS = 3_000
-const ICONS = {number: 'phone', queues: 'contacts', agents: 'headset'}
+const ICONS = {number: 'phone', queues: 'contacts', flows: 'flow', agents: 'headset'}
 
-/** Returns the options for `text`: a number, then queues, then colleagues. @param {string} text @param {Contact} contact */
-async function loadOptions(text, contact) {
+/** Returns the options for `text`: a number, queues, colleagues and flows. @param {string} text @param {Contact} contact @param {boolean} hasFlows */
+async function loadOptions(text, contact, hasFlows) {
   /** @type {Targets | null} */
   const found = await get('/seat/targets', {filter: text}).catch(() => null)
-  const {queues = [], colleagues = []} = found ?? {}
+  const {queues = [], colleagues = [], flows = []} = found ?? {}
   await namesOf('sites', [...new Set(colleagues.map(({site}) => site))])
   const number = isCall(contact) && parseNumber(text)
   /** @type {Option[]} */
@@ -57,6 +58,16 @@ async function loadOptions(text, contact) {
   for (const {id, name, ready, site} of colleagues) {
     const detail = joinParts([ready ? t('agent-available') : t('agent-target-busy'), called('sites', site)])
     options.push({group: 'agents', to: {agent: id}, name, detail, tone: ready ? 'good' : 'neutral'})
+  }
+  for (const {id, name} of hasFlows ? flows : []) {
+    const isVoicemail = id.startsWith('voicemail:')
+    options.push({
+      group: 'flows',
+      to: {flow: id},
+      name: isVoicemail ? t('agent-target-voicemail', {name}) : name,
+      detail: isVoicemail ? '' : t('agent-target-returns'),
+      tone: 'teal',
+    })
   }
   return {options, hasFailed: !found}
 }
@@ -83,8 +94,9 @@ class TargetPicker {
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #debounce
 
-  /** @param {Contact} contact */
-  constructor(contact) {
+  /** @param {Contact} contact @param {boolean} hasFlows */
+  constructor(contact, hasFlows) {
+    this.hasFlows = hasFlows
     this.contact = contact
     this.#input.oninput = () => {
       this.#list.inert = true
@@ -109,7 +121,7 @@ class TargetPicker {
   async #load() {
     clearTimeout(this.#debounce)
     const text = this.#text
-    const {options, hasFailed} = await loadOptions(text, this.contact)
+    const {options, hasFailed} = await loadOptions(text, this.contact, this.hasFlows)
     if (text !== this.#text) return
     const targets = (/** @type {Option[]} */ list) => JSON.stringify(list.map(({to}) => to))
     if (targets(options) !== targets(this.#options)) this.#changedAt = performance.now()
@@ -182,7 +194,7 @@ class TargetPicker {
 
 /** @param {import('../interaction.js').Interaction} interaction @param {'consult' | 'transfer'} purpose */
 export async function chooseTarget(interaction, purpose) {
-  const picker = new TargetPicker(interaction.contact)
+  const picker = new TargetPicker(interaction.contact, purpose === 'transfer' && isCall(interaction.contact))
   await openDialog({
     title: t(`agent-${purpose}`),
     subtitle: customerName(interaction.contact),
@@ -191,6 +203,7 @@ export async function chooseTarget(interaction, purpose) {
   })
   const to = picker.chosen
   if (!to) return
+  if (to.flow) return interaction.send('transfer', {to})
   if (purpose === 'transfer') return interaction.sendAfterNotes('transfer', {to})
   const consult = crypto.randomUUID()
   // The session names the colleague only when their phone rings.
