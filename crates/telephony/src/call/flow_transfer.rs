@@ -31,6 +31,8 @@ pub struct FlowEnd {
     /// As in [`FinishFlow`].
     pub result: String,
     pub attributes: Attributes,
+    /// The longest pause between the keys of a sensitive input that was interrupted.
+    pub key_timeout: Option<Duration>,
 }
 
 #[derive(Debug, Default)]
@@ -55,6 +57,11 @@ pub(super) struct FlowTransferState {
 impl FlowTransferState {
     pub fn is_active(&self) -> bool {
         !matches!(self.stage, Stage::Idle)
+    }
+
+    /// Returns whether the customer may still be typing a secret that the flow no longer collects.
+    pub fn is_input_interrupted(&self) -> bool {
+        matches!(self.stage, Stage::Returning(FlowEnd { key_timeout: Some(_), .. }))
     }
 }
 
@@ -113,15 +120,17 @@ impl Call {
 
     /// Delays the return of a customer who is still typing.
     pub(super) fn restart_quiet_time(&mut self) {
-        if let Stage::Returning(_) = self.flow.stage {
+        if let Stage::Returning(end) = &self.flow.stage {
+            let quiet_time = QUIET_TIME.max(end.key_timeout.unwrap_or_default());
             self.flow.timer += 1;
-            self.set_timer(QUIET_TIME, CallTimer::FlowReturn(self.flow.timer));
+            self.set_timer(quiet_time, CallTimer::FlowReturn(self.flow.timer));
         }
     }
 
     /// Reports the result of a flow that has ended, and returns its exit.
     pub(super) fn report_flow_end(&mut self) -> Option<Exit> {
-        let Stage::Returning(FlowEnd { exit, result, attributes }) = &mut self.flow.stage else {
+        let Stage::Returning(FlowEnd { exit, result, attributes, .. }) = &mut self.flow.stage
+        else {
             return None;
         };
         let items =
@@ -162,13 +171,17 @@ impl Call {
     /// customer must return to the dial plan instead.
     pub(super) fn release_to_flow(&mut self, outcome: &str) -> bool {
         let Some(line) = self.line().filter(|_| self.flow.is_active()) else { return false };
-        if outcome != "handled" || self.flow.is_cancelled {
+        if outcome != "handled" {
             self.cancel_flow(line);
             return false;
         }
         self.customer = Customer::Absent;
         self.pbx.remove(&line);
-        if let Some(exit) = self.report_flow_end() {
+        let exit = self.report_flow_end();
+        if self.flow.is_cancelled {
+            // A survey would take the rest of a card number as its answers.
+            self.actions.push(CallAction::FollowExit(line, Exit::HangUp));
+        } else if let Some(exit) = exit {
             self.actions.push(CallAction::FollowExit(line, exit));
         }
         true

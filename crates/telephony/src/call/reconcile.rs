@@ -81,6 +81,7 @@ impl Call {
         if let Some(line) = self.line() {
             let is_talking = talking_channels.contains(&line);
             let customers = match &agent {
+                _ if self.flow.is_input_interrupted() => Some(ChannelAudio::Music),
                 _ if self.flow.is_active() => Some(ChannelAudio::Silence),
                 _ if !is_talking => self.can_play_music().then_some(ChannelAudio::Music),
                 Some(agent) => self.audio_for_hold(agent, &line),

@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use acd::features::ivr::Action;
 use ivr::{Attributes, Exit, Instruction, Progress};
 use proto::api::v1::GetContactRequest;
 use proto::stored::v1::FlowTransfer;
@@ -25,6 +26,8 @@ pub(super) struct TransferredCaller {
     /// The contact's attributes, which the flow's lookups receive.
     pub attributes: Attributes,
     pub is_cancelled: bool,
+    /// As in [`FlowEnd`].
+    key_timeout: Option<Duration>,
 }
 
 impl Connector {
@@ -44,6 +47,7 @@ impl Connector {
             flow,
             attributes: Attributes::new(),
             is_cancelled: false,
+            key_timeout: None,
         };
         self.ivr.transfers.insert(id.clone(), caller);
         self.spawn_request(async move {
@@ -111,6 +115,9 @@ impl Connector {
         let Some(transfer) = self.ivr.transfers.get_mut(channel) else { return };
         transfer.is_cancelled = true;
         let Some(mut caller) = self.ivr.callers.remove(channel) else { return };
+        if let Action::Input { is_sensitive: true, retry, .. } = &caller.session.step().action {
+            transfer.key_timeout = Some(Duration::from_millis(retry.timeout.0));
+        }
         let (exit, playback) = (Instruction::Exit(Exit::HangUp), caller.playback_id());
         if let Some(recording) = &caller.state.recording {
             self.request_for(channel, Request::end_recording(recording));
@@ -138,7 +145,7 @@ impl Connector {
         exit: Exit,
         progress: Option<&Progress>,
     ) {
-        let Some(TransferredCaller { contact, is_cancelled, .. }) =
+        let Some(TransferredCaller { contact, is_cancelled, key_timeout, .. }) =
             self.ivr.transfers.remove(channel)
         else {
             return;
@@ -155,7 +162,9 @@ impl Connector {
             None => "unavailable".to_owned(),
         };
         let attributes = progress.map(Progress::attributes).cloned().unwrap_or_default();
-        self.with_call(&contact, |call| call.on_flow_ended(FlowEnd { exit, result, attributes }));
+        self.with_call(&contact, |call| {
+            call.on_flow_ended(FlowEnd { exit, result, attributes, key_timeout })
+        });
     }
 
     /// Sends a caller whose agent has left to the place in the dial plan that handles `exit`.

@@ -4,10 +4,10 @@ use std::fs;
 use std::path::Path;
 use std::time::Duration;
 
-use phone_lab::{Asterisk, Dial, recorded_voices, with_asterisk};
+use phone_lab::{Asterisk, Call, Dial, recorded_voices, with_asterisk};
 use proto::stored::v1::TransferTarget;
 use proto::stored::v1::transfer_target::Target;
-use proto::stored::v1::work_command::{Command, Transfer};
+use proto::stored::v1::work_command::{Command, End, Retrieve, Transfer};
 
 use super::callback::start_crm;
 use super::prompts::upload_lasting;
@@ -69,6 +69,15 @@ fn start(name: &str, settings: &str) -> (PhoneFixture, Asterisk, Connector) {
     (centre, kyiv, connector)
 }
 
+/// Transfers a connected call to the payment flow, and returns the token of its offer.
+async fn transfer_to_payment(desktop: &mut TestDesktop, contact: &str, call: &Call) -> u64 {
+    let token = desktop.wait_until_connected(contact).await;
+    let to = Some(TransferTarget { target: Some(Target::Flow("payment".into())) });
+    desktop.send_work(Command::Transfer(Transfer { contact: contact.into(), token, to })).await;
+    call.until_hears("enter-card").await;
+    token
+}
+
 fn assert_no_card_in(dir: &Path) {
     for path in fs::read_dir(dir).expect("a directory").flatten().map(|entry| entry.path()) {
         if path.is_dir() {
@@ -91,12 +100,8 @@ fn payment_is_private_and_returns_to_the_same_agent() {
         let leg = anna.next_incoming_call().await;
         leg.answer();
         call.until_hears("anna").await;
-        let token = desktop.wait_until_connected(&contact).await;
-        let to = Some(TransferTarget { target: Some(Target::Flow("payment".into())) });
-        desktop
-            .send_work(Command::Transfer(Transfer { contact: contact.clone(), token, to }))
-            .await;
-        call.until_hears("enter-card").await;
+
+        transfer_to_payment(&mut desktop, &contact, &call).await;
         leg.until_silent().await;
         // Stands for in-band tones, and for a caller who reads the number aloud.
         call.say(&phone_lab::voice_samples("secret", Duration::from_millis(600))).await;
@@ -135,18 +140,45 @@ fn caller_is_not_stranded_in_a_flow_by_a_connector_restart() {
         let (contact, _) = desktop.accept().await;
         let leg = anna.next_incoming_call().await;
         leg.answer();
-        let token = desktop.wait_until_connected(&contact).await;
-        let to = Some(TransferTarget { target: Some(Target::Flow("payment".into())) });
-        desktop
-            .send_work(Command::Transfer(Transfer { contact: contact.clone(), token, to }))
-            .await;
-        call.until_hears("enter-card").await;
+
+        transfer_to_payment(&mut desktop, &contact, &call).await;
         connector.kill();
         connector.start();
         connector.wait_for_log("loaded the IVR flows");
         call.send_dtmf(&format!("{CARD}#{CARD}#"));
         call.until_hears("anna").await;
         assert_eq!(leg.dtmf_digits(), "");
+    });
+}
+
+#[test]
+fn rest_of_an_interrupted_card_number_reaches_neither_agent_nor_survey() {
+    with_asterisk(async || {
+        let (centre, kyiv, connector) = start("flow-interrupted", "survey = { csat = 'rate-us' }");
+        let (anna, ann) = (kyiv.phone("anna"), kyiv.caller("ann"));
+        let mut desktop = TestDesktop::log_in(&centre, "anna").await;
+        let call = ann.call("600");
+        let (contact, _) = desktop.accept().await;
+        let leg = anna.next_incoming_call().await;
+        leg.answer();
+        for ends_call in [false, true] {
+            let token = transfer_to_payment(&mut desktop, &contact, &call).await;
+            desktop
+                .send_work(Command::Retrieve(Retrieve { contact: contact.clone(), token }))
+                .await;
+            call.until_hears("music").await;
+            // The caller pauses for 2.5 s to read the card.
+            call.say(&vec![0; 20_000]).await;
+            call.send_dtmf(&"4".repeat(16));
+            if ends_call {
+                desktop.send_work(Command::End(End { contact: contact.clone(), token })).await;
+                call.until_ended().await;
+            } else {
+                call.until_hears("anna").await;
+                assert_eq!(leg.dtmf_digits(), "");
+            }
+        }
+        assert!(!connector.has_logged("CsatReceived"));
     });
 }
 
