@@ -299,7 +299,6 @@ config-hand-all = Unlock all
 config-field-pick = Let agents pick conversations from the inbox
 config-treatment-flow = Continue in flow { $name }
 config-treatment-voicemail = Take a voicemail for { $name }
-config-row-key = Key { $key } while waiting
 config-exit-keys = Keys for waiting callers
 config-exit-keys-hint = Announce them in a prompt
 config-exit-key = Phone key

@@ -1,5 +1,5 @@
 dnc-lookup = Check, add or remove a number
-dnc-lookup-hint = No campaign, integration or agent can call a listed number. Numbers are stored as hashes, so the list cannot be browsed.
+dnc-lookup-hint = An entry blocks all calls to a number, or only marketing calls. Numbers are stored as hashes, so the list cannot be browsed.
 dnc-number = Telephone number
 dnc-check = Check
 dnc-listed = { $number } must not be called
@@ -26,3 +26,5 @@ dnc-deleted = List deleted
 dnc-marketing = Only marketing calls
 dnc-listed-marketing = { $number } must not be called by campaigns
 dnc-effect-marketing = Campaigns stop calling at once. Agents’ own calls and callbacks are still allowed. Leave personal data out of the reason.
+dnc-effect-narrow = The list blocked all calls. It will block only marketing calls.
+dnc-effect-widen = The list blocked only marketing calls. It will block all calls.

@@ -301,7 +301,6 @@ config-hand-all = Разблокировать всё
 config-field-pick = Разрешить операторам брать переписки из «Входящих»
 config-treatment-flow = Перейти в сценарий { $name }
 config-treatment-voicemail = Записать голосовое сообщение для { $name }
-config-row-key = Клавиша { $key } во время ожидания
 config-exit-keys = Клавиши во время ожидания
 config-exit-keys-hint = Объявите их в сообщении
 config-exit-key = Клавиша телефона

@@ -301,7 +301,6 @@ config-hand-all = Розблокувати все
 config-field-pick = Дозволити операторам брати листування зі «Вхідних»
 config-treatment-flow = Перейти до сценарію { $name }
 config-treatment-voicemail = Записати голосове повідомлення для { $name }
-config-row-key = Клавіша { $key } під час очікування
 config-exit-keys = Клавіші під час очікування
 config-exit-keys-hint = Оголосіть їх у повідомленні
 config-exit-key = Клавіша телефона

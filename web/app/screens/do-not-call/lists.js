@@ -37,9 +37,14 @@ export function listsCard(canEdit, onChange, signal) {
       submitLabel: t('dnc-import'),
       done: t('dnc-imported'),
       plan: form => {
-        const isReplacement = lists.some(({id}) => id === formValue(form, 'id'))
-        if (isReplacement && !file.hasUnusableRows()) return t('dnc-effect-replace')
-        return t(isMarketingOnly(form) ? 'dnc-effect-marketing' : 'dnc-effect-import')
+        const old = lists.find(({id}) => id === formValue(form, 'id'))
+        const isMarketing = isMarketingOnly(form)
+        const effect = old && !file.hasUnusableRows() ? 'replace' : isMarketing ? 'marketing' : 'import'
+        const isRescoped = old && Boolean(old.marketing) !== isMarketing
+        return [
+          t(`dnc-effect-${effect}`),
+          isRescoped && h('p', null, h('b', null, t(isMarketing ? 'dnc-effect-narrow' : 'dnc-effect-widen'))),
+        ]
       },
       apply: ({form, reason}) =>
         file.store(`/v1${listPath(formValue(form, 'id'))}`, {reason, marketing: isMarketingOnly(form) ? 'true' : ''}),

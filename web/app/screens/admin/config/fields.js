@@ -22,9 +22,7 @@ import {formatDay, formatDurationText, formatHours, weekdayName} from './values.
 const LABELLED = new Set(
   `auto_answer calendar call_back_abandoned channels closed empty greeting holidays home_site key length_max music name
   offer_timeout only overflow periodic_announcement phone pick queues recording resolves ring_all roles site softphone
-  strategy survey survey.csat survey.nps target.percent target.within teams time_zone wait_max web_owned work wrap_up`.split(
-    /\s+/,
-  ),
+  strategy survey target.percent target.within teams time_zone wait_max web_owned work wrap_up`.split(/\s+/),
 )
 const DURATIONS = new Set(['offer_timeout', 'target.within', 'wait_max', 'wrap_up'])
 
@@ -63,6 +61,7 @@ export function languageName(code) {
 
 /** @param {string} field @param {Config} [config] */
 function labelOf(field, config) {
+  if (field === 'keys') return t('config-exit-keys')
   if (LABELLED.has(field)) return t(`config-field-${field.replace(/[._]/g, '-')}`)
   const [, table, key] = /^(?:step 1\.)?([a-z_]+)\.(.+)$/.exec(field) ?? []
   switch (table) {
@@ -76,8 +75,6 @@ function labelOf(field, config) {
       return t('config-row-name', {language: languageName(key)})
     case 'canned_replies':
       return t('config-canned-row', {name: key})
-    case 'keys':
-      return t('config-row-key', {key})
     case 'weekly':
       return weekdayName(key)
     case 'special':
@@ -103,7 +100,7 @@ function describeValue(field, toml, config) {
   if (/^(weekly|special)\./.test(field)) return formatHours(value)
   if (/^queues\./.test(field)) return t('config-priority', {number: value})
   if (/^(step 1\.)?skills\./.test(field)) return t('config-level', {number: value})
-  if (/^(closed|empty|overflow|keys\..)$/.test(field)) {
+  if (/^(closed|empty|overflow)$/.test(field)) {
     const [, kind, id] = /(\w+) = "(.*)"/.exec(toml) ?? []
     return describeTreatment(kind ? {[kind]: id} : value, config)
   }
@@ -135,11 +132,16 @@ function describeValue(field, toml, config) {
       const [share, keep] = [/share = (\d+)/, /keep = "(.*?)"/].map(it => it.exec(toml)?.[1] ?? '')
       return t('config-recording-summary', {share, keep: formatDurationText(keep)})
     }
+    case 'keys':
+      return [...toml.matchAll(/([\d*#])"? = \{ (\w+) = "(.*?)"/g)]
+        .map(([, key, kind, id]) => `${key}: ${describeTreatment({[kind]: id}, config)}`)
+        .join('; ')
     case 'phone':
       return toml.replace(
         /^\{ name = "(.*)", site = "(.*)" \}$/,
         (_, name, site) => `${name} (${nameIn(config, 'site', site)})`,
       )
+    case 'survey':
     case 'only':
       return toml.replace(/[{}[\]"]/g, '').replaceAll(' = ', ': ')
     default:

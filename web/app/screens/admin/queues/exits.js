@@ -49,9 +49,9 @@ export function keysSection(keys, config) {
   const options = MENU_KEYS.map(value => ({value, label: value}))
   const rows = [...Object.keys(keys), ...MENU_KEYS.filter(key => !keys[key]).slice(0, 1)].map(key =>
     fieldPair(
-      field({label: t('config-exit-key'), name: 'keys', value: key, options}),
+      field({label: t('config-exit-key'), name: `key.${key}`, value: key, options}),
       treatmentList(
-        {label: t('config-exit-target'), name: 'key_target', current: keys[key], none: t('config-none')},
+        {label: t('config-exit-target'), name: `target.${key}`, current: keys[key], none: t('config-none')},
         flowTreatments(config),
         config,
       ),
@@ -62,9 +62,12 @@ export function keysSection(keys, config) {
 
 /** @param {FormData} data @param {Map<string, string>} errors */
 export function readKeys(data, errors) {
-  const targets = data.getAll('key_target').map(it => decodeTreatment(String(it)))
-  const pairs = data.getAll('keys').flatMap((key, index) => (targets[index] ? [[key, targets[index]]] : []))
-  const keys = Object.fromEntries(pairs)
-  if (Object.keys(keys).length < pairs.length) errors.set('keys', t('config-exit-key-repeated'))
-  return pairs.length ? keys : undefined
+  /** @type {Record<string, Treatment>} */
+  const keys = {}
+  for (const row of MENU_KEYS.filter(row => data.get(`target.${row}`))) {
+    const key = String(data.get(`key.${row}`))
+    if (keys[key]) errors.set(`key.${row}`, t('config-exit-key-repeated'))
+    keys[key] = decodeTreatment(String(data.get(`target.${row}`)))
+  }
+  return Object.keys(keys).length ? keys : undefined
 }

@@ -194,7 +194,12 @@ class TargetPicker {
 
 /** @param {import('../interaction.js').Interaction} interaction @param {'consult' | 'transfer'} purpose */
 export async function chooseTarget(interaction, purpose) {
-  const picker = new TargetPicker(interaction.contact, purpose === 'transfer' && isCall(interaction.contact))
+  const {state, attributes} = interaction.contact
+  const isInFlow = state === 'held' && attributes.transfer_flow && !attributes.transfer_result
+  const picker = new TargetPicker(
+    interaction.contact,
+    purpose === 'transfer' && isCall(interaction.contact) && !isInFlow,
+  )
   await openDialog({
     title: t(`agent-${purpose}`),
     subtitle: customerName(interaction.contact),
