@@ -13,7 +13,12 @@ fn reject(s: &mut Scene, row: u32) -> String {
     reject_with(s, row, BridgeFailure::CustomerWrongNumber, NOT_FOUND)
 }
 
-fn reject_with(s: &mut Scene, row: u32, failure: BridgeFailure, cause: DialCause) -> String {
+pub(super) fn reject_with(
+    s: &mut Scene,
+    row: u32,
+    failure: BridgeFailure,
+    cause: DialCause,
+) -> String {
     let call = dial(s, row, false);
     s.accept(&call);
     let (contact, token) = (contact(&call), Some(s.token(&call)));

@@ -113,8 +113,7 @@ fn marketing_entry_stops_only_campaigns_and_never_weakens_another() {
         s.apply_ok("olena", marketing(row));
     }
     s.centre = restored(&s.centre);
-    s.apply_ok("node-1", order(&s, 0, false));
-    assert_eq!(row(&s, 0).0, RowResult::DoNotCall);
+    assert_eq!(dial_error(&mut s, 0, false), "do-not-call");
     s.apply_ok("desk", request("asked", 0, None));
     s.apply_ok("olena", marketing(0));
     assert_eq!(s.centre.pending_calls().len(), 1);

@@ -2,7 +2,7 @@
 
 use acd::command::{AgentCommand, Put};
 use acd::config::{SettingsOptions, WholeSettings};
-use proto::stored::v1::{FrequencyLimit, TrunkCapacity};
+use proto::stored::v1::{DialCause, DialFault, FrequencyLimit, TrunkCapacity};
 
 use super::*;
 use crate::state_machine::snapshots::restored;
@@ -59,8 +59,8 @@ fn frequency_limit_follows_the_number_and_ignores_carrier_faults() {
         order.number = number(0);
         command
     };
-    let unconnected = dial(&mut s, 0, false);
-    fail(&mut s, &unconnected, BridgeFailure::NoLine);
+    let cause = DialCause { sip_status: 503, q850_cause: 34, fault: DialFault::Trunk.into() };
+    super::dial_results::reject_with(&mut s, 0, BridgeFailure::NoLine, cause);
     s.advance(Millis::hours(1));
     s.apply_ok("node-1", same_number(&s, 1));
     let call = newest_contact(&s);

@@ -52,18 +52,14 @@ fn missed_chat_is_answered_linked_and_taken_over() {
     olha.wait_for_all(&["Linked"]);
     olha.wait_for_script("document.querySelector('.customer__name').textContent === 'Vasyl'");
 
-    let desk = centre.start_agent("lead", &chat.gateway);
-    desk.navigate(&format!("{}/messages", chat.gateway.web_app_url));
+    let workspace = centre.start_agent("lead", &chat.gateway);
+    let desk = workspace.open_tab(&format!("{}/messages", chat.gateway.web_app_url));
     desk.click("button", "Vasyl");
     desk.click("button", "Whisper");
     desk.fill("textbox", "Internal note", "Offer a voucher");
     desk.evaluate(SUBMIT_DIALOG);
     olha.wait_for_all(&["Offer a voucher"]);
     desk.screenshot("inbox-whisper");
-    desk.evaluate("void open('/', '_blank')");
-    desk.poll_until_some("the workspace", || {
-        (centre.agent_state("lead")["presence"]["state"] == "ready").then_some(())
-    });
     desk.click("button", "Take over");
     desk.evaluate(SUBMIT_DIALOG);
     widget.wait_for_text("Lead");
