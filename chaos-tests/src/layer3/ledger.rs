@@ -50,6 +50,8 @@ pub struct Customer {
     pub received: Vec<Delivery>,
     pub objection: Option<Objection>,
     pub is_in_campaign: bool,
+    /// Whether an agent tried to park the customer's mail, whose return is a second contact.
+    pub was_parked: bool,
 }
 
 impl Customer {

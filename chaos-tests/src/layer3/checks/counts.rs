@@ -21,7 +21,8 @@ impl Checker<'_> {
         let expected = match customer.request {
             Some(it) => {
                 let is_kept = |at_ms| !ledger.is_rolled_back(it.sent_ms, at_ms);
-                usize::from(it.accepted_ms.is_some_and(is_kept))..=1
+                usize::from(it.accepted_ms.is_some_and(is_kept))
+                    ..=1 + usize::from(customer.was_parked)
             }
             // An attempt that never reached the carrier has a record too.
             None if customer.is_in_campaign => {

@@ -105,7 +105,7 @@ impl Workload<'_, '_> {
                         request("POST /seat/acts", action);
                     }
                     for contact in items(&state["contacts"]).iter().filter(|_| !is_paused) {
-                        advance_conversation(contact, &state, request);
+                        advance_conversation(self, contact, &state, request);
                     }
                     if !is_paused && items(&state["contacts"]).is_empty() {
                         pick_pending(request);
@@ -147,6 +147,7 @@ fn pick_pending(request: impl Fn(&str, Value) -> Option<Value>) -> Option<Value>
 /// Accepts an offer, or parks a new mail, or replies unless the transcript has a reply and ends the
 /// conversation. A forgotten pending mail thus leaves its customer without an answer.
 fn advance_conversation(
+    workload: Workload<'_, '_>,
     item: &Value,
     state: &Value,
     request: impl Fn(&str, Value) -> Option<Value>,
@@ -166,6 +167,10 @@ fn advance_conversation(
             let status =
                 items(&state["conversations"]).iter().find(|it| it["contact"] == contact)?;
             if status["has_envelope"] == true && status["continues"].is_null() {
+                let address = item["attributes"]["from"].as_str().unwrap_or_default();
+                if let Some(customer) = workload.ledger().customers.get_mut(address) {
+                    customer.was_parked = true;
+                }
                 let parking = json!({ "token": token, "until_ms": now_ms() + 3_000, "awaits_customer": false });
                 return request(&format!("POST /seat/contacts/{contact}/park"), parking);
             }
