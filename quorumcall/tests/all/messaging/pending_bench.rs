@@ -4,7 +4,7 @@ use std::fs;
 use std::time::{Duration, Instant, UNIX_EPOCH};
 
 use acd::features::conversations::ConversationCommand;
-use acd::ids::OfferToken;
+use acd::ids::{OfferToken, PrincipalId};
 use acd::time::{LogTime, Millis};
 use client::{Client, Desktop, DesktopUpdate, Endpoint};
 use futures::future::join_all;
@@ -39,13 +39,7 @@ fn start(name: &str) -> (LocalCluster, Operator) {
     fs::write(path("centre.toml"), CENTRE.to_owned() + &String::from_iter(agents)).unwrap();
     operator.run_ok(&["apply", "-f", &path("centre.toml"), "--yes", "--reason", "test"]);
     for principal in ["bench-desk", "bench-edge"] {
-        operator.run_ok(&[
-            "identity",
-            "issue",
-            principal,
-            "--out",
-            &path(&format!("{principal}.identity")),
-        ]);
+        cluster.identity(&PrincipalId::new(principal).unwrap()).unwrap();
     }
     (cluster, operator)
 }
