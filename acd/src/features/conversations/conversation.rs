@@ -56,7 +56,7 @@ pub struct Conversation {
     pub is_extra_offer: bool,
     /// The earlier contact whose undelivered reply last returned to this conversation.
     pub returned_from: Option<ContactId>,
-    /// The time that the request has taken. `None` if it began below feature level 6.
+    /// The time that the request has taken. `None` if it started below feature level 6.
     pub clock: Option<ThreadClock>,
     /// The thread's previous contact, if this conversation continues it.
     pub continues: Option<ContactId>,
@@ -107,7 +107,7 @@ impl Conversation {
         }
     }
 
-    /// Excludes a conversation that an agent began from the response and resolution times.
+    /// Excludes an agent-initiated conversation from the response and resolution times.
     pub(super) fn mark_outbound(&mut self) {
         if let Some(clock) = &mut self.clock {
             clock.is_outbound = true;

@@ -63,7 +63,7 @@ pub struct QueueExits {
 }
 
 impl QueueExits {
-    /// The trigger for callers whom a closed or empty queue rejects.
+    /// The trigger for calls rejected by a closed or unstaffed queue.
     pub const CLOSED: &str = "closed";
     /// The trigger for callers beyond `length_max` or `wait_max`.
     pub const OVERFLOW: &str = "overflow";

@@ -1,4 +1,4 @@
-//! Lets the agent hear what the carrier sends before the customer answers.
+//! Bridges the carrier's early media to the agent.
 //!
 //! The two channels share a bridge of their own, which is not recorded and is no conversation.
 
