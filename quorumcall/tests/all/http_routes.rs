@@ -107,7 +107,7 @@ const EXPECTED_ROLES: &str = "
     GET    /v1/contacts/{contact}/messages viewer supervisor operator admin gateway
     GET    /v1/contacts/{contact}/original viewer supervisor operator admin gateway
     POST   /v1/contacts/{contact}/release  supervisor
-    GET    /v1/contacts/{contact}/thread   viewer supervisor operator admin gateway
+    GET    /v1/contacts/{contact}/earlier-messages   viewer supervisor operator admin gateway
     GET    /v1/conversations               viewer supervisor operator admin gateway
     POST   /v1/conversations/actions       supervisor
     GET    /v1/messages                    viewer supervisor operator admin gateway

@@ -48,7 +48,7 @@ export async function readMessages(contact, after = 0) {
  * @param {string} contact
  * @returns {Promise<{messages: Message[], incomplete: boolean}>}
  */
-export const readEarlier = contact => get(`/v1/contacts/${encodeURIComponent(contact)}/thread`)
+export const readEarlier = contact => get(`/v1/contacts/${encodeURIComponent(contact)}/earlier-messages?limit=200`)
 
 /** A reply keeps its element when it is confirmed, so screen readers announce it once. @param {Message} message */
 const keyOf = ({contact, seq, agent, client_id}) => `${contact} ${agent && client_id ? `${agent} ${client_id}` : seq}`

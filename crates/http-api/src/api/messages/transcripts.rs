@@ -44,7 +44,7 @@ struct Matches {
 #[derive(Serialize, JsonSchema)]
 #[schemars(inline)]
 struct EarlierMessages {
-    /// The latest 200, oldest first.
+    /// Oldest first. All pages together have the latest 200.
     messages: Vec<Message>,
     /// Whether there are older messages, or the node is still copying records.
     incomplete: bool,
@@ -64,9 +64,17 @@ pub(super) fn routes() -> Vec<Route> {
                 LIMIT,
             ])
             .with_response::<Page<Transcript>>(LIVE_STATUSES),
-        Route::get("/v1/contacts/{contact}/thread", Access::KeyOrSession, list_earlier).calls("Messages/ListEarlier").historical()
-.with_docs("listEarlierMessages", "List the messages that precede a contact in its thread", TRANSCRIPT_ROLES).with_response::<Page<EarlierMessages>>(LIVE_STATUSES),
-Route::get("/v1/messages", Access::KeyOrSession, search)
+        Route::get("/v1/contacts/{contact}/earlier-messages", Access::KeyOrSession, list_earlier)
+            .calls("Messages/ListEarlier")
+            .historical()
+            .with_docs(
+                "listEarlierMessages",
+                "List the messages that precede a contact in its thread",
+                TRANSCRIPT_ROLES,
+            )
+            .with_parameters(&[CURSOR, LIMIT])
+            .with_response::<Page<EarlierMessages>>(LIVE_STATUSES),
+        Route::get("/v1/messages", Access::KeyOrSession, search)
             .calls("Messages/Search")
             .historical()
             .with_docs(
@@ -118,11 +126,16 @@ async fn list(
 async fn list_earlier(
     context: RequestContext,
     ResourceId(contact): ResourceId,
+    query: Query,
 ) -> Result<Response<Body>, Problem> {
+    // A position is a stable cursor, because new messages belong to this contact or a later one.
+    let (cursor, limit) = (query.cursor().unwrap_or("0"), query.limit()? as usize);
+    let skip: usize = cursor.parse().map_err(|_| invalid_cursor(cursor))?;
     let page = context.query(api::ListEarlierMessagesRequest { contact }).await?;
-    let messages = page.messages.into_iter().map(Message::from).collect();
+    let next = Some(skip.saturating_add(limit)).filter(|next| *next < page.messages.len());
+    let messages = page.messages.into_iter().skip(skip).take(limit).map(Message::from).collect();
     let earlier = EarlierMessages { messages, incomplete: page.more || page.incomplete };
-    Ok(ok(&views::page(earlier, None, page.freshness.as_ref())))
+    Ok(ok(&views::page(earlier, next.map(|next| next.to_string()), page.freshness.as_ref())))
 }
 
 async fn search(context: RequestContext, query: Query) -> Result<Response<Body>, Problem> {

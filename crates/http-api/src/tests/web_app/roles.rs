@@ -134,7 +134,7 @@ fn is_mocked(path: &str) -> bool {
         "/transcripts",
         "/score-cards",
         "/conversations",
-        "/thread",
+        "/earlier-messages",
         "/quality",
         "/reviews",
     ];
