@@ -93,7 +93,8 @@ pub const EVENT_AGE: &str = "quorumcall-age-ms";
 /// result, so the audit log records an export.
 pub const EXPORT: &str = "quorumcall-export";
 
-/// Request metadata key on `Reads.ListRecords`: the node may omit the contacts' histories.
+/// Request metadata key on `Reads.ListRecords`: the node may omit the contacts' histories, and
+/// return more contacts than the largest page size.
 pub const WITHOUT_HISTORY: &str = "quorumcall-without-history";
 
 // prost omits this derive for messages with repeated messages.

@@ -8,11 +8,12 @@ use csv::{QuoteStyle, Terminator, WriterBuilder};
 use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
+use serde::{Deserialize, Serialize};
 use spreadsheet::escape::escape_formulas;
 
 const TIME_FORMAT: &str = "%Y-%m-%d %H:%M:%S";
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) enum Cell {
     Empty,
     Text(String),

@@ -11,6 +11,7 @@ use acd::record::{Amended, ContactRecord, Record};
 use acd::time::{LogTime, Millis};
 use acd::{Centre, level};
 use openraft_rt::AsyncRuntime;
+use prost::Message;
 use proto::api::v1 as api;
 use storage::StorageError;
 use storage::records::{
@@ -34,10 +35,15 @@ use crate::api::common::contact_history::{
 use crate::api::reads::live::contacts::matching_live_contacts;
 use crate::api::reads::report::targets;
 use crate::api::reads::service::pagination::{self, PageRequest};
-use crate::api::reads::service::{ReadsService, ScanPool, Viewer, page_rows};
+use crate::api::reads::service::{PAGE_ROWS_MAX, ReadsService, ScanPool, Viewer, page_rows};
 
 /// The shortest page of an unfiltered list that reads column files, as exports do.
 const COLUMN_LIST_ROWS_MIN: usize = 500;
+/// The length of a long export's pages. Each page costs an audit entry and a pass over the recent
+/// records, but a longer one would delay routing while it is encoded.
+const EXPORT_PAGE_ROWS: usize = 4_000;
+/// The encoded size at which such a page ends early.
+const EXPORT_PAGE_BYTES: usize = 4 << 20;
 
 /// Returns the retention cutoff if contacts since `from` have been deleted. Returns `None` if all
 /// are retained or the query has no start time.
@@ -84,6 +90,11 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                         && !self.records.may_be_incomplete(&time)
                 }
             };
+        let is_long_export = omits_history
+            && reads_columns
+            && request.page_size == PAGE_ROWS_MAX
+            && request.after.is_some();
+        let limit = if is_long_export { EXPORT_PAGE_ROWS } else { limit };
         let pool = match reads_columns && text.is_some() {
             true => ScanPool::Searches,
             false => ScanPool::General,
@@ -221,20 +232,19 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                     failure.map_or(page, Err)?
                 };
                 let mut contacts = Vec::with_capacity(found.len());
-                let (mut last, mut room) = (None, CHUNK_EVENTS_MAX);
+                let (mut last, mut room, mut bytes) = (None, CHUNK_EVENTS_MAX, 0);
                 for (at, record, amendments) in found {
                     let passed = record.passages.as_ref().map_or(0, |passed| passed.moments);
-                    // The history does not fit, so start the next page with this contact.
-                    if passed as usize > room && last.is_some() {
+                    // The contact does not fit, so it starts the next page.
+                    if (passed as usize > room || bytes > EXPORT_PAGE_BYTES) && last.is_some() {
                         next = last;
                         break;
                     }
-                    contacts.push(full_record_to_wire(
-                        &histories,
-                        *record,
-                        &amendments,
-                        &mut room,
-                    )?);
+                    let contact = full_record_to_wire(&histories, *record, &amendments, &mut room)?;
+                    if is_long_export {
+                        bytes += contact.encoded_len();
+                    }
+                    contacts.push(contact);
                     last = Some(at);
                 }
                 let is_limited = filter.customer.is_some()

@@ -1,14 +1,13 @@
 //! `quorumcall report contacts --file`.
 //!
 //! `--last` selects the newest contacts, but a file starts with the oldest, and its columns depend
-//! on the scripts of all contacts. The contacts therefore pass through a [`Spool`].
+//! on the scripts of all contacts. The rows therefore pass through a [`Spool`].
 
 use std::io::{self, Write};
 use std::sync::mpsc;
 use std::{iter, thread};
 
 use acd::features::ivr::PATH_ATTRIBUTE;
-use client::record::ScriptResult;
 use i18n::{Language, tr};
 use proto::api::v1 as api;
 
@@ -25,9 +24,9 @@ use crate::records::record::{Attribute, Record};
 use crate::records::report_file::ReportFile;
 use crate::terminal::{ProgressBar, Terminal};
 
-/// The most pages of rows that wait for the writer, about 1 MB each. They accumulate while it
+/// The most pages of rows that wait for the writer, about 4 MB each. They accumulate while it
 /// compresses a row group.
-const PAGES_AHEAD_MAX: usize = 24;
+const PAGES_AHEAD_MAX: usize = 6;
 /// The columns before the optional interval.
 const FIRST_COLUMNS: [(&str, ColumnType); 20] = [
     ("arrived", ColumnType::Time),
@@ -71,17 +70,29 @@ pub(super) fn export(
     let (mut spool, mut scripts) = (Spool::new(&temporary_dir), ScriptColumns::default());
     let mut bar = ProgressBar::new(terminal);
 
+    let interval = args.by.map(|_| ("from", ColumnType::Time));
+    let columns = FIRST_COLUMNS.into_iter().chain(interval).chain(ADDED_COLUMNS);
+    let columns = columns.map(|(name, kind)| Heading::new(name, kind));
+    let fixed_width = columns.clone().count();
     let searched = args.period(range, clock.now_ms);
     let (mut spooled, mut oldest_ms) = (0_u64, searched.to_ms);
     let read =
         read_pages(connection, request, limit, &|it| args.matches_campaign(it), &mut |page| {
             spooled += page.len() as u64;
             file.check_capacity(spooled)?;
-            for record in page.iter().filter_map(|contact| contact.record.as_ref()) {
-                oldest_ms = record.closed_ms;
-                if let Some(result) = ScriptResult::of(record) {
-                    scripts.add(result);
+            let mut rows = Vec::with_capacity(page.len());
+            for contact in page {
+                let mut row = RecordRow::of(contact)?;
+                oldest_ms = row.record.contact.closed_ms;
+                row.from_ms =
+                    args.by.map(|length| clock.interval_start(oldest_ms, length)).transpose()?;
+                let (script, mut cells) =
+                    (row.record.contact.script.take(), Vec::with_capacity(fixed_width));
+                append_cells(row, &mut cells);
+                if let Some(result) = script {
+                    scripts.pack(result, &mut cells);
                 }
+                rows.push(cells);
             }
             // The number of matches is unknown: reading ends at the limit or at the period's start.
             let length_ms = searched.to_ms.saturating_sub(searched.from_ms);
@@ -89,12 +100,9 @@ pub(super) fn export(
             let by_time = elapsed_ms.saturating_mul(100) / length_ms.max(1);
             let label = tr!("export-progress-reading", contacts = spooled);
             bar.update(by_time.max(spooled * 100 / limit), 100, &label);
-            spool.push(page).map_err(spool_failed)
+            spool.push(&rows).map_err(spool_failed)
         })?;
 
-    let interval = args.by.map(|_| ("from", ColumnType::Time));
-    let columns = FIRST_COLUMNS.into_iter().chain(interval).chain(ADDED_COLUMNS);
-    let columns = columns.map(|(name, kind)| Heading::new(name, kind));
     let sheet = Sheet {
         columns: columns.chain(scripts.headings()).collect(),
         // This row receives the cells that are the same for all contacts.
@@ -106,24 +114,17 @@ pub(super) fn export(
     // The rows may go to the same terminal as the bar.
     let mut bar = Some(bar).filter(|_| !file.is_stdout());
     let mut written = 0_u64;
-    let to_row = |contact: api::RecordedContact| -> Result<Vec<Cell>, Failure> {
-        let mut row = RecordRow::of(contact)?;
-        if let Some(length) = args.by {
-            row.from_ms = Some(clock.interval_start(row.record.contact.closed_ms, length)?);
-        }
-        let mut cells = Vec::with_capacity(sheet.columns.len());
-        let script = row.record.contact.script.take();
-        append_cells(row, &mut cells);
-        cells.extend(scripts.cells(script.as_ref()));
+    let complete = |mut cells: Vec<Cell>| {
+        scripts.unpack(&mut cells, fixed_width);
+        cells.reserve_exact(sheet.columns.len() - cells.len());
         cells.extend(sheet.rows.iter().flatten().cloned());
-        Ok(cells)
+        cells
     };
     let summary = file.write(&sheet, read.contacts, stdout, &mut |write_row| {
-        let pages = iter::from_fn(|| spool.pop().transpose()).map(|page| {
-            page.map_err(spool_failed)?.into_iter().rev().map(to_row).collect::<Result<Vec<_>, _>>()
-        });
+        let pages = iter::from_fn(|| spool.pop().transpose())
+            .map(|page| page.map(|rows| rows.into_iter().rev().map(complete).collect::<Vec<_>>()));
         pipelined(pages, |rows| {
-            for row in rows? {
+            for row in rows.map_err(spool_failed)? {
                 write_row(&row)?;
                 written += 1;
             }

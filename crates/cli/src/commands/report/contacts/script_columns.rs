@@ -15,9 +15,12 @@ pub(super) struct ScriptColumns {
 }
 
 impl ScriptColumns {
-    /// Adds the columns that `result` needs.
-    pub(super) fn add(&mut self, result: ScriptResult) {
-        self.steps.get_or_insert_default().extend(result.answers.into_keys());
+    /// Adds the columns that `result` needs, and appends it to `row` in a form that does not depend
+    /// on the final columns: the script, the step at which it stopped, and pairs of step and answer.
+    pub(super) fn pack(&mut self, result: ScriptResult, row: &mut Vec<Cell>) {
+        self.steps.get_or_insert_default().extend(result.answers.keys().cloned());
+        row.extend([Cell::Text(result.id), Cell::text(result.stopped_at_step)]);
+        row.extend(result.answers.into_iter().flat_map(<[String; 2]>::from).map(Cell::Text));
     }
 
     pub(super) fn headings(&self) -> Vec<Heading> {
@@ -27,10 +30,15 @@ impl ScriptColumns {
         names.map(|name| Heading::new(name, ColumnType::Text)).collect()
     }
 
-    pub(super) fn cells(&self, result: Option<&ScriptResult>) -> Vec<Cell> {
-        let Some(steps) = &self.steps else { return Vec::new() };
-        let fixed = [result.map(|it| &it.id), result.and_then(|it| it.stopped_at_step.as_ref())];
-        let answers = steps.iter().map(|step| result.and_then(|it| it.answers.get(step)));
-        fixed.into_iter().chain(answers).map(|it| Cell::text(it.map(String::as_str))).collect()
+    /// Replaces the [packed](Self::pack) cells of `row`, from index `start`, with one per column.
+    pub(super) fn unpack(&self, row: &mut Vec<Cell>, start: usize) {
+        let Some(steps) = &self.steps else { return };
+        let mut packed = row.split_off(start).into_iter().peekable();
+        row.extend([packed.next(), packed.next()].map(|cell| cell.unwrap_or(Cell::Empty)));
+        // Both lists are sorted by step.
+        row.extend(steps.iter().map(|step| {
+            let answered = packed.next_if(|cell| matches!(cell, Cell::Text(id) if id == step));
+            answered.and_then(|_| packed.next()).unwrap_or(Cell::Empty)
+        }));
     }
 }

@@ -8,12 +8,10 @@ use std::path::{Path, PathBuf};
 use flate2::Compression;
 use flate2::read::DeflateDecoder;
 use flate2::write::DeflateEncoder;
-use prost::Message;
-use proto::api::v1 as api;
 
-use crate::output::UNSYNCED_BYTES_MAX;
+use crate::output::{Cell, UNSYNCED_BYTES_MAX};
 
-/// Compressed pages of contacts. The latest are in memory, so that small exports need no file.
+/// Compressed pages of rows. The latest are in memory, so that small exports need no file.
 pub(super) struct Spool {
     dir: PathBuf,
     /// The earlier pages, in a private file without a name, which disappears with the process.
@@ -29,11 +27,10 @@ impl Spool {
         Self { dir: dir.to_owned(), file: None, tail: Vec::new(), lengths: Vec::new() }
     }
 
-    pub(super) fn push(&mut self, contacts: Vec<api::RecordedContact>) -> io::Result<()> {
-        let page = api::ListRecordsResponse { contacts, ..api::ListRecordsResponse::default() };
+    pub(super) fn push(&mut self, rows: &[Vec<Cell>]) -> io::Result<()> {
         let start = self.tail.len();
         let mut encoder = DeflateEncoder::new(&mut self.tail, Compression::fast());
-        encoder.write_all(&page.encode_to_vec())?;
+        encoder.write_all(&postcard::to_allocvec(rows).map_err(io::Error::other)?)?;
         self.lengths.push(encoder.finish()?.len() - start);
         if self.tail.len() >= UNSYNCED_BYTES_MAX {
             let file = self.file.take().map_or_else(|| tempfile::tempfile_in(&self.dir), Ok)?;
@@ -46,7 +43,7 @@ impl Spool {
     }
 
     /// Removes and returns the last page, or `None` if there is none.
-    pub(super) fn pop(&mut self) -> io::Result<Option<Vec<api::RecordedContact>>> {
+    pub(super) fn pop(&mut self) -> io::Result<Option<Vec<Vec<Cell>>>> {
         let Some(length) = self.lengths.pop() else { return Ok(None) };
         if let Some(file) = self.file.as_ref().filter(|_| self.tail.is_empty()) {
             let start = file.metadata()?.len().saturating_sub(length as u64);
@@ -57,29 +54,24 @@ impl Spool {
         }
         let (compressed, mut bytes) = (self.tail.split_off(self.tail.len() - length), Vec::new());
         DeflateDecoder::new(compressed.as_slice()).read_to_end(&mut bytes)?;
-        let page = api::ListRecordsResponse::decode(bytes.as_slice()).map_err(io::Error::other)?;
-        Ok(Some(page.contacts))
+        postcard::from_bytes(&bytes).map(Some).map_err(io::Error::other)
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use proto::stored::v1::ContactRecord;
-
     use super::*;
 
     #[test]
     fn pages_return_in_reverse_from_memory_and_file() {
         let page = |seq: u64| {
             let incompressible = (0..UNSYNCED_BYTES_MAX as u64 / 20)
-                .flat_map(|at| at.wrapping_mul(0x9e37_79b9_7f4a_7c15).to_le_bytes());
-            let attributes = incompressible.collect();
-            let record = Some(ContactRecord { seq, attributes, ..Default::default() });
-            vec![api::RecordedContact { record, amendments: Vec::new() }]
+                .map(|at| Cell::Count(at.wrapping_mul(0x9e37_79b9_7f4a_7c15)));
+            vec![vec![Cell::Text(seq.to_string())], incompressible.collect()]
         };
         let dir = tempfile::tempdir().unwrap();
         let mut spool = Spool::new(dir.path());
-        (0..7).for_each(|seq| spool.push(page(seq)).unwrap());
+        (0..7).for_each(|seq| spool.push(&page(seq)).unwrap());
         assert!(spool.file.is_some() && !spool.tail.is_empty());
         assert!(std::iter::from_fn(|| spool.pop().unwrap()).eq((0..7).rev().map(page)));
         assert_eq!(spool.file.unwrap().metadata().unwrap().len(), 0);
