@@ -14,7 +14,8 @@ fn write_and_sync(
     content: &[u8],
     mut sync_parent: impl FnMut(&Path) -> io::Result<()>,
 ) -> io::Result<()> {
-    if let Some(dir) = path.parent().filter(|dir| !dir.exists()) {
+    let missing: Vec<_> = path.ancestors().skip(1).take_while(|dir| !dir.exists()).collect();
+    for dir in missing.into_iter().rev() {
         fs::create_dir_all(dir)?;
         sync_parent(dir)?;
     }
@@ -38,10 +39,11 @@ mod tests {
     #[test]
     fn each_new_directory_entry_is_synced() {
         let dir = tempfile::tempdir().unwrap();
-        let paths = ["uploads", "uploads/part.json"].map(|name| dir.path().join(name));
+        let paths = ["uploads", "uploads/outbox", "uploads/outbox/1.json"]
+            .map(|name| dir.path().join(name));
         let mut synced = Vec::new();
         let sync = |path: &Path| path.metadata().map(|_| synced.push(path.to_owned()));
-        write_and_sync(&paths[1], b"{}", sync).unwrap();
+        write_and_sync(&paths[2], b"{}", sync).unwrap();
         assert_eq!(synced, paths);
     }
 }

@@ -35,6 +35,7 @@ mod connector;
 mod durable_file;
 mod error;
 mod flow_state;
+mod outbox;
 mod phone_agents;
 mod prompts;
 mod queue_log;

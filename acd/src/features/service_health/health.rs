@@ -44,7 +44,7 @@ pub enum ServiceKind {
     RecordingFiles,
     /// The folder to which a mailbox copies its replies.
     SentFolder,
-    /// An optional part of the PBX: `amd`, or the sounds of a language.
+    /// An optional part of the PBX: `amd`, the sounds of a language, or the connector's `outbox`.
     PbxFeature,
 }
 

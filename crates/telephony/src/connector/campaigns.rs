@@ -16,8 +16,6 @@ use super::background_requests::BackgroundResult;
 use super::nodes::ClusterAccess;
 use crate::call::{CampaignDialling, NOT_DIALLED, RING_TIME, is_attempt_id};
 
-const OPT_OUT_RETRY_DELAY: Duration = Duration::from_secs(10);
-
 /// Why a campaign call is not dialled.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum DialDenial {
@@ -45,8 +43,6 @@ pub(super) enum LineResponse {
     Report(Option<BridgeFailure>, Result<Committed, ClientError>),
     DialReport(ReportDial, Result<Committed, ClientError>),
     MachineUnreported,
-    /// The opt-out of this number must be sent again.
-    OptOutFailed(String),
 }
 
 /// Lets a callback show the site's caller ID only if its campaign certainly does not exist: it was
@@ -151,21 +147,6 @@ impl Connector {
         });
     }
 
-    /// Lists `number` for marketing calls, and retries until the cluster has committed the entry.
-    pub(super) fn report_opt_out(&self, contact: &str, number: String) {
-        let (client, contact) = (self.cluster.client.clone(), contact.to_owned());
-        let request = api::OptOutRequest { number };
-        self.spawn_request(async move {
-            let error = client.opt_out(&request).await.err()?;
-            tracing::error!(contact, %error, "failed to store a customer's opt-out; will retry");
-            tokio::time::sleep(OPT_OUT_RETRY_DELAY).await;
-            Some(BackgroundResult::Line {
-                contact,
-                response: LineResponse::OptOutFailed(request.number),
-            })
-        });
-    }
-
     pub(super) fn on_line_response(&mut self, contact: &str, response: LineResponse) {
         let permit = match response {
             LineResponse::Report(failure, result) => {
@@ -178,7 +159,6 @@ impl Connector {
             LineResponse::MachineUnreported => {
                 return self.with_call(contact, crate::call::Call::report_hang_up);
             }
-            LineResponse::OptOutFailed(number) => return self.report_opt_out(contact, number),
             LineResponse::Confirmation(_) if self.cluster.is_island() => Err(DialDenial::Island),
             LineResponse::Confirmation(Ok(permit)) if Instant::now() >= permit.expires => {
                 Err(DialDenial::Expired)

@@ -54,6 +54,7 @@ use crate::cluster::streams::Streams;
 use crate::cluster::unqueued_callers::UnqueuedCallers;
 use crate::config::ConnectorConfig;
 use crate::error::ConnectorError;
+use crate::outbox::{Outbox, Report};
 use crate::prompts::PromptService;
 use crate::queue_log::QueueLog;
 use crate::recording_upload::{PartEvent, RecordingUploader};
@@ -167,6 +168,7 @@ pub struct Connector {
     /// `None` if the site cannot dial external numbers.
     trunk: Option<TrunkMonitor>,
     trunk_usage: TrunkUsage,
+    outbox: Outbox,
     capacity_reports: trunk_limits::CapacityReports,
     pbx_features: pbx_features::PbxFeatures,
     transfers: Transfers,
@@ -224,6 +226,7 @@ impl Connector {
             trunk: config.phones.outside.as_ref().map(|it| TrunkMonitor::new(it, &config.services)),
             trunk_usage: TrunkUsage::new(config.phones.trunk.clone()),
             capacity_reports: Default::default(),
+            outbox: Outbox::start(&config, prompt_service.client()),
             pbx_features: Default::default(),
             transfers: Transfers::default(),
             queue_lamps: queue_closures::QueueLamps::default(),
@@ -372,7 +375,7 @@ impl Connector {
             CallAction::ReportDial(report) => self.report_dial(report),
             CallAction::ReportMachine => self.report_machine(contact),
             CallAction::DetectionTimedOut => self.note_detection(false),
-            CallAction::OptOut(number) => self.report_opt_out(contact, number),
+            CallAction::OptOut(number) => self.outbox.send(Report::OptOut { number }),
             CallAction::StartFlow(channel, flow) => {
                 self.start_flow_transfer(contact, *channel, flow)
             }

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use acd::features::ivr::Action;
+use acd::features::ivr::{Action, Destination};
 use ivr::{Attributes, Exit, Instruction, Progress};
 use proto::api::v1::GetContactRequest;
 use proto::stored::v1::FlowTransfer;
@@ -15,9 +15,12 @@ use crate::call::{FlowEnd, OUTCOME_CONTEXT};
 use crate::connector::Connector;
 use crate::connector::background_requests::BackgroundResult;
 use crate::flow_state::{FLOW_VARIABLE, FlowState, STATE_VARIABLE};
+use crate::outbox::Report;
 
 /// The time that a channel needs to leave its bridge, before which the agent could hear it.
 const SETTLING_TIME: Duration = Duration::from_millis(500);
+/// Leaves most of a contact's notes to its agents.
+const NOTE_BYTES_MAX: usize = 200;
 
 pub(super) struct TransferredCaller {
     contact: String,
@@ -145,7 +148,7 @@ impl Connector {
         exit: Exit,
         progress: Option<&Progress>,
     ) {
-        let Some(TransferredCaller { contact, is_cancelled, key_timeout, .. }) =
+        let Some(TransferredCaller { contact, flow, is_cancelled, key_timeout, .. }) =
             self.ivr.transfers.remove(channel)
         else {
             return;
@@ -162,6 +165,11 @@ impl Connector {
             None => "unavailable".to_owned(),
         };
         let attributes = progress.map(Progress::attributes).cloned().unwrap_or_default();
+        // The attributes hold only the latest result, and only while the contact is open.
+        if Destination::new(&flow.destination).is_ok_and(|it| it.voicemail().is_none()) {
+            let note = result_note(&flow.destination, &result, &attributes);
+            self.outbox.send(Report::FlowResult { contact: contact.clone(), note });
+        }
         self.with_call(&contact, |call| {
             call.on_flow_ended(FlowEnd { exit, result, attributes, key_timeout })
         });
@@ -178,4 +186,17 @@ impl Connector {
         self.request(Request::set_variable(channel, variable, value));
         self.request(Request::continue_in_dialplan(channel, context, extension));
     }
+}
+
+/// Formats a line such as `payment: paid; receipt=7`, with the attributes that fit.
+fn result_note(flow: &str, result: &str, attributes: &Attributes) -> String {
+    let mut note = format!("{flow}: {result}");
+    for (name, value) in attributes.iter().filter(|(name, _)| *name != "customer") {
+        let item = format!("; {name}={value}").replace(char::is_control, " ");
+        if note.len() + item.len() > NOTE_BYTES_MAX {
+            return note + "; …";
+        }
+        note += &item;
+    }
+    note
 }

@@ -131,6 +131,29 @@ fn payment_is_private_and_returns_to_the_same_agent() {
 }
 
 #[test]
+fn payment_after_the_contact_has_closed_is_noted() {
+    with_asterisk(async || {
+        let (centre, kyiv, _connector) = start("flow-late-result", "");
+        let (anna, ann) = (kyiv.phone("anna"), kyiv.caller("ann"));
+        let mut desktop = TestDesktop::log_in(&centre, "anna").await;
+        let call = ann.call("600");
+        let (contact, _) = desktop.accept().await;
+        let leg = anna.next_incoming_call().await;
+        leg.answer();
+
+        let token = transfer_to_payment(&mut desktop, &contact, &call).await;
+        desktop.send_work(Command::End(End { contact: contact.clone(), token })).await;
+        centre.wait_until_closed(&contact);
+        call.send_dtmf(&format!("{CARD}#"));
+        call.until_ended().await;
+        centre.cli().watch_until(&["contact", "show", &contact], |json| {
+            json.to_string().contains("payment: paid")
+        });
+        assert_no_card_in(centre.file("").as_ref());
+    });
+}
+
+#[test]
 fn caller_is_not_stranded_in_a_flow_by_a_connector_restart() {
     with_asterisk(async || {
         let (centre, kyiv, mut connector) = start("flow-restart", "");

@@ -104,8 +104,8 @@ fn person_reaches_an_agent_and_suspected_machine_can_opt_out() {
             machine_error_permille: Some(10),
             ..default_settings()
         };
-        let dialler = Dialler::warm_up_with("campaign-machines", 23, settings).await;
-        let Dialler { supervisor, customers, anna, centre, .. } = &dialler;
+        let mut dialler = Dialler::warm_up_with("campaign-machines", 23, settings).await;
+        let Dialler { supervisor, customers, anna, centre, connector, .. } = &mut dialler;
         let person = customers.next_incoming_call().await;
         person.answer();
         person.mute(true);
@@ -115,8 +115,15 @@ fn person_reaches_an_agent_and_suspected_machine_can_opt_out() {
 
         // A continuous tone sounds like a recorded greeting.
         let machine = answer_next(customers, ABANDON_PROMPT).await;
+        supervisor.wait_until(|report| report.remaining == 0).await;
+        // The opt-out survives a connector that stops before the cluster returns.
+        centre.kill(1);
         machine.send_dtmf("9");
         machine.until_ended().await;
+        connector.wait_for_log("saved an outbox entry");
+        connector.kill();
+        centre.restart_node(1);
+        connector.start();
         assert_eq!(anna.incoming_count(), WARM_UP_CALLS as usize + 2);
         centre
             .cli()
