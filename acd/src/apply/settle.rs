@@ -68,6 +68,7 @@ impl Centre {
     pub(crate) fn offer_to_best(&mut self, contact: Slot<Contact>) {
         if let Some(choice) = self.matcher.best_agent(contact, view!(self))
             && !self.hold_if_customer_busy(contact)
+            && !self.postpone_if_trunk_full(contact)
         {
             let agent = choice.agent;
             debug_assert!(

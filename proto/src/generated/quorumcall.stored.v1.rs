@@ -9165,6 +9165,9 @@ pub struct TrunkCapacity {
     /// Whether the trunk is full or failing, so that agents' calls prefer another site.
     #[prost(bool, tag = "3")]
     pub is_unavailable: bool,
+    /// Whether the connector would reject a call to a customer. A failing trunk is still tried.
+    #[prost(bool, tag = "4")]
+    pub is_full: bool,
 }
 /// A connector's trunk.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

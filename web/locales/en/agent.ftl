@@ -330,3 +330,4 @@ agent-flow-interrupted = Flow { $flow } did not finish. Check its result before 
 agent-flow-ended = Flow { $flow } ended at step { $step }.
 agent-attribute-exit_key = Left the queue with key
 agent-do-not-call-marketing = Only marketing calls: agents and callbacks can still call
+agent-error-trunk-full = All outbound lines are in use. Try again shortly.

@@ -144,3 +144,4 @@ password-wrong = The current password is incorrect.
 password-changed = Password changed
 state-open-setup = Continue the set-up
 state-ask-admin = Ask an administrator to add them.
+error-code-agent-unavailable = That agent is not available for this channel.

@@ -330,3 +330,4 @@ agent-flow-interrupted = Сценарий { $flow } не завершён. Пр�
 agent-flow-ended = Сценарий { $flow } завершился на шаге { $step }.
 agent-attribute-exit_key = Выход из очереди клавишей
 agent-do-not-call-marketing = Только рекламные звонки: звонки операторов и обратные звонки разрешены
+agent-error-trunk-full = Все исходящие линии заняты. Попробуйте чуть позже.

@@ -144,3 +144,4 @@ password-wrong = Текущий пароль неверен.
 password-changed = Пароль изменён
 state-open-setup = Продолжить настройку
 state-ask-admin = Попросите администратора добавить их.
+error-code-agent-unavailable = Этот оператор недоступен для этого канала.

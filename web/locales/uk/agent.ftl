@@ -330,3 +330,4 @@ agent-flow-interrupted = Сценарій { $flow } не завершено. П�
 agent-flow-ended = Сценарій { $flow } завершився на кроці { $step }.
 agent-attribute-exit_key = Вихід із черги клавішею
 agent-do-not-call-marketing = Лише рекламні дзвінки: дзвінки операторів і зворотні дзвінки дозволено
+agent-error-trunk-full = Усі вихідні лінії зайняті. Спробуйте трохи пізніше.

@@ -144,3 +144,4 @@ password-wrong = Поточний пароль неправильний.
 password-changed = Пароль змінено
 state-open-setup = Продовжити налаштування
 state-ask-admin = Попросіть адміністратора додати їх.
+error-code-agent-unavailable = Цей оператор недоступний для цього каналу.

@@ -79,6 +79,10 @@ impl Centre {
         self.check_do_not_call(number.as_str())?;
         self.check_customer_free(&number)?;
         self.check_contact_limit()?;
+        // A connector's own knowledge of its trunk is newer than its report.
+        if ingress != *principal && self.is_trunk_full(&ingress) {
+            return Err(Rejection::TrunkFull);
+        }
         let attributes = attributes.with_prepended(DIALLED_ATTRIBUTE, number.as_str())?;
         // Leave room for a second copy of the number in case the call becomes a callback.
         attributes.with_prepended("callback", number.as_str())?;

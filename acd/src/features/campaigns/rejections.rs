@@ -32,6 +32,9 @@ macro_rules! campaign_rejections {
             /// A callback cannot be promised for a time outside its campaign's calling hours.
             #[error("the time is outside the customer's calling hours")]
             OutsideCallingHours = "outside-calling-hours",
+            /// No trunk that could carry an agent's call has a free channel.
+            #[error("all outbound trunk channels are in use; try again shortly")]
+            TrunkFull = "trunk-full",
         }
     };
 }

@@ -62,6 +62,7 @@ pub(super) fn commands() -> Vec<Command> {
         C::ReportMachine { contact: contact() },
         C::ReportTrunk {
             capacity: proto::stored::v1::TrunkCapacity {
+                is_full: true,
                 campaign_channels: Some(19),
                 interval_ms: 250,
                 is_unavailable: true,

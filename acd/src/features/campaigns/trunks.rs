@@ -8,17 +8,20 @@ use proto::stored::v1::TrunkCapacity;
 use crate::Centre;
 use crate::apply::unknown_object;
 use crate::config::in_range;
-use crate::contact::Stage;
+use crate::contact::{Contact, Stage};
 use crate::event::SiteState;
 use crate::ids::PrincipalId;
+use crate::limits::NO_LINE_FOR;
 use crate::rejection::Rejection;
 use crate::site::Site;
 use crate::table::Slot;
-use crate::time::LogTime;
+use crate::time::{LogTime, Millis};
 
 /// How far ahead a trunk's call rate can be booked. The connector spaces these calls.
 const BOOKING_MAX_MS: u64 = 1_000;
 const INTERVAL_MAX_MS: u32 = 2_000;
+/// How long a callback waits after it has moved to another site.
+const HANDOVER_DELAY: Millis = Millis(1_000);
 
 pub(super) fn validate_capacity(capacity: &TrunkCapacity) -> Result<(), Rejection> {
     in_range("interval_ms", capacity.interval_ms, 0, INTERVAL_MAX_MS).map(drop)
@@ -67,6 +70,33 @@ impl Centre {
     /// Returns `None` if `connector` has not reported a trunk.
     fn is_trunk_unavailable(&self, connector: &PrincipalId) -> Option<bool> {
         Some(self.features.campaigns.trunks.get(connector)?.capacity?.is_unavailable)
+    }
+
+    /// Returns whether `connector` has no channel for a call to a customer. An island receives no
+    /// reports, so it leaves the decision to the connector.
+    pub(crate) fn is_trunk_full(&self, connector: &PrincipalId) -> bool {
+        let capacity = self.features.campaigns.trunks.get(connector).and_then(|it| it.capacity);
+        self.island.is_none() && capacity.is_some_and(|it| it.is_full)
+    }
+
+    /// Moves a waiting callback to another site, or postpones it, so that no agent's phone rings for
+    /// a call that cannot be dialled. Returns `false` if the contact can be offered now.
+    pub(crate) fn postpone_if_trunk_full(&mut self, slot: Slot<Contact>) -> bool {
+        let contact = self.contacts.get(slot);
+        if !self.is_pending_callback(slot) || !self.is_trunk_full(&contact.ingress) {
+            return false;
+        }
+        // The connector may still have the customer on an earlier attempt's call.
+        let is_reserved = self.clocks.attended() < contact.callback().called_until;
+        let alternative = self.alternative_trunk(&contact.ingress).filter(|_| !is_reserved);
+        let delay = if alternative.is_some() { HANDOVER_DELAY } else { NO_LINE_FOR };
+        self.stop_waiting(slot);
+        if let Some(trunk) = alternative {
+            let contact = self.contacts.get_mut(slot);
+            (contact.ingress, contact.site) = trunk;
+        }
+        self.schedule(slot, self.now().plus(delay));
+        true
     }
 
     /// Counts the connected connectors whose trunks are full or failing.

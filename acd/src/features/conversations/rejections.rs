@@ -18,6 +18,12 @@ macro_rules! conversation_rejections {
                 /// The requested contact.
                 contact: ContactId,
             } = "conversation-taken",
+            /// A live conversation is assigned only to an agent who is available for its channel.
+            #[error("agent {agent} is not available for this channel")]
+            AgentUnavailable {
+                /// The agent's id.
+                agent: String,
+            } = "agent-unavailable",
         }
     };
 }

@@ -8,7 +8,7 @@ use super::{ConversationRoute, ConversationSlots, limits};
 use crate::agent::Agent;
 use crate::apply::{Outcome, unknown_object};
 use crate::channel::Channel;
-use crate::codec::stored::{malformed, stored_messages};
+use crate::codec::stored::stored_messages;
 use crate::config::limit;
 use crate::contact::{Contact, Stage};
 use crate::event::OfferEnd;
@@ -93,7 +93,7 @@ impl Centre {
             } else if is_takeover {
                 self.check_can_take(agent, channel)?;
             } else if !self.media_waited_for(agent).contains(channel.medium()) {
-                return Err(malformed("a live conversation can be assigned only to an agent who is available for its channel".into()));
+                return Err(Rejection::AgentUnavailable { agent: owner.as_str().into() });
             }
         }
         for id in contacts {

@@ -36,6 +36,7 @@ pub(super) async fn run_connector(environment: &Environment, site: &str) {
                 campaign_channels: Some(1),
                 interval_ms: 250,
                 is_unavailable: false,
+                is_full: false,
             };
             actor.submit(CampaignCommand::ReportTrunk { capacity }).await;
         } else if let Some(contact) = contact

@@ -2,6 +2,7 @@
 
 rejection-address-taken = этот адрес использует узел { $node }; сначала выведите его из кластера или выберите другой адрес
 rejection-agent-busy = у оператора { $agent } ещё есть активные обращения
+rejection-agent-unavailable = оператор { $agent } недоступен для этого канала
 rejection-already-initialised = кластер уже создан
 rejection-authority-elsewhere = ключа центра сертификации нет ни на одном узле
 rejection-bad-snapshot = некорректный снимок: { $what }
@@ -77,6 +78,7 @@ rejection-token-known = токен с таким секретом уже ест�
 rejection-token-revoked = токен отозван
 rejection-token-unknown = такого токена нет; возможно, он из другого кластера или давно недействителен
 rejection-token-used = токен уже использован: по нему присоединился узел { $node }
+rejection-trunk-full = все исходящие каналы транка заняты; попробуйте чуть позже
 rejection-unknown = { $kind ->
     [queue] очередь { $id } не найдена
     [agent] оператор { $id } не найден

@@ -2,6 +2,7 @@
 
 rejection-address-taken = цю адресу використовує вузол { $node }; спершу виведіть його з кластера або виберіть іншу адресу
 rejection-agent-busy = оператор { $agent } ще має активні звернення
+rejection-agent-unavailable = оператор { $agent } недоступний для цього каналу
 rejection-already-initialised = кластер уже створено
 rejection-authority-elsewhere = ключа центру сертифікації немає на жодному вузлі
 rejection-bad-snapshot = некоректний знімок: { $what }
@@ -77,6 +78,7 @@ rejection-token-known = токен із таким секретом уже є
 rejection-token-revoked = токен відкликано
 rejection-token-unknown = такого токена немає; можливо, він з іншого кластера або давно недійсний
 rejection-token-used = токен уже використано: за ним приєднався вузол { $node }
+rejection-trunk-full = усі вихідні канали транка зайняті; спробуйте трохи пізніше
 rejection-unknown = { $kind ->
     [queue] чергу { $id } не знайдено
     [agent] оператора { $id } не знайдено

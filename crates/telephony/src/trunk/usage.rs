@@ -67,6 +67,7 @@ impl TrunkUsage {
                 .calls_per_second
                 .map_or(0, |rate| CAMPAIGN_RATE_PERIOD_MS.div_ceil(rate.get())),
             is_unavailable: is_failing || self.is_full(),
+            is_full: self.is_full(),
         }
     }
 

@@ -22,6 +22,7 @@ const EXPLAINED = [
   'needs-upgrade',
   'unread-messages',
   'conversation-taken',
+  'trunk-full',
 ]
 
 /** @param {unknown} error */

@@ -12,9 +12,37 @@ fn report_trunk(s: &mut Scene, connector: &str, channels: u32) {
         campaign_channels: Some(channels),
         interval_ms: 0,
         is_unavailable: channels == 0,
+        is_full: channels == 0,
     };
     s.apply_ok(connector, CampaignCommand::ReportTrunk { capacity });
     s.centre = restored(&s.centre);
+}
+
+fn manual_call(caller: &str) -> AgentCommand {
+    AgentCommand::Call {
+        agent: agent(caller),
+        epoch: None,
+        contact: contact("manual"),
+        queue: queue("sales"),
+        number: number(9),
+        attributes: Attributes::default(),
+    }
+}
+
+#[test]
+fn full_trunks_ring_no_agent() {
+    let mut s = scene(DialMode::Progressive);
+    s.grant("shop", &[Role::Ingress], None);
+    report_trunk(&mut s, "edge-kyiv", 0);
+    report_trunk(&mut s, "edge-lviv", 0);
+    assert_eq!(s.refused("anna", manual_call("anna")).code(), "trunk-full");
+    s.apply_ok("shop", super::callbacks::request("web", 0, None));
+    s.advance(seconds(60));
+    assert_eq!((s.state("web"), s.contact("web").past_offers.len()), ("scheduled", 0));
+    report_trunk(&mut s, "edge-lviv", 1);
+    s.advance(seconds(60));
+    s.advance(seconds(1));
+    assert_eq!((s.state("web"), s.contact("web").ingress.as_str()), ("offered", "edge-lviv"));
 }
 
 #[test]
@@ -26,15 +54,7 @@ fn calls_use_another_site_while_a_trunk_is_full() {
     let attempt = dial(&mut s, 0, false);
     s.refused("node-1", order(&s, 1, false));
     assert_eq!(row(&s, 1), (RowResult::Pending, 0));
-    let manual = AgentCommand::Call {
-        agent: agent("borys"),
-        epoch: None,
-        contact: contact("manual"),
-        queue: queue("sales"),
-        number: number(9),
-        attributes: Attributes::default(),
-    };
-    s.apply_ok("borys", manual);
+    s.apply_ok("borys", manual_call("borys"));
     for call in [&attempt, "manual"] {
         assert_eq!(s.centre.contact(&contact(call)).unwrap().ingress.as_str(), "edge-lviv");
     }

@@ -36,6 +36,7 @@ fn takeover_fences_the_previous_agent() {
     s.put_agent(roster_entry("lead", "lviv", &[]));
     s.grant("lead", &[Role::Supervisor], None);
     assert_eq!(s.refused("lead", assign(&id, "lead")).code(), "malformed");
+    assert_eq!(s.refused("olena", assign(&id, "lead")).code(), "agent-unavailable");
     s.log_in("lead", "lviv");
     s.apply_ok("lead", assign(&id, "lead"));
     assert_eq!((s.state(&id), s.with(&id).as_deref()), ("connected", Some("lead")));

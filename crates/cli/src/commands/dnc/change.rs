@@ -112,7 +112,7 @@ impl DncPlan {
 impl Plan for DncPlan {
     fn name(&self) -> String {
         match self.marketing {
-            true => format!("{} ({})", sanitise(&self.name), tr!("dnc-marketing-only")),
+            true => format!("{} ({})", sanitise(&self.name), tr!("dnc-marketing-entry")),
             false => sanitise(&self.name).into_owned(),
         }
     }
