@@ -1,5 +1,5 @@
 ---
-# Installs, reconfigures or upgrades a cluster, one host at a time. See docs/ansible.md.
+# Installs, reconfigures or upgrades a cluster, one host at a time. See docs/install/ansible.md.
 - name: Deploy the nodes
   hosts: quorumcall_nodes
   become: true

@@ -76,7 +76,7 @@ class ChartTest(unittest.TestCase):
             del spec["securityContext"]["seccompProfile"]
             self.assertRaisesRegex(urllib.error.HTTPError, "403", api.request, "POST", "pods?dryRun=All", pod)
 
-        manual = (DEPLOY.parent / "docs/kubernetes.md").read_text()
+        manual = (DEPLOY.parent / "docs/install/kubernetes.md").read_text()
         options = ""
         for number, block in enumerate(re.findall(r"```yaml\n(.*?)```", manual, re.DOTALL)):
             (api.directory / f"{number}.yaml").write_text(block)

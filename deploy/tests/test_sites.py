@@ -1,4 +1,4 @@
-"""Follows docs/kubernetes.md with three releases of the chart. Each test needs its own `run`."""
+"""Follows docs/install/kubernetes.md with three releases of the chart. Each test needs its own `run`."""
 
 import json
 import tempfile

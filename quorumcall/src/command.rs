@@ -42,7 +42,7 @@ enum Command {
     /// Run a contact centre on this machine: node, gateway, web app and chat.
     ///
     /// The first start creates the site and prints a sign-in link. Later starts resume the site
-    /// with the same options. See docs/serve.md.
+    /// with the same options. See docs/start/serve.md.
     Serve(ServeArgs),
     #[command(flatten)]
     Ask(cli::Command),

@@ -1,14 +1,39 @@
 //! The catalogue of error codes, with meanings and remedies.
 //!
-//! Each code's text is a file in `docs/errors/`. `quorumcall explain` prints them, and
-//! [`reference_page`] generates `docs/errors.md`. Translations are in `crates/i18n/texts/`, one file
-//! per language.
+//! The English texts are in `docs/errors.md`, whose other parts [`reference_page`] generates.
+//! Translations are in `crates/i18n/texts/`, one file per language.
 
 use std::collections::BTreeMap;
+use std::sync::LazyLock;
 
 use cli::ErrorCode;
 use i18n::{Language, rejection_message, tr};
 use node::program::exit_code;
+
+/// The written text under each heading of the reference.
+static ENGLISH_TEXTS: LazyLock<BTreeMap<&str, &str>> = LazyLock::new(|| {
+    let sections = include_str!("../../docs/errors.md").split("\n#").skip(1);
+    let sections = sections.filter_map(|section| section.split_once('\n'));
+    sections
+        .map(|(heading, body)| (heading.trim_matches(['#', ' ', '`']), written_text(body)))
+        .collect()
+});
+
+/// Removes the generated message and exit code from the start of a section.
+fn written_text(body: &str) -> &str {
+    [("> ", "\n\n"), ("Exit code ", ". ")].into_iter().fold(
+        body.trim_start(),
+        |text, (start, end)| {
+            text.strip_prefix(start)
+                .and_then(|rest| rest.split_once(end))
+                .map_or(text, |(_, rest)| rest)
+        },
+    )
+}
+
+fn english_text(heading: &str) -> &'static str {
+    ENGLISH_TEXTS.get(heading).copied().unwrap_or_default()
+}
 
 /// An error code with its documentation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,58 +70,42 @@ fn find_translation(heading: &str) -> Option<&'static str> {
 }
 
 /// Returns the title and introduction of a section of the error reference, in the current language.
-fn section_heading(
-    title: &'static str,
-    introduction: &'static str,
-) -> (&'static str, &'static str) {
+fn section_heading(title: &'static str) -> (&'static str, &'static str) {
     match find_translation(title) {
         Some(part) => part.split_once("\n\n").unwrap_or((part.trim_end(), "")),
-        None => (title, introduction),
+        None => (title, english_text(title)),
     }
 }
 
 /// A section of the error reference, listing the error codes of one component.
 struct Section {
     title: &'static str,
-    introduction: &'static str,
-    /// Whether the section's error codes are rendered as list items instead of under their own
-    /// headings.
-    is_list: bool,
-    /// The section's error codes, each with its Markdown documentation.
-    entries: &'static [(&'static str, &'static str)],
+    entries: &'static [&'static str],
 }
 
 impl Section {
     fn entries(&self) -> impl Iterator<Item = ErrorEntry> {
-        self.entries.iter().map(|&(code, text)| ErrorEntry {
+        self.entries.iter().map(|&code| ErrorEntry {
             code,
             exit_code: exit_code(code),
-            text,
+            text: english_text(code),
         })
     }
 }
 
-/// Builds `(code, documentation)` pairs for a list of error codes, embedding each code's Markdown
-/// file.
+/// Builds a slice of error codes, from the list that `acd::refusal_codes!` passes.
 macro_rules! entries {
     ($($code:literal;)+) => {
-        &[$(($code, include_str!(concat!("../../docs/errors/", $code, ".md")))),+]
+        &[$($code),+]
     };
 }
 
 /// The sections of the error reference. They cover every error code except the CLI's own, which are
 /// in [`ErrorCode`].
 const SECTIONS: &[Section] = &[
-    Section {
-        title: "Command rejections",
-        introduction: include_str!("../../docs/errors/sections/refusals.md"),
-        is_list: false,
-        entries: acd::refusal_codes!(entries),
-    },
+    Section { title: "Command rejections", entries: acd::refusal_codes!(entries) },
     Section {
         title: "HTTP API errors",
-        introduction: include_str!("../../docs/errors/sections/http.md"),
-        is_list: true,
         entries: entries! {
             "bad-request";
             "key-missing";
@@ -126,7 +135,6 @@ const SECTIONS: &[Section] = &[
     Section {
         title: "Errors of `quorumcall node`: identity",
         introduction: "",
-        is_list: false,
         entries: entries! {
             "E-IDENTITY-FILE";
             "E-CERTIFICATE-BAD";
@@ -160,8 +168,6 @@ const SECTIONS: &[Section] = &[
     },
     Section {
         title: "Errors of `quorumcall node`: configuration",
-        introduction: include_str!("../../docs/errors/sections/configuration.md"),
-        is_list: false,
         entries: entries! {
             "E-CONFIG-FILE";
             "E-CONFIG-SYNTAX";
@@ -170,8 +176,6 @@ const SECTIONS: &[Section] = &[
     },
     Section {
         title: "Errors of `quorumcall node`: bootstrap and startup",
-        introduction: include_str!("../../docs/errors/sections/starting.md"),
-        is_list: false,
         entries: entries! {
             "E-IDENTITY-EXISTS";
             "E-FOUND-NOT-EMPTY";
@@ -192,8 +196,6 @@ const SECTIONS: &[Section] = &[
     },
     Section {
         title: "Node recovery and backups",
-        introduction: include_str!("../../docs/errors/sections/recovery.md"),
-        is_list: false,
         entries: entries! {
             "E-CHECK-STATE";
             "E-CHECK-RECORDS";
@@ -217,8 +219,6 @@ const SECTIONS: &[Section] = &[
     },
     Section {
         title: "Node storage",
-        introduction: include_str!("../../docs/errors/sections/storage.md"),
-        is_list: false,
         entries: entries! {
             "E-DISK";
             "E-NEWER-FORMAT";
@@ -261,7 +261,7 @@ fn cli_entries() -> impl Iterator<Item = ErrorEntry> {
     ErrorCode::ALL.iter().map(|code| ErrorEntry {
         code: code.as_str(),
         exit_code: Some(code.exit_code()),
-        text: code.text(),
+        text: english_text(code.as_str()),
     })
 }
 
@@ -277,26 +277,19 @@ pub fn text(code: &str) -> Option<&'static str> {
 
 /// Returns the error reference as Markdown.
 pub fn reference_page() -> String {
-    let (title, introduction) =
-        section_heading("Errors", include_str!("../../docs/errors/sections/introduction.md"));
+    let (title, introduction) = section_heading("Errors");
     let mut page =
         format!("# {title}\n\n{introduction}\n## {}\n\n", tr!("errors-heading-exit-codes"));
     page += &render_index();
     page += &format!("\n## {}\n", tr!("errors-heading-cli"));
     cli_entries().for_each(|entry| page += &format_as_section(&entry));
     for section in SECTIONS {
-        let (title, introduction) = section_heading(section.title, section.introduction);
+        let (title, introduction) = section_heading(section.title);
         page += &format!("\n## {title}\n");
         if !introduction.is_empty() {
             page += &format!("\n{introduction}");
         }
-        if section.is_list {
-            page += "\n";
-        }
-        for entry in section.entries() {
-            page +=
-                &if section.is_list { format_as_item(&entry) } else { format_as_section(&entry) };
-        }
+        section.entries().for_each(|entry| page += &format_as_section(&entry));
     }
     page
 }
@@ -326,10 +319,6 @@ fn format_as_section(entry: &ErrorEntry) -> String {
     let exit_code =
         exit_code.map(|code| tr!("errors-exit-code-sentence", code) + " ").unwrap_or_default();
     format!("\n### {heading}\n{}{exit_code}{}", entry.quoted_message(), entry.localised_text())
-}
-
-fn format_as_item(entry: &ErrorEntry) -> String {
-    format!("- `{}`: {}\n", entry.code, entry.localised_text().trim_end().replace('\n', "\n  "))
 }
 
 #[cfg(test)]
@@ -362,13 +351,8 @@ mod tests {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
         let codes: BTreeSet<String> = all_entries().map(|entry| entry.code.to_owned()).collect();
         assert_eq!(codes.len(), all_entries().count(), "each code has one row");
-        let files = fs::read_dir(root.join("docs/errors")).expect("a folder");
-        let texts: BTreeSet<String> = files
-            .filter_map(|file| {
-                file.expect("a file").file_name().to_str()?.strip_suffix(".md").map(str::to_owned)
-            })
-            .collect();
-        assert_eq!(texts, codes);
+        // The reference's own test finds texts without a code.
+        assert_eq!(all_entries().find(|entry| entry.text.is_empty()), None);
         let mut used = BTreeSet::new();
         let parents = [root.clone(), root.join("crates")].into_iter();
         let members = parents.flat_map(|dir| fs::read_dir(dir).expect("a directory"));

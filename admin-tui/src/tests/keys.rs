@@ -21,7 +21,7 @@ use crate::state::message::{Effect, Message, RequestRecord};
 use crate::state::model::{CommandPrompt, InputLine, PromptAnswer};
 
 /// The console manual, which lists keys in backticks.
-const MANUAL: &str = include_str!("../../../docs/console.md");
+const MANUAL: &str = include_str!("../../../docs/operate/console.md");
 
 impl Session {
     pub(super) fn elevate(&mut self) {

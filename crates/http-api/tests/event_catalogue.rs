@@ -1,11 +1,11 @@
-//! Generates the catalogue in `docs/events.md` from the OpenAPI document.
+//! Generates the catalogue in `docs/integrate/events.md` from the OpenAPI document.
 
 use std::fs;
 use std::path::Path;
 
 use serde_json::Value;
 
-/// The line of `docs/events.md` after which the text is generated.
+/// The line of `docs/integrate/events.md` after which the text is generated.
 const MARKER: &str =
     "<!-- Generated: UPDATE_DOCS=1 cargo test -p quorumcall-http-api --test event_catalogue -->\n";
 
@@ -59,12 +59,12 @@ fn manual_matches_event_types() {
     let events = document["components"]["schemas"]["Event"]["oneOf"].as_array().expect("a union");
     let expected: String =
         events.iter().map(|event| section(&document, resolve(&document, event))).collect();
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/events.md");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/integrate/events.md");
     let page = fs::read_to_string(&path).expect("readable");
     let (guide, catalogue) = page.split_once(MARKER).expect("the page has the marker");
     if std::env::var_os("UPDATE_DOCS").is_some() {
         fs::write(&path, [guide, MARKER, &expected].concat()).expect("writable");
     } else {
-        assert!(catalogue == expected, "docs/events.md is out of date: {MARKER}");
+        assert!(catalogue == expected, "docs/integrate/events.md is out of date: {MARKER}");
     }
 }

@@ -13,7 +13,7 @@ pub fn messages(language: Language) -> &'static [&'static str] {
 }
 
 /// Returns the translated explanations of error codes, with one section per code. Returns `None`
-/// for English, whose texts are in `docs/errors/`.
+/// for English, whose texts are in `docs/errors.md`.
 pub fn error_explanations(language: Language) -> Option<&'static str> {
     match language {
         Language::English => None,

@@ -6,7 +6,7 @@
 //! | C | waits until it is answered |
 //! | A | waits until it is answered or its exponential patience ends |
 //!
-//! `docs/workforce/formulas.md` has the derivations and their sources.
+//! `docs/supervisors/formulas.md` has the derivations and their sources.
 
 /// The demand on a queue.
 #[derive(Clone, Copy, Debug, PartialEq)]

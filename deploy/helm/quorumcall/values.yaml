@@ -1,4 +1,4 @@
-# One release is one site. See docs/kubernetes.md.
+# One release is one site. See docs/install/kubernetes.md.
 
 # Site id. Default: the release name.
 site: ""

@@ -14091,7 +14091,7 @@ pub struct BackupEnd {
     #[prost(bytes = "bytes", tag = "3")]
     pub checksum: ::prost::bytes::Bytes,
 }
-/// An incremental backup in a bucket (docs/backup-format.md).
+/// An incremental backup in a bucket (docs/reference/backup-format.md).
 #[derive(Clone, PartialEq, ::prost::Message)]
 #[prost(skip_debug)]
 pub struct BackupManifest {

@@ -1,7 +1,7 @@
 //! The whole-system test: simulated customers use three sites while faults are injected.
 //!
 //! The product is driven only through its binary, SIP, SMTP and HTTP, so any release can be tested.
-//! `docs/reliability.md` lists the environment variables, and [`chaos_tests::layer3`] has the checker.
+//! `docs/design/reliability.md` lists the environment variables, and [`chaos_tests::layer3`] has the checker.
 
 mod agents;
 mod callers;

@@ -108,7 +108,7 @@ impl Workload<'_, '_> {
         }
     }
 
-    /// Follows `docs/site-removal.md`, for a destroyed site.
+    /// Follows `docs/operate/site-removal.md`, for a destroyed site.
     pub fn remove_site(self, site: Site) {
         let centre = self.centre;
         centre.change(&format!("site failover {site} --unplanned --callback"));

@@ -6,7 +6,7 @@ use centre_file::CentreFile;
 
 use crate::fixture::{Fixture, describe};
 
-const MANUAL: &str = include_str!("../../../../docs/ivr.md");
+const MANUAL: &str = include_str!("../../../../docs/connect/ivr.md");
 
 fn example() -> &'static str {
     MANUAL.split("```toml\n").nth(1).and_then(|it| it.split("```").next()).unwrap()

@@ -4,7 +4,7 @@ use centre_file::CentreFile;
 
 use crate::fixture::{Fixture, describe};
 
-const MANUAL: &str = include_str!("../../../../docs/quality.md");
+const MANUAL: &str = include_str!("../../../../docs/supervisors/quality.md");
 const SITE: &str = "[[site]]\nid = \"kyiv\"\nname = \"Kyiv\"\n";
 
 /// Returns the manual's examples as one file.

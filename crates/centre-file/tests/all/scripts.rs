@@ -4,7 +4,7 @@ use centre_file::CentreFile;
 
 use crate::fixture::{Fixture, describe};
 
-const MANUAL: &str = include_str!("../../../../docs/scripts.md");
+const MANUAL: &str = include_str!("../../../../docs/supervisors/scripts.md");
 const SITE: &str = "[[site]]\nid = 'kyiv'\nname = 'Kyiv'\n";
 
 fn script() -> &'static str {

@@ -12,7 +12,7 @@ use i18n::tr;
 pub use self::codes::explainable_codes;
 
 /// Declares the error codes, one row each: variant, name and exit code. Each is documented in
-/// `docs/errors/NAME.md`.
+/// `docs/errors.md`.
 macro_rules! error_codes {
     ($($variant:ident = $name:literal, $exit_code:literal;)+) => {
         /// An error code. Names are stable.
@@ -36,13 +36,6 @@ macro_rules! error_codes {
             pub fn exit_code(self) -> u8 {
                 match self {
                     $(Self::$variant => $exit_code,)+
-                }
-            }
-
-            /// Returns the error code's explanation and remedy as Markdown.
-            pub fn text(self) -> &'static str {
-                match self {
-                    $(Self::$variant => include_str!(concat!("../../../../docs/errors/", $name, ".md")),)+
                 }
             }
         }

@@ -1,4 +1,4 @@
-//! The measurements in `docs/workforce/accuracy.md`. They are slow or need external data, so they
+//! The measurements in `docs/supervisors/accuracy.md`. They are slow or need external data, so they
 //! run only with `--ignored --nocapture`.
 
 use std::collections::BTreeMap;

@@ -66,7 +66,7 @@ fn metrics(text: &str) -> BTreeSet<&str> {
 
 #[test]
 fn prometheus_rules_use_only_existing_metrics() {
-    let page = read("docs/metrics.md") + &read("docs/gateway-metrics.md");
+    let page = read("docs/reference/metrics.md") + &read("docs/gateway-metrics.md");
     let described = metrics(&page);
     for file in ["quorumcall.rules.yml", "quorumcall.tests.yml", "gateways.rules.yml"] {
         let text = read(&format!("deploy/prometheus/{file}"));
@@ -81,7 +81,7 @@ fn prometheus_rules_use_only_existing_metrics() {
 
 #[test]
 fn dashboards_use_only_existing_metrics() {
-    let page = read("docs/metrics.md") + &read("docs/gateway-metrics.md");
+    let page = read("docs/reference/metrics.md") + &read("docs/gateway-metrics.md");
     let described = metrics(&page);
     for file in ["centre", "nodes", "gateways"] {
         let text = read(&format!("deploy/prometheus/{file}.dashboard.json"));
@@ -144,12 +144,14 @@ fn anchors(page: &str) -> BTreeSet<String> {
 
 #[test]
 fn section_links_resolve() {
-    let files = |dir: &'static str| {
-        let files = fs::read_dir(root().join(dir)).unwrap();
+    let files = |dir: &str| {
+        let (files, dir) = (fs::read_dir(root().join(dir)).unwrap(), dir.to_owned());
         files.map(move |file| format!("{dir}/{}", file.unwrap().file_name().to_str().unwrap()))
     };
     let pages = ["README.md", "ARCHITECTURE.md"].map(str::to_owned).into_iter();
-    let pages = pages.chain(files("docs")).chain(files("deploy"));
+    let sections =
+        files("docs").filter(|dir| root().join(dir).is_dir()).flat_map(|dir| files(&dir));
+    let pages = pages.chain(files("docs")).chain(sections).chain(files("deploy"));
     let mut links = 0;
     let mut dead = Vec::new();
     for page in pages.filter(|name| name.ends_with(".md")) {

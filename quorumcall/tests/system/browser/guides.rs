@@ -20,7 +20,7 @@ use crate::world::{TEST_TIMEOUT, json as parsed, reserve_address, wait_for_liste
 const HTTP_GUIDE: &str = include_str!("../../../../docs/http.md");
 const WEB_APP_GUIDE: &str = concat!(
     include_str!("../../../../docs/pages.md"),
-    include_str!("../../../../docs/web/wallboard.md")
+    include_str!("../../../../docs/supervisors/wallboard.md")
 );
 /// Prefixes that identify a code block in a guide as shell commands. Other code blocks are file
 /// contents or responses.

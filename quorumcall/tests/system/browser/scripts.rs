@@ -12,7 +12,7 @@ use crate::browser::page::Page;
 use crate::receiver::start_receiver;
 use crate::world::{TEST_TIMEOUT, reserve_address};
 
-const MANUAL: &str = include_str!("../../../../docs/scripts.md");
+const MANUAL: &str = include_str!("../../../../docs/supervisors/scripts.md");
 const BILLING: &str = r#"
 [[queue]]
 id = "billing"

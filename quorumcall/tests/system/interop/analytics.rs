@@ -12,7 +12,7 @@ use crate::world::{expect_success, json};
 fn run_manual(days: &PastDays) -> Vec<Value> {
     let output = Command::new("python3")
         .arg(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/system/interop/run_queries.py"))
-        .arg(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/analytics.md"))
+        .arg(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/integrate/analytics.md"))
         .current_dir(days.cluster.dir())
         .env("PYTHONPATH", test_support::require_cached("clients/python"))
         .output();

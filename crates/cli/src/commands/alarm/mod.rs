@@ -275,7 +275,7 @@ mod tests {
         }
     }
 
-    const REFERENCE: &str = include_str!("../../../../../docs/cli/alarm-list.md");
+    const REFERENCE: &str = include_str!("../../../../../docs/reference/commands/alarm.md");
 
     /// Returns a sample id for each kind of alarm in the reference.
     fn sample_alarm_ids() -> Vec<String> {

@@ -5,7 +5,7 @@ use super::*;
 use crate::commands::{Cli, Command};
 use crate::output::Printable;
 
-const MANUAL: &str = include_str!("../../../../../docs/ivr.md");
+const MANUAL: &str = include_str!("../../../../../docs/connect/ivr.md");
 
 /// Returns the first block of the manual that is fenced as `language`.
 fn example(language: &str) -> &'static str {

@@ -11,6 +11,7 @@ mod plans;
 mod reports;
 
 use std::io;
+use std::sync::LazyLock;
 
 use clap::Parser;
 use proto::api::v1 as api;
@@ -24,7 +25,14 @@ use crate::runner::dispatch::dispatch;
 use crate::terminal::Terminal;
 use crate::testing::RunCli;
 
-const REFERENCE: &str = include_str!("../../../../../docs/cli.md");
+/// The command reference: its introduction, and then the page of each group.
+pub(super) static REFERENCE: LazyLock<String> = LazyLock::new(|| {
+    let dir = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/commands");
+    let pages = std::fs::read_dir(dir)
+        .unwrap()
+        .map(|file| std::fs::read_to_string(file.unwrap().path()).unwrap());
+    pages.fold(include_str!("../../../../../docs/cli.md").into(), |all, page| all + &page)
+});
 
 /// Asserts that the reference documents every field of `json`, except for user-defined keys.
 pub(super) fn assert_documented(json: &Value) {

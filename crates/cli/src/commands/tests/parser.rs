@@ -100,7 +100,8 @@ fn reference_documents_every_command_and_option() {
         // An option is documented in its command's section or in the common part.
         let section = REFERENCE.split(&format!("\n## `{path}")).nth(1).unwrap_or_default();
         let section = section.split("\n## ").next().unwrap_or_default();
-        let common = REFERENCE.split("\n## ").next().unwrap_or_default();
+        let common =
+            REFERENCE.split("\n## ").find(|it| it.starts_with("Options")).unwrap_or_default();
         for arg in command.get_arguments().filter(|arg| !arg.is_hide_set()) {
             let Some(long) = arg.get_long().filter(|long| !matches!(*long, "help" | "version"))
             else {

@@ -1,5 +1,5 @@
 //! The public event types. Their doc comments become the catalogue in the OpenAPI document and in
-//! `docs/events.md`.
+//! `docs/integrate/events.md`.
 
 use client::record::Channel;
 use proto::api::v1::watch_response::OfferedContact;

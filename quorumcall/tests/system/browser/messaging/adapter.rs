@@ -15,7 +15,7 @@ use crate::interop::integrations::{Background, EXAMPLES};
 use crate::receiver::start_receiver;
 use crate::world::{TEST_TIMEOUT, json as parse};
 
-const GUIDE: &str = include_str!("../../../../../docs/messenger-adapters.md");
+const GUIDE: &str = include_str!("../../../../../docs/integrate/messenger-adapters.md");
 const PASSWORD: &str = "three green trams at noon";
 /// Extends the guide's configuration.
 const CONFIG: &str = r#"

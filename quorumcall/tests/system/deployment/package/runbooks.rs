@@ -27,12 +27,12 @@ pub(super) fn back_up_and_diagnose(machine: &Machine) {
     machine.wait_for_leader_pid();
 }
 
-/// Redirects the backup service to S3 as `docs/backups.md` describes.
+/// Redirects the backup service to S3 as `docs/operate/backups.md` describes.
 fn back_up_to_s3(machine: &Machine) {
     let (dir, init) = (machine.root.join("srv/s3"), &machine.init);
     let storage =
         ObjectStorage::start_in(&dir, Some(init.clone()), |weed| in_network_of(init, weed));
-    let mut blocks = include_str!("../../../../../docs/backups.md").split("```");
+    let mut blocks = include_str!("../../../../../docs/operate/backups.md").split("```");
     let settings =
         blocks.find_map(|it| it.strip_prefix("ini\n")).expect("the guide has the settings");
     std::fs::write(machine.root.join("root/override.conf"), settings).unwrap();

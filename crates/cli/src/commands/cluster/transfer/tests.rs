@@ -150,7 +150,7 @@ fn scripts_get_json_and_need_no_terminal() {
     assert_eq!((&json["site"], &json["moved"]), (&"dnipro".into(), &true.into()));
     assert_eq!(json["returns_to"], "kyiv");
     assert!(json["index"].as_u64().is_some_and(|index| index > 0), "{json}");
-    let reference = include_str!("../../../../../../docs/cli.md");
+    let reference = &crate::commands::tests::REFERENCE;
     for field in json.as_object().expect("an object").keys() {
         assert!(reference.contains(&format!("`{field}`")), "`{field}` is not documented");
     }

@@ -114,7 +114,7 @@ fn upgrade_does_nothing_at_highest_level() {
         (&json["plan"]["next"], &json["outcome"]["outcome"]),
         (&serde_json::Value::Null, &"unchanged".into())
     );
-    let reference = include_str!("../../../../../../docs/cli.md");
+    let reference = &crate::commands::tests::REFERENCE;
     for part in ["plan", "outcome"] {
         for field in json[part].as_object().expect("an object").keys() {
             assert!(reference.contains(&format!("`{field}`")), "`{field}` is not documented");

@@ -137,7 +137,7 @@ mod tests {
 
     #[test]
     fn manual_lists_every_column_in_order() {
-        let manual = include_str!("../../../../../../../docs/analytics.md");
+        let manual = include_str!("../../../../../../../docs/integrate/analytics.md");
         let (_, mut rest) = manual.split_once("## Schema").expect("a section");
         for (name, ..) in COLUMNS {
             (_, rest) = rest.split_once(&format!("`{name}`")).expect(name);
