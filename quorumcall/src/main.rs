@@ -20,6 +20,8 @@ mod explain;
 mod gateway;
 mod manual;
 #[cfg(test)]
+mod manual_samples;
+#[cfg(test)]
 mod reference;
 mod serve;
 mod ssh;

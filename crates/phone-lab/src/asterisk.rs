@@ -523,6 +523,19 @@ impl Asterisk {
         }
     }
 
+    /// Returns the CPU time that Asterisk has used, including that of threads that have ended.
+    ///
+    /// # Panics
+    ///
+    /// Panics if Asterisk is not running.
+    pub fn cpu_time(&self) -> Duration {
+        let id = self.process.as_ref().expect("Asterisk is running").id();
+        let stat = fs::read_to_string(format!("/proc/{id}/stat")).expect("Asterisk is running");
+        // `utime` and `stime`, in units of 10 ms.
+        let ticks = stat.split(' ').skip(13).take(2).map(|it| it.parse::<u64>().expect("a number"));
+        Duration::from_millis(10 * ticks.sum::<u64>())
+    }
+
     /// Measures Asterisk's CPU usage for `period`, as a fraction of one core. Threads that exit
     /// meanwhile are not counted.
     ///

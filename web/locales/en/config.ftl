@@ -307,3 +307,4 @@ config-exit-key-repeated = Each key can have only one destination.
 config-field-survey = Survey questions
 config-field-survey-csat = Survey question (1–5)
 config-field-survey-nps = Survey question (0–10)
+config-exit-key-add = Add key

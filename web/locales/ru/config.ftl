@@ -309,3 +309,4 @@ config-exit-key-repeated = У клавиши может быть только о
 config-field-survey = Вопросы опроса
 config-field-survey-csat = Вопрос опроса (1–5)
 config-field-survey-nps = Вопрос опроса (0–10)
+config-exit-key-add = Добавить клавишу

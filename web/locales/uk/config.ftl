@@ -309,3 +309,4 @@ config-exit-key-repeated = Клавіша може мати лише одне п
 config-field-survey = Запитання опитування
 config-field-survey-csat = Запитання опитування (1–5)
 config-field-survey-nps = Запитання опитування (0–10)
+config-exit-key-add = Додати клавішу

@@ -5,6 +5,7 @@ use acd::channel::Channel;
 use acd::command::{ContactCommand, Enqueue};
 use acd::contact::{Contact, Stage};
 use acd::ids::{ContactId, QueueId};
+use acd::text::Label;
 use acd::time::Millis;
 
 use super::actor::Environment;
@@ -45,14 +46,18 @@ pub(super) async fn run(environment: &Environment) {
     }
 }
 
-/// Bridges the accepted calls, and hangs up those whose callers have lost patience.
+/// Bridges the accepted calls. Callers who have lost patience hang up, or leave the queue by a key.
 fn call_reports(centre: &Centre) -> Vec<ContactCommand> {
     let report = |call: &Contact| match call.stage {
         Stage::Accepted { with, .. } => {
             Some(ContactCommand::Bridged { contact: call.id.clone(), token: with.token })
         }
         Stage::Queued if centre.now().since(call.arrived) >= PATIENCE => {
-            Some(ContactCommand::HangUp { contact: call.id.clone() })
+            let contact = call.id.clone();
+            Some(match call.seq.0 % 4 {
+                0 => ContactCommand::LeaveQueue { contact, key: valid(Label::new("9")) },
+                _ => ContactCommand::HangUp { contact },
+            })
         }
         _ => None,
     };

@@ -298,6 +298,13 @@ impl ServicesConfig {
         })
     }
 
+    /// Checks the keys and value types of a `gateway.toml`, without reading the files that it names.
+    pub fn check_keys(text: &str) -> Result<(), String> {
+        toml::from_str::<GatewayToml>(text)
+            .map(drop)
+            .map_err(|error| format_parse_error(text, &error))
+    }
+
     fn from_toml(
         mut written: GatewayToml,
         path: &Path,

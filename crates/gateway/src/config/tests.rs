@@ -264,3 +264,23 @@ fn written_channels_run_alone_and_are_validated() {
         assert!(error.contains(expected) && !error.contains("hunter2"), "{error}");
     }
 }
+
+#[test]
+fn reference_lists_every_key() {
+    let reference = include_str!("../../../../docs/reference/gateway-toml.md");
+    for section in reference.split("\n## `").filter(|section| section.contains("| key |")) {
+        let header = section.split('`').next().filter(|it| it.starts_with('[')).unwrap_or_default();
+        let parent = if header.contains("mailbox.") { "[[mailbox]]" } else { "" };
+        // The parser's message lists the keys that it expects.
+        let error = toml::from_str::<GatewayToml>(&format!("{parent}\n{header}\nunknown = 1"));
+        let message = error.err().unwrap().message().to_owned();
+        let keys: BTreeSet<_> = message.split('`').skip(3).step_by(2).collect();
+        let cells = section.lines().filter_map(|line| line.split('|').nth(1));
+        let listed: BTreeSet<_> = cells.flat_map(|it| it.split('`').skip(1).step_by(2)).collect();
+        assert!(listed.is_subset(&keys), "{header}: {message}");
+        for key in keys.difference(&listed) {
+            let table = format!("{}.{key}", header.trim_matches(['[', ']']));
+            assert!(reference.contains(&format!("[{}]", table.trim_start_matches('.'))), "{table}");
+        }
+    }
+}

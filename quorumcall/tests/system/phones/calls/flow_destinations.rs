@@ -13,7 +13,7 @@ use super::callback::start_crm;
 use super::prompts::upload_lasting;
 use super::recording::recording_files;
 use crate::phones::agents::desktop::TestDesktop;
-use crate::phones::fixture::{Connector, PhoneFixture, poll_until};
+use crate::phones::fixture::{Connector, DEFAULT_CENTRE_CONFIG, PhoneFixture, poll_until};
 use crate::phones::{connect_call, kyiv_config, log_in};
 
 const CARD: &str = "4539148803436467";
@@ -55,7 +55,10 @@ fn configure(centre: &PhoneFixture, settings: &str) {
 }
 
 fn start(name: &str, settings: &str) -> (PhoneFixture, Asterisk, Connector) {
-    let centre = PhoneFixture::bootstrap_centre(name);
+    start_in(PhoneFixture::bootstrap_centre(name), settings)
+}
+
+fn start_in(centre: PhoneFixture, settings: &str) -> (PhoneFixture, Asterisk, Connector) {
     upload_lasting(&centre, "rate-us", "default", "rate-us", Duration::from_secs(5));
     configure(&centre, settings);
     let long = Duration::from_secs(30);
@@ -131,9 +134,10 @@ fn payment_is_private_and_returns_to_the_same_agent() {
 }
 
 #[test]
-fn payment_after_the_contact_has_closed_is_noted() {
+fn payment_outlasts_its_contact_and_the_leader() {
     with_asterisk(async || {
-        let (centre, kyiv, _connector) = start("flow-late-result", "");
+        let centre = PhoneFixture::with_three_nodes("flow-late-result", DEFAULT_CENTRE_CONFIG);
+let (mut centre, kyiv, _connector) = start_in(centre, "");
         let (anna, ann) = (kyiv.phone("anna"), kyiv.caller("ann"));
         let mut desktop = TestDesktop::log_in(&centre, "anna").await;
         let call = ann.call("600");
@@ -143,8 +147,7 @@ fn payment_after_the_contact_has_closed_is_noted() {
 
         let token = transfer_to_payment(&mut desktop, &contact, &call).await;
         desktop.send_work(Command::End(End { contact: contact.clone(), token })).await;
-        centre.wait_until_closed(&contact);
-        call.send_dtmf(&format!("{CARD}#"));
+        centre.wait_until_closed(&contact); centre.kill_leader(); call.send_dtmf(&format!("{CARD}#"));
         call.until_ended().await;
         centre.cli().watch_until(&["contact", "show", &contact], |json| {
             json.to_string().contains("payment: paid")

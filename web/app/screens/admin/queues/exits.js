@@ -1,9 +1,10 @@
 // The fields that say where a queue's callers go when they cannot or will not wait.
 
 import {field} from '../../../components/field.js'
+import {h} from '../../../core/dom.js'
 import {t} from '../../../core/i18n.js'
 import {describeTreatment} from '../config/fields.js'
-import {fieldPair, formSection} from '../config/form.js'
+import {formSection, sectionAction} from '../config/form.js'
 import {MENU_KEYS} from '../flows/model.js'
 
 /**
@@ -47,17 +48,32 @@ export function treatmentList({label, name, current = '', none}, treatments, con
 /** Builds a row for each of the queue's keys, and one for a new key. @param {Record<string, Treatment>} keys @param {Config} config */
 export function keysSection(keys, config) {
   const options = MENU_KEYS.map(value => ({value, label: value}))
-  const rows = [...Object.keys(keys), ...MENU_KEYS.filter(key => !keys[key]).slice(0, 1)].map(key =>
-    fieldPair(
+  const unused = MENU_KEYS.filter(key => !keys[key])
+  /** @param {string} key */
+  const row = key =>
+    h(
+      'div',
+      {class: 'config-key'},
       field({label: t('config-exit-key'), name: `key.${key}`, value: key, options}),
       treatmentList(
         {label: t('config-exit-target'), name: `target.${key}`, current: keys[key], none: t('config-none')},
         flowTreatments(config),
         config,
       ),
-    ),
+    )
+  const add = sectionAction(t('config-exit-key-add'), () => {
+    for (const key of unused.splice(0, 1)) section.appendChild(row(key)).querySelector('select')?.focus()
+    add.hidden = !unused.length
+  })
+  const rows = [...Object.keys(keys), ...unused.splice(0, 1)].map(row)
+  add.hidden = !unused.length
+  const section = formSection(
+    t('config-exit-keys'),
+    {action: add},
+    h('small', null, t('config-exit-keys-hint')),
+    ...rows,
   )
-  return formSection(t('config-exit-keys'), {hint: t('config-exit-keys-hint')}, ...rows)
+  return section
 }
 
 /** @param {FormData} data @param {Map<string, string>} errors */
