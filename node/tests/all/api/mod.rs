@@ -6,6 +6,7 @@ mod commands;
 mod customer_spellings;
 mod dashboards;
 mod erasure_lists;
+mod export_pages;
 mod grpc;
 mod history;
 mod impact;

@@ -100,11 +100,15 @@ fn measure_call_to_ring_latency() {
     const LATENCY_P99_MAX: Duration = Duration::from_millis(150);
     with_asterisk(async || {
         let size = LATENCY.or_env_override();
-let mut run = LoadRun::start("rings", size);
-let cpu_time = |run: &LoadRun| run.asterisks.iter().map(Asterisk::cpu_time).sum::<Duration>();
-let (tracker, before) = (run.tracker.clone(), cpu_time(&run));
-run.wait_for_callers().await;
-test_support::print_cost("Asterisk's CPU per call", (cpu_time(&run) - before) / size.calls as u32);
+        let mut run = LoadRun::start("rings", size);
+        let cpu_time =
+            |run: &LoadRun| run.asterisks.iter().map(Asterisk::cpu_time).sum::<Duration>();
+        let (tracker, before) = (run.tracker.clone(), cpu_time(&run));
+        run.wait_for_callers().await;
+        test_support::print_cost(
+            "Asterisk's CPU per call",
+            (cpu_time(&run) - before) / size.calls as u32,
+        );
         run.finish().await;
         let latencies = tracker.ring_latencies();
         assert!(!latencies.is_empty(), "no call found an available agent");
@@ -220,19 +224,19 @@ impl LoadRun {
         self.tracker.record_failure_end();
     }
 
-async fn wait_for_callers(&mut self) {
+    async fn wait_for_callers(&mut self) {
         while let Some(calls) = self.callers.join_next().await {
             let mut calls = calls.expect("callers arrive");
             while let Some(call) = calls.join_next().await {
                 call.expect("a caller's phone works");
             }
         }
-}
+    }
 
     /// Waits until all callers have been served, then checks that no contacts or channels are left
     /// over.
     async fn finish(mut self) {
-self.wait_for_callers().await;
+        self.wait_for_callers().await;
         self.tracker.signal_stop();
         // Keep the agents' phones responding until the end.
         let mut at_home = Vec::new();

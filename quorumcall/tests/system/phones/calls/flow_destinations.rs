@@ -137,7 +137,7 @@ fn payment_is_private_and_returns_to_the_same_agent() {
 fn payment_outlasts_its_contact_and_the_leader() {
     with_asterisk(async || {
         let centre = PhoneFixture::with_three_nodes("flow-late-result", DEFAULT_CENTRE_CONFIG);
-let (mut centre, kyiv, _connector) = start_in(centre, "");
+        let (mut centre, kyiv, _connector) = start_in(centre, "");
         let (anna, ann) = (kyiv.phone("anna"), kyiv.caller("ann"));
         let mut desktop = TestDesktop::log_in(&centre, "anna").await;
         let call = ann.call("600");
@@ -147,7 +147,9 @@ let (mut centre, kyiv, _connector) = start_in(centre, "");
 
         let token = transfer_to_payment(&mut desktop, &contact, &call).await;
         desktop.send_work(Command::End(End { contact: contact.clone(), token })).await;
-        centre.wait_until_closed(&contact); centre.kill_leader(); call.send_dtmf(&format!("{CARD}#"));
+        centre.wait_until_closed(&contact);
+        centre.kill_leader();
+        call.send_dtmf(&format!("{CARD}#"));
         call.until_ended().await;
         centre.cli().watch_until(&["contact", "show", &contact], |json| {
             json.to_string().contains("payment: paid")
