@@ -134,7 +134,6 @@ const SECTIONS: &[Section] = &[
     },
     Section {
         title: "Errors of `quorumcall node`: identity",
-        introduction: "",
         entries: entries! {
             "E-IDENTITY-FILE";
             "E-CERTIFICATE-BAD";

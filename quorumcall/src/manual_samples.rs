@@ -28,6 +28,16 @@ fn code_blocks(languages: &[&str]) -> Vec<(PathBuf, String)> {
     blocks
 }
 
+/// Joins continued lines, and replaces each command substitution with a placeholder.
+fn simplify_shell(script: &str) -> String {
+    let mut script = script.replace("\\\n", " ");
+    while let Some(start) = script.rfind("$(") {
+        let length = script[start..].find(')').unwrap();
+        script.replace_range(start..=start + length, "OUTPUT");
+    }
+    script
+}
+
 fn check_command(words: &[String]) -> Result<(), clap::Error> {
     let arguments: Vec<_> = words.iter().map(Into::into).collect();
     let result = match daemon_arguments(&arguments) {
@@ -54,7 +64,7 @@ fn check_command(words: &[String]) -> Result<(), clap::Error> {
 fn command_lines_parse() {
     let (mut count, mut failures) = (0, String::new());
     for (page, block) in code_blocks(&["", "sh", "bash", "console"]) {
-        for words in block.replace("\\\n", " ").lines().filter_map(shlex::split) {
+        for words in simplify_shell(&block).lines().filter_map(shlex::split) {
             let is_separator = |word: &String| {
                 ["$", "sudo"].contains(&word.as_str())
                     || word.trim_start_matches('2').starts_with(['|', '&', '<', '>'])
@@ -97,24 +107,33 @@ softphone.media_address = '192.0.2.10'
 mailbox = { name = 'support', queue = 'mail', address = 'support@shop.example' }";
 const NODE_CONTEXT: &str =
     "node = 1\nsite = 'kyiv'\nlisten = '127.0.0.1:7400'\naddress = '127.0.0.1:7400'\ndata = 'data'";
-const CENTRE_CONTEXT: &str = "site.name = 'Site'\nqueue.name = 'Queue'";
+const CENTRE_CONTEXT: &str =
+    "site.name = 'Site'\nqueue.name = 'Queue'\nquality_policy.queue = 'support'";
 
 /// Returns the error of each kind of file, unless `sample` is valid as one of them.
 fn sample_errors(sample: &str) -> Option<[String; 4]> {
-    let parent = if sample.trim_start_matches([' ', '[']).starts_with("mailbox.") {
-        "[[mailbox]]\n"
-    } else {
-        ""
-    };
+    let header = sample.trim_start_matches([' ', '[']);
+    let parent =
+        ["mailbox", "quality_policy"].into_iter().find(|it| header.starts_with(&format!("{it}.")));
+    let parent = parent.map(|it| format!("[[{it}]]\n")).unwrap_or_default();
     let within = |context| {
         let mut value = toml::from_str(&format!("{parent}{sample}")).unwrap();
         complete(&mut value, &toml::from_str(context).unwrap());
         toml::to_string(&value).unwrap()
     };
     let centre = CentreFile::parse(&within(CENTRE_CONTEXT)).err();
-    let centre = centre.filter(|it| !matches!(it, CentreFileError::UnknownReference { .. } | CentreFileError::UnknownPrompt { .. }))?;
+    let centre = centre.filter(|it| {
+        !matches!(
+            it,
+            CentreFileError::UnknownReference { .. } | CentreFileError::UnknownPrompt { .. }
+        )
+    })?;
     let gateway = ServicesConfig::check_keys(&within(GATEWAY_CONTEXT)).err()?;
-    let node = NodeConfig::parse(&within(NODE_CONTEXT), Path::new("node.toml")).err()?;
+    let has_timing = sample.contains("[timing]") || sample.contains("profile");
+    let profile = if has_timing { "" } else { "profile = 'metro'\n" };
+    let node =
+        NodeConfig::parse(&(profile.to_owned() + &within(NODE_CONTEXT)), Path::new("node.toml"))
+            .err()?;
     let plan = ClusterPlan::parse(sample, Path::new("plan.toml")).err()?;
     Some([centre.to_string(), gateway, node.to_string(), plan.to_string()])
 }

@@ -1,4 +1,4 @@
-//! The monitoring endpoint that nodes and gateways share, documented in `docs/reference/metrics.md`.
+//! The monitoring endpoint that nodes and gateways share, documented in `docs/metrics.md`.
 //!
 //! | module | purpose |
 //! |---|---|

@@ -3,7 +3,7 @@
 use super::limits::SettingRange;
 
 /// The default number of runtime threads, on machines of any size. On two cores, cross-thread
-/// hand-offs usually cost more than a second thread gains (`docs/reference/benchmarks.md`). The log and
+/// hand-offs usually cost more than a second thread gains (`docs/benchmarks.md`). The log and
 /// expensive reads have their own threads.
 const THREADS_DEFAULT: usize = 1;
 

@@ -1,4 +1,4 @@
-//! Prometheus metrics of the daemon, documented in `docs/reference/metrics.md`.
+//! Prometheus metrics of the daemon, documented in `docs/metrics.md`.
 //!
 //! ```text
 //! scrape ─HTTP─▶ Endpoint ─one at a time, on a blocking thread─▶ Sources ─▶ Page ─▶ text

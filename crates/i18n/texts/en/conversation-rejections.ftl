@@ -26,7 +26,6 @@ conversation-rejected-address = a recipient must be an address such as name@exam
 conversation-rejected-envelope = only a mailbox's replies can name their recipients
 conversation-rejected-limit-recipients = recipients of a reply
 conversation-rejected-limit-bulk = conversations in one command
-conversation-rejected-assignee = a live conversation can be assigned only to an agent who is available for its channel
 conversation-rejected-limit-blocked = blocked senders
 conversation-rejected-blocked-kind = blocked sender
 conversation-rejected-no-customer = the contact has no verified number, address or customer id

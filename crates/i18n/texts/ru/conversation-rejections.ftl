@@ -24,7 +24,6 @@ conversation-rejected-address = получателем должен быть а�
 conversation-rejected-envelope = получателей можно указать только в ответах почтового ящика
 conversation-rejected-limit-recipients = получатели ответа
 conversation-rejected-limit-bulk = переписки в одной команде
-conversation-rejected-assignee = активную переписку можно назначить только оператору, доступному для этого канала
 conversation-rejected-limit-blocked = заблокированные отправители
 conversation-rejected-blocked-kind = заблокированный отправитель
 conversation-rejected-no-customer = у обращения нет подтверждённого номера, адреса или идентификатора клиента

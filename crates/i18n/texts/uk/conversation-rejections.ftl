@@ -24,7 +24,6 @@ conversation-rejected-address = одержувачем має бути адре�
 conversation-rejected-envelope = одержувачів можна вказати лише у відповідях поштової скриньки
 conversation-rejected-limit-recipients = одержувачі відповіді
 conversation-rejected-limit-bulk = листування в одній команді
-conversation-rejected-assignee = активне листування можна призначити лише оператору, доступному для цього каналу
 conversation-rejected-limit-blocked = заблоковані відправники
 conversation-rejected-blocked-kind = заблокований відправник
 conversation-rejected-no-customer = звернення не має підтвердженого номера, адреси чи ідентифікатора клієнта

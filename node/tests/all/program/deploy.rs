@@ -66,7 +66,7 @@ fn metrics(text: &str) -> BTreeSet<&str> {
 
 #[test]
 fn prometheus_rules_use_only_existing_metrics() {
-    let page = read("docs/reference/metrics.md") + &read("docs/gateway-metrics.md");
+    let page = read("docs/metrics.md") + &read("docs/gateway-metrics.md");
     let described = metrics(&page);
     for file in ["quorumcall.rules.yml", "quorumcall.tests.yml", "gateways.rules.yml"] {
         let text = read(&format!("deploy/prometheus/{file}"));
@@ -81,7 +81,7 @@ fn prometheus_rules_use_only_existing_metrics() {
 
 #[test]
 fn dashboards_use_only_existing_metrics() {
-    let page = read("docs/reference/metrics.md") + &read("docs/gateway-metrics.md");
+    let page = read("docs/metrics.md") + &read("docs/gateway-metrics.md");
     let described = metrics(&page);
     for file in ["centre", "nodes", "gateways"] {
         let text = read(&format!("deploy/prometheus/{file}.dashboard.json"));

@@ -198,7 +198,7 @@ const TABLE_START: &str = "<!-- The table is made from a scrape. -->\n";
 const TABLE_END: &str = "<!-- End of the table. -->\n";
 
 fn path() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/reference/metrics.md")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/metrics.md")
 }
 
 /// Splits the metrics documentation page into the text before the generated table, the table, and
@@ -253,7 +253,7 @@ async fn documented_table_matches_scrape() {
     for scrape in &scrapes {
         assert!(
             render_table(scrape) == documented,
-            "docs/reference/metrics.md is out of date: run `UPDATE_DOCS=1 cargo test -p quorumcall-node --test all metrics::`"
+            "docs/metrics.md is out of date: run `UPDATE_DOCS=1 cargo test -p quorumcall-node --test all metrics::`"
         );
     }
 }

@@ -1,6 +1,6 @@
 //! Web app failover when a site is lost, including while the agent's computer is asleep.
 //!
-//! Each test prints its recovery time, for `docs/reference/benchmarks.md`. The JavaScript tests check the
+//! Each test prints its recovery time, for `docs/benchmarks.md`. The JavaScript tests check the
 //! page's timeouts on a virtual clock.
 
 use std::cell::Cell;

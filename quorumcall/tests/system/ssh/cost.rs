@@ -13,13 +13,13 @@ use crate::world::World;
 
 const STARTS: usize = 20;
 const SILENCES: u32 = 10;
-/// Number of simulated agents, matching the size for which `docs/reference/benchmarks.md` lists the console's
+/// Number of simulated agents, matching the size for which `docs/benchmarks.md` lists the console's
 /// resource usage.
 const AGENTS: u64 = 10_000;
 /// Queues besides the load generator's 20.
 const IDLE_QUEUES: usize = 180;
 const WAITING: u64 = 5_000;
-/// The terminal size, in rows and columns, for which `docs/reference/benchmarks.md` lists the console's
+/// The terminal size, in rows and columns, for which `docs/benchmarks.md` lists the console's
 /// resource usage.
 const TERMINAL_SIZE: (u16, u16) = (50, 200);
 /// How long the resource usage of each console screen is measured.

@@ -1,4 +1,4 @@
-//! The recording figures in `docs/reference/benchmarks.md`. Run them on an idle machine:
+//! The recording figures in `docs/benchmarks.md`. Run them on an idle machine:
 //!
 //! ```text
 //! chaos-tests/before-release benchmark-recordings

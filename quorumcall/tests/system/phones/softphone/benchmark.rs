@@ -1,4 +1,4 @@
-//! The softphone's figures in `docs/reference/benchmarks.md`. Run it on an idle machine:
+//! The softphone's figures in `docs/benchmarks.md`. Run it on an idle machine:
 //!
 //! ```text
 //! chaos-tests/before-release benchmark-softphone
