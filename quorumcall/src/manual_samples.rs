@@ -107,8 +107,7 @@ softphone.media_address = '192.0.2.10'
 mailbox = { name = 'support', queue = 'mail', address = 'support@shop.example' }";
 const NODE_CONTEXT: &str =
     "node = 1\nsite = 'kyiv'\nlisten = '127.0.0.1:7400'\naddress = '127.0.0.1:7400'\ndata = 'data'";
-const CENTRE_CONTEXT: &str =
-    "site.name = 'Site'\nqueue.name = 'Queue'\nquality_policy.queue = 'support'";
+const CENTRE_CONTEXT: &str = "site.name = 'Site'\nqueue.name = 'Queue'\nquality_policy = { queue = 'support', card = 'calls' }";
 
 /// Returns the error of each kind of file, unless `sample` is valid as one of them.
 fn sample_errors(sample: &str) -> Option<[String; 4]> {
