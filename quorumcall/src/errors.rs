@@ -377,11 +377,13 @@ mod tests {
 
     /// Returns the code spans and link targets in Markdown `text`. Translations must leave them
     /// unchanged.
-    fn verbatim_spans(text: &str) -> BTreeSet<String> {
+    fn verbatim_spans(text: &str) -> Vec<String> {
         let quotes = text.split('`').skip(1).step_by(2);
         let links = text.split("](").skip(1).filter_map(|rest| rest.split(')').next());
         let in_a_line = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
-        quotes.chain(links).map(in_a_line).collect()
+        let mut spans: Vec<_> = quotes.chain(links).map(in_a_line).collect();
+        spans.sort();
+        spans
     }
 
     #[test]
