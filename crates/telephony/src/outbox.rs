@@ -107,11 +107,7 @@ impl Courier {
             Report::OptOut { number } => client.opt_out(&OptOutRequest { number }).await.map(drop),
             Report::FlowResult { contact, note } => {
                 let command = Annotate { contact, notes: note, ..Default::default() };
-                match client.annotate_contact(None, &command).await {
-                    // The customer was erased.
-                    Err(ClientError::Refused { code, .. }) if code == "unknown" => Ok(()),
-                    result => result.map(drop),
-                }
+                client.annotate_contact(None, &command).await.map(drop)
             }
         }
     }
