@@ -5,6 +5,8 @@ use std::sync::{Condvar, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 use std::{env, thread};
 
+use crate::prerequisites::require_disk_space;
+
 /// The capacity of a small machine, in units that every kind of cluster's share divides evenly.
 const CLUSTER_CAPACITY: usize = 24;
 
@@ -34,7 +36,12 @@ impl ClusterPermit {
     }
 
     /// Blocks until there is capacity for a kind of cluster of which `count` can run concurrently.
+    ///
+    /// # Panics
+    ///
+    /// Panics if the disk is too full for a cluster.
     pub fn acquire_one_of(count: usize) -> Self {
+        require_disk_space();
         let room = CLUSTER_CAPACITY.div_ceil(count);
         let started = Instant::now();
         // Poisoning is harmless: a failed test has still stopped its cluster.

@@ -1,10 +1,13 @@
-//! Checks for the programs, libraries and privileges that tests need. A missing prerequisite fails
-//! the test, with a message that says how to provide it.
+//! Checks for the programs, libraries, privileges and disk space that tests need. A missing
+//! prerequisite fails the test, with a message that says how to provide it.
 
 use std::env;
 use std::fs;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
+
+/// The share of its volume that a recording holder keeps free, which is a node's largest reserve.
+const FREE_PERCENT_MIN: u64 = acd::alarm::DISK_FREE_PERCENT_MIN + 2;
 
 /// Returns the cache directory for expensive artefacts, shared by all checkouts on this machine.
 ///
@@ -56,9 +59,36 @@ pub fn require_root(purpose: &str) {
     assert!(is_root, "this test needs root to {purpose}");
 }
 
+/// Asserts that nodes can store data in the temporary directory and in the target directory.
+///
+/// On a nearly full disk, nodes reject uploads and stop backfilling. Many tests would then wait for
+/// their timeouts, and fail without naming the cause.
+pub(crate) fn require_disk_space() {
+    for path in [env::temp_dir(), env::current_exe().expect("the test binary has a path")] {
+        let disk = rustix::fs::statvfs(&path).expect("the file system reports its size");
+        require_free_share(&path, disk.f_blocks.saturating_sub(disk.f_bfree), disk.f_bavail);
+    }
+}
+
+fn require_free_share(path: &Path, used_blocks: u64, free_blocks: u64) {
+    assert!(
+        free_blocks >= (used_blocks + free_blocks) / 100 * FREE_PERCENT_MIN,
+        "less than {FREE_PERCENT_MIN} % of the disk of {} is free, so nodes would reject data: \
+         free some space, or set TMPDIR and CARGO_TARGET_DIR",
+        path.display()
+    );
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    #[should_panic(expected = "less than 12 % of the disk of /full is free")]
+    fn nearly_full_disk_fails_and_is_named() {
+        require_free_share(Path::new("/enough"), 880, 120);
+        require_free_share(Path::new("/full"), 881, 119);
+    }
 
     #[test]
     #[should_panic(expected = "no-such-program is missing: install Debian's no-such-package")]
