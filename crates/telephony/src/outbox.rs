@@ -7,6 +7,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use std::{fs, io};
 
 use client::{Client, ClientError};
+use futures::future::join_all;
 use proto::api::v1::OptOutRequest;
 use proto::stored::v1::contact_command::Annotate;
 use serde::{Deserialize, Serialize};
@@ -43,21 +44,8 @@ impl Outbox {
         let dir = config.recordings.upload_journal.as_ref().map(|dir| dir.join("outbox"));
         let (courier, mut tasks) =
             (Courier { client, services: config.services.clone() }, JoinSet::new());
-        let files = dir.iter().flat_map(fs::read_dir).flatten().flatten().map(|file| file.path());
-        for path in files.filter(|path| path.extension().is_some_and(|it| it == "json")) {
-            let courier = courier.clone();
-            tasks.spawn(async move {
-                match read_report(&path) {
-                    Ok(report) => courier.deliver(&report, Some(&path)).await,
-                    Err(error) => {
-                        tracing::error!(path = %path.display(), %error, "unreadable outbox entry");
-                        let _alarm = courier.raise_alarm();
-                        while path.exists() {
-                            tokio::time::sleep(RETRY_DELAY).await;
-                        }
-                    }
-                }
-            });
+        if let Some(dir) = &dir {
+            tasks.spawn(courier.clone().resume(dir.clone()));
         }
         Self { dir, courier, tasks }
     }
@@ -84,10 +72,38 @@ struct Courier {
 }
 
 impl Courier {
+    /// Delivers the reports in `dir`. Raises an alarm while the directory is unreadable.
+    async fn resume(self, dir: PathBuf) {
+        let mut alarm = None;
+        let paths = loop {
+            match list_reports(&dir) {
+                Ok(paths) => break paths,
+                Err(error) => tracing::error!(?dir, %error, "cannot list the outbox; will retry"),
+            }
+            alarm.get_or_insert_with(|| self.raise_alarm());
+            tokio::time::sleep(RETRY_DELAY).await;
+        };
+        drop(alarm);
+        join_all(paths.iter().map(|path| self.deliver_file(path))).await;
+    }
+
+    /// Delivers the report in `file`. Raises an alarm while the file is unreadable.
+    async fn deliver_file(&self, file: &Path) {
+        let mut alarm = None;
+        while may_exist(file) {
+            match read_report(file) {
+                Ok(report) => return self.deliver(&report, Some(file)).await,
+                Err(error) => tracing::error!(?file, %error, "unreadable outbox entry; will retry"),
+            }
+            alarm.get_or_insert_with(|| self.raise_alarm());
+            tokio::time::sleep(RETRY_DELAY).await;
+        }
+    }
+
     /// Retries until `report` is committed, or an operator deletes its file.
     async fn deliver(&self, report: &Report, file: Option<&Path>) {
         let mut alarm = None;
-        while file.is_none_or(Path::exists)
+        while file.is_none_or(may_exist)
             && let Err(error) = self.submit(report).await
         {
             tracing::error!(?file, %error, "outbox delivery failed; will retry");
@@ -96,7 +112,7 @@ impl Courier {
             }
             tokio::time::sleep(RETRY_DELAY).await;
         }
-        if let Some(Err(error)) = file.filter(|it| it.exists()).map(fs::remove_file) {
+        if let Some(Err(error)) = file.filter(|it| may_exist(it)).map(fs::remove_file) {
             tracing::error!(?file, %error, "cannot delete a delivered outbox entry");
         }
     }
@@ -120,6 +136,21 @@ impl Courier {
         service.confirm_failure();
         service
     }
+}
+
+/// Returns whether `file` exists or cannot be examined, so that an I/O error drops no report.
+fn may_exist(file: &Path) -> bool {
+    file.try_exists().unwrap_or(true)
+}
+
+fn list_reports(dir: &Path) -> io::Result<Vec<PathBuf>> {
+    if !dir.try_exists()? {
+        return Ok(Vec::new());
+    }
+    let paths = fs::read_dir(dir)?.map(|file| file.map(|it| it.path()));
+    let mut paths = paths.collect::<io::Result<Vec<_>>>()?;
+    paths.retain(|path| path.extension().is_some_and(|it| it == "json"));
+    Ok(paths)
 }
 
 fn read_report(path: &Path) -> io::Result<Report> {

@@ -1,10 +1,12 @@
 //! Predictive campaigns with a phone-only agent.
 
+use std::fs;
 use std::time::{Duration, Instant};
 
 use acd::features::campaigns::default_settings;
 use phone_lab::{Asterisk, AutoResponse, Phone, with_asterisk};
 use proto::stored::v1::{CampaignSettings, DialMode, RowResult};
+use rustix::fs::{CWD, RenameFlags, renameat_with};
 
 use super::{ABANDON_PROMPT, CAMPAIGN, Supervisor, answer_next, row_of, rows};
 use crate::phones::calls::prompts::upload_lasting;
@@ -123,7 +125,16 @@ fn person_reaches_an_agent_and_suspected_machine_can_opt_out() {
         connector.wait_for_log("saved an outbox entry");
         connector.kill();
         centre.restart_node(1);
+        // It also survives an outbox that is unreadable at first.
+        let outbox = centre.identity_file("pbx-kyiv").with_extension("uploads").join("outbox");
+        let moved = outbox.with_extension("moved");
+        fs::rename(&outbox, &moved).unwrap();
+        fs::write(&outbox, "").unwrap();
         connector.start();
+        centre.cli().watch_until(&["alarm", "list"], |json| {
+            json["alarms"].to_string().contains("pbx-feature-failing:outbox")
+        });
+        renameat_with(CWD, &moved, CWD, &outbox, RenameFlags::EXCHANGE).unwrap();
         assert_eq!(anna.incoming_count(), WARM_UP_CALLS as usize + 2);
         centre
             .cli()
