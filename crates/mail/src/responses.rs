@@ -1,7 +1,7 @@
 //! Classifies the negative responses of IMAP and SMTP servers and of OAuth token endpoints.
 //!
-//! Providers report limits with generic codes, so their wording counts too. `docs/email.md` lists
-//! the decisions.
+//! Providers report limits with generic codes, so their wording counts too. `docs/reference/email.md`
+//! lists the decisions.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! Classifies unanswered calls to customers. `docs/supervisors/campaigns.md` has the same rules as a table.
+//! Classifies unanswered calls to customers. `docs/reference/campaigns.md` has the same rules.
 //!
 //! Asterisk derives the Q.850 cause from the SIP status (`ast_sip_hangup_sip2cause`), unless the
 //! response has a `Reason` header. A call through a `Local` channel has no status. The cause

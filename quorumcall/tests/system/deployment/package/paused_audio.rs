@@ -26,7 +26,7 @@ pub async fn check_spool_directories(machine: &Machine, anna: &Phone, caller: &P
            install -d -m 750 -o asterisk /srv/asterisk/recording
            sed -i 's|^#*folder = "/var/spool|folder = "/srv|' /etc/quorumcall/gateway.toml"#,
     );
-    let mut blocks = include_str!("../../../../../docs/asterisk.md").split("```\n");
+    let mut blocks = include_str!("../../../../../docs/reference/asterisk.md").split("```\n");
     machine.run(blocks.find(|block| block.starts_with("spool=")).expect("the guide's example"));
     check_missed_pause(machine, anna, caller).await;
     machine.run("rm -r /etc/systemd/system/quorumcall-gateway.service.d; systemctl daemon-reload");
