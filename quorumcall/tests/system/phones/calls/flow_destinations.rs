@@ -81,6 +81,14 @@ async fn transfer_to_payment(desktop: &mut TestDesktop, contact: &str, call: &Ca
     token
 }
 
+/// Waits until `count` recordings in `dir` contain Anna's voice.
+fn wait_for_recordings(dir: &Path, count: usize) {
+    poll_until("the conversation is recorded", || {
+        let recordings = recording_files(dir).into_iter().flat_map(|file| recorded_voices(&file));
+        recordings.filter(|voices| voices.join(" ").contains("anna")).count() == count
+    });
+}
+
 fn assert_no_card_in(dir: &Path) {
     for path in fs::read_dir(dir).expect("a directory").flatten().map(|entry| entry.path()) {
         if path.is_dir() {
@@ -103,6 +111,7 @@ fn payment_is_private_and_returns_to_the_same_agent() {
         let leg = anna.next_incoming_call().await;
         leg.answer();
         call.until_hears("anna").await;
+        wait_for_recordings(&kyiv.recordings_dir(), 1);
 
         transfer_to_payment(&mut desktop, &contact, &call).await;
         leg.until_silent().await;
@@ -113,12 +122,11 @@ fn payment_is_private_and_returns_to_the_same_agent() {
         leg.until_hears("ann").await;
         assert_eq!(leg.dtmf_digits(), "");
         centre.wait_for_attribute(&contact, "transfer_result", "paid");
+        wait_for_recordings(&kyiv.recordings_dir(), 2);
         call.hang_up();
         assert_eq!(centre.wait_until_closed(&contact), ("handled".into(), "anna".into()));
 
-        poll_until("the recording is copied", || {
-            !recording_files(&connector.recordings_dir()).is_empty()
-        });
+        wait_for_recordings(&connector.recordings_dir(), 2);
         for file in recording_files(&connector.recordings_dir()) {
             let voices = recorded_voices(&file).expect("a recording").join(" ");
             assert!(
