@@ -337,6 +337,30 @@ fn queue_form_sets_and_clears_call_treatment() {
 }
 
 #[test]
+fn queue_form_adds_keys_and_rejects_a_repeated_one() {
+    let _turn = ClusterPermit::acquire_loaded();
+    let centre = WebFixture::isolated("admin-queue-keys");
+    let file = centre.world.data_path("mailbox.toml");
+    fs::write(&file, "[[queue]]\nid = 'night'\nname = 'Night'\nchannels = ['message']\n").unwrap();
+    centre.world.must_run(&["apply", "-f", file.to_str().expect("UTF-8"), "--yes"]);
+    let page = open_admin(&centre, &centre.gateway);
+    page.click("link", "Queues");
+    page.click("link", "Hotline");
+    page.select_option("Phone key", "2");
+    page.select_option("Destination", "Take a voicemail for Night");
+    page.click("button", "Add key");
+    page.evaluate("document.querySelector('[name=\"target.2\"]').selectedIndex = 1");
+    page.click("button", "Review changes");
+    page.wait_for_all(&["Each key can have only one destination."]);
+
+    page.select_option("Phone key", "9");
+    page.click("button", "Review changes");
+    confirm(&page, &["2: Take a voicemail for Night", "9: Take a voicemail for Night"]);
+    let config = centre.world.must_run(&["config", "export"]);
+    assert_eq!(config.matches(r#"voicemail = "night""#).count(), 2, "{config}");
+}
+
+#[test]
 fn keys_webhooks_and_erasure_take_effect() {
     let _turn = ClusterPermit::acquire_loaded();
     let centre = WebFixture::isolated("admin-integrations");
