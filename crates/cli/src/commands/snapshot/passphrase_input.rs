@@ -19,6 +19,11 @@ fn refused(why: String) -> Failure {
     )
 }
 
+fn missing(why: String) -> Failure {
+    let remedy = tr!("passphrase-missing-remedy");
+    Failure::new(ErrorCode::Passphrase, tr!("passphrase-missing"), why, remedy)
+}
+
 /// The error for a wrong passphrase.
 pub(super) fn wrong_passphrase(path: &Path) -> Failure {
     Failure::new(
@@ -77,7 +82,7 @@ pub(super) fn from_file(path: &Path) -> Result<String, Failure> {
     match files::open(path).and_then(read_line) {
         Ok(line) => validate_passphrase(line),
         Err(error) if error.kind() == ErrorKind::InvalidData => Err(wrong_encoding()),
-        Err(error) => Err(refused(format!("{}: {error}", path.display()))),
+        Err(error) => Err(missing(format!("{}: {error}", path.display()))),
     }
 }
 
@@ -105,7 +110,7 @@ pub(super) fn prompt_passphrase(
     confirm: bool,
 ) -> Result<String, Failure> {
     if !terminal.is_attended() {
-        return Err(refused(tr!("passphrase-no-terminal").into()));
+        return Err(missing(tr!("passphrase-no-terminal").into()));
     }
     let mut read_secret = |prompt: &str| {
         terminal.prompt_secret(prompt).map_err(|error| match error.kind() {
@@ -127,5 +132,18 @@ fn validate_passphrase(text: String) -> Result<String, Failure> {
     match BYTES.contains(&text.len()) || BYTES.contains(&normalise(&text).len()) {
         true => Ok(text),
         false => Err(refused(tr!("passphrase-length", bytes = text.len()))),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn missing_file_is_not_reported_as_a_weak_passphrase() {
+        let dir = tempfile::tempdir().unwrap();
+        let failure = from_file(&dir.path().join("backup.secret")).unwrap_err();
+        assert_eq!(failure.code, ErrorCode::Passphrase);
+        assert!(failure.remedy.starts_with("write the passphrase to a file"), "{failure:?}");
     }
 }
