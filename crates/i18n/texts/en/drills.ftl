@@ -62,6 +62,7 @@ drill-island-test-call-cause = a site in island mode cannot report the answer to
 drill-island-test-call-remedy = omit `--test-call`, and call the site yourself during the drill; the report includes the calls handled in island mode
 drill-overload-prompt = Accept the risk of overload?
 drill-overload-warning = If the agents at { $site } cannot work during the drill, the other sites are overloaded: { $loads }.
+drill-report-service-note = Contacts count in the period in which their wait ended. Contacts that were still waiting at the end are not counted.
 drill-same-site-cause = `--site` and `--other` are the same site
 drill-same-site-remedy = pass the site at the other end of the link as `--other`
 drill-effect-test-call = the drill fails unless an agent answers a test call in queue { $queue }

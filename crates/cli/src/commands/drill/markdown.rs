@@ -104,6 +104,8 @@ pub(super) fn markdown(drill: &DrillSummary) -> String {
     line(&format_counters(tr!("drill-period-during"), &service.during));
     line(&format_counters(tr!("drill-period-after"), &service.after));
     line("");
+    line(tr!("drill-report-service-note"));
+    line("");
     line(tr!("drill-report-deviations-heading"));
     line("");
     if drill.deviations.is_empty() {
@@ -245,12 +247,10 @@ fn data_loss_text(drill: &DrillSummary) -> String {
 fn format_counters(what: &str, counters: &QueueCounters) -> String {
     let sums = counters.sums();
     let level = percent(sums.service_level().negative);
+    // A wait is counted when it ends, so contacts may be waiting although none is counted.
+    let longest_wait = if sums.offered == 0 { "–".into() } else { duration(sums.wait_max_ms) };
     format!(
-        "| {what} | {} | {} | {} | {} | {level} | {} |",
-        sums.offered,
-        sums.answered,
-        sums.answered_in_target,
-        sums.abandoned,
-        duration(sums.wait_max_ms)
+        "| {what} | {} | {} | {} | {} | {level} | {longest_wait} |",
+        sums.offered, sums.answered, sums.answered_in_target, sums.abandoned,
     )
 }

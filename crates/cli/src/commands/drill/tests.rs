@@ -123,6 +123,8 @@ fn drill_is_planned_started_aborted_and_reported() {
             "by olena: enough seen",
             "| site declared lost | – | – | 4s |",
             "- Acknowledged operations lost: 0 (",
+            "| during | 0 | 0 | 0 | 0 | no data | – |",
+            "still waiting at the end are not counted",
             "## Deviations",
         ] {
             assert!(text.contains(part), "{part}: {text}");
