@@ -153,8 +153,8 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 tracing::warn!(
                     node,
                     round_trip_ms = reading.round_trip.as_millis() as u64,
-                    "latency to this peer is too high for the profile in node.toml: set the next \
-                     slower profile on every node"
+                    "latency to this peer is too high for the profile in node.toml: if the alarm \
+                     profile-too-fast follows, set the next slower profile on every node"
                 );
             }
         }
