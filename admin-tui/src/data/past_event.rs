@@ -1,6 +1,6 @@
 //! Human-readable descriptions of past events.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use cli::audit_log::{AuditRow, Narrative};
 use cli::commands::UNSERVED_PREFIX;
@@ -124,25 +124,35 @@ struct EventDescription {
 impl PastEvent {
     /// Converts a node's events in order, dropping those of no interest to operators.
     pub(crate) fn convert_all(events: Vec<api::PastEvent>) -> Vec<Self> {
+        Self::convert_unknown(events, &BTreeSet::new())
+    }
+
+    /// Converts the events whose ids are not in `known_ids`. Describing a large import takes a tenth
+    /// of a second.
+    pub(crate) fn convert_unknown(
+        events: Vec<api::PastEvent>,
+        known_ids: &BTreeSet<&String>,
+    ) -> Vec<Self> {
         // Number the events within each log entry, so that row ids are stable.
         let (mut entry, mut ordinal) = (None, 0);
         let mut all = Vec::new();
         for event in events {
             ordinal = if entry.replace(event.index) == Some(event.index) { ordinal + 1 } else { 0 };
-            all.extend(Self::of(ordinal, event));
+            let id = format!("{}.{ordinal}", event.index);
+            if !known_ids.contains(&id) {
+                all.extend(Self::of(id, event));
+            }
         }
         all
     }
 
-    /// Converts an event, or returns `None` if it is of no interest to operators. `ordinal` is its
-    /// position in the log entry.
-    fn of(ordinal: usize, past: api::PastEvent) -> Option<Self> {
+    /// Converts an event, or returns `None` if it is of no interest to operators.
+    fn of(id: String, past: api::PastEvent) -> Option<Self> {
         let api::PastEvent { at_ms, index, event } = past;
         let event = event?.event?;
         let kind = EventCategory::of(&event);
         let EventDescription { actor, description, tone, object, name, action } =
             describe_event(index, event)?;
-        let id = format!("{index}.{ordinal}");
         // Sign-ins and reads would crowd out everything else.
         (kind != EventCategory::SignIn).then_some(Self {
             id,

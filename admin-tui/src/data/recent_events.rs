@@ -78,8 +78,7 @@ impl RecentEvents {
             .iter()
             .flat_map(|event| event.grouped_ids.iter().chain([&event.id]))
             .collect();
-        let mut all = PastEvent::convert_all(events);
-        all.retain(|event| !known_ids.contains(&event.id));
+        let mut all = PastEvent::convert_unknown(events, &known_ids);
         all.append(&mut self.events);
         all.sort_by_key(|event| Reverse(event.at_ms));
         PastEvent::reword_alarms(&mut all);
@@ -95,9 +94,7 @@ fn is_routine(past: &api::PastEvent) -> bool {
     match past.event.as_ref().and_then(|event| event.event.as_ref()) {
         Some(Event::Checkpoint(_)) => true,
         Some(Event::Audit(record)) => {
-            let entry = api::AuditEntry { record: Some(record.clone()), ..Default::default() };
-            !AuditRow::of(entry)
-                .is_ok_and(|row| row.refused.is_none() && is_operational(row.command))
+            record.refused.is_some() || !is_operational(AuditRow::command_name(record))
         }
         _ => false,
     }

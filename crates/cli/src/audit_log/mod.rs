@@ -294,6 +294,12 @@ impl AuditRow {
         self.undo.clone().or_else(|| Some(format!("quorumcall audit undo {}", request?)))
     }
 
+    /// Returns the name of a record's command, without computing its changes and undo line.
+    pub fn command_name(record: &stored::AuditRecord) -> &'static str {
+        let command = record.command.clone().and_then(|it| command_from_stored(it).ok());
+        command.map_or(crate::text::labels::UNKNOWN, |command| name_of(&command).0)
+    }
+
     pub fn of(entry: api::AuditEntry) -> Result<Self, Failure> {
         let hash = link_of(&entry).map(|link| hex(link.hash));
         let record =
