@@ -3,6 +3,7 @@
 //!
 //! ```text
 //! leader           one heartbeat per beat; tasks inspect the responses to the previous one
+//! sole member      two beats per minimum election timeout, which renew its lease
 //! follower         no beat until the leader has been quiet for the minimum election timeout
 //! no known leader  one beat per heartbeat interval
 //! ```
@@ -33,8 +34,9 @@ pub struct Pulse {
 impl Pulse {
     /// Waits for the timer's next tick.
     ///
-    /// On a leader, or while no leader is known, that takes at most one heartbeat interval. Ticks
-    /// also occur when leadership starts or ends, and occasionally on a follower.
+    /// On a leader, or while no leader is known, that takes at most one heartbeat interval, unless
+    /// the node has no peers. Ticks also occur when leadership starts or ends, and occasionally on a
+    /// follower.
     pub async fn beat(&self) {
         self.beats.notified().await;
     }
@@ -90,7 +92,9 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                     if self.raft.trigger().heartbeat().await.is_err() {
                         return;
                     }
-                    heartbeat
+                    let members =
+                        roles.borrow_watched().membership_config.membership().nodes().count();
+                    if members == 1 { election_min / 2 } else { heartbeat }
                 }
                 RaftRole::FollowsLeader(leader) => {
                     let last_contact =

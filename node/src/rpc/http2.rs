@@ -43,6 +43,8 @@ where
 pub struct Timer<RT: AsyncRuntime> {
     start: Instant,
     runtime_start: RT::Instant,
+    /// The interval to whose multiples deadlines are rounded down, or zero.
+    grid: Duration,
 }
 
 impl<RT: AsyncRuntime> Timer<RT> {
@@ -51,13 +53,19 @@ impl<RT: AsyncRuntime> Timer<RT> {
         reason = "only durations relative to this instant are exposed"
     )]
     pub fn start() -> Self {
-        Self { start: Instant::now(), runtime_start: RT::Instant::now() }
+        Self { start: Instant::now(), runtime_start: RT::Instant::now(), grid: Duration::ZERO }
+    }
+
+    /// Returns a timer that rounds deadlines down to multiples of `grid`, so that the pings of all
+    /// connections share a wake-up. Waking is most of an idle process's CPU time.
+    pub(super) fn coalesced(&self, grid: Duration) -> Self {
+        Self { grid, ..*self }
     }
 }
 
 impl<RT: AsyncRuntime> Clone for Timer<RT> {
     fn clone(&self) -> Self {
-        Self { start: self.start, runtime_start: self.runtime_start }
+        Self { ..*self }
     }
 }
 
@@ -67,7 +75,10 @@ impl<RT: AsyncRuntime> hyper::rt::Timer for Timer<RT> {
     }
 
     fn sleep_until(&self, deadline: Instant) -> Pin<Box<dyn hyper::rt::Sleep>> {
-        self.sleep(deadline.saturating_duration_since(self.now()))
+        let since_start = deadline.saturating_duration_since(self.start).as_nanos();
+        let excess =
+            Duration::from_nanos(since_start.checked_rem(self.grid.as_nanos()).unwrap_or(0) as u64);
+        self.sleep(deadline.saturating_duration_since(self.now()).saturating_sub(excess))
     }
 
     fn now(&self) -> Instant {
@@ -85,5 +96,28 @@ impl Future for Sleep {
 
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<()> {
         self.0.get_mut().unwrap_or_else(PoisonError::into_inner).as_mut().poll(cx)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use hyper::rt::Timer as _;
+
+    use super::*;
+    use crate::runtime::TokioRuntime;
+
+    #[tokio::test(start_paused = true)]
+    async fn coalesced_deadlines_are_never_late() {
+        let exact = Timer::<TokioRuntime>::start();
+        let coalesced = exact.coalesced(Duration::from_millis(500));
+        for (timer, deadline_ms, woken_ms) in [
+            (&coalesced, 501, 500),
+            (&coalesced, 999, 500),
+            (&coalesced, 1_000, 1_000),
+            (&exact, 1_234, 1_234),
+        ] {
+            timer.sleep_until(timer.start + Duration::from_millis(deadline_ms)).await;
+            assert_eq!((timer.now() - timer.start).as_millis(), woken_ms);
+        }
     }
 }

@@ -356,7 +356,7 @@ impl<RT: AsyncRuntime> Server<RT> {
             }
         });
         let connection = Builder::new(Executor::<RT>::default())
-            .timer(self.timer.clone())
+            .timer(self.timer.coalesced(PING_INTERVAL))
             .initial_stream_window_size(limits.window)
             .initial_connection_window_size(limits.window)
             .max_concurrent_streams(limits.streams)

@@ -18,7 +18,7 @@ use tokio::io::{AsyncRead, ReadBuf};
 use crate::environment::BoxByteStream;
 
 pub(super) const INGRESS_PATH: &str = "/quorumcall.api.v1.Ingress/Attach";
-/// The idle time after which a connector is pinged.
+/// The longest idle time after which a connector is pinged.
 pub(super) const PING_INTERVAL: Duration = Duration::from_millis(500);
 const CHECK_INTERVAL: Duration = Duration::from_millis(250);
 /// The consecutive checks without data that end a stream, after 3.5 s. Counting checks rather than

@@ -23,6 +23,11 @@ const RETRY_DELAY: Duration = Duration::from_secs(2);
 pub(super) async fn run<RT: AsyncRuntime>(node: Node<RT>) {
     let mut swept = Revision::default();
     loop {
+        let applied = node.state().next_applied();
+        let has_list = node.state().view().centre().do_not_call().is_some();
+        if !has_list {
+            applied.await;
+        }
         if let Err(error) = step(&node, &mut swept).await {
             tracing::warn!(%error, "failed to update the do-not-call index; will retry");
             RT::sleep(RETRY_DELAY).await;
