@@ -21,7 +21,7 @@ const INSTALLED_CONFIG_FILE: &str = "/etc/quorumcall/gateway.toml";
 pub enum GatewayVerb {
     /// Run the gateway in the foreground until SIGTERM or Ctrl-C
     Run {
-        /// Configuration file; see docs/asterisk.md, docs/pages.md and docs/http.md
+        /// Configuration file; see docs/reference/gateway-toml.md
         #[arg(long, value_name = "FILE", env = "QUORUMCALL_GATEWAY_CONFIG", default_value = DEFAULT_CONFIG_FILE)]
         config: PathBuf,
         /// Runtime options
