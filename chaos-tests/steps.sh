@@ -3,7 +3,7 @@
 
 target=$(realpath -m "${CARGO_TARGET_DIR:-target}")
 names=() selected=()
-declare -A minutes commands
+declare -A minutes commands lanes
 
 die() { echo "$1" >&2 && exit 2; }
 
@@ -11,7 +11,13 @@ die() { echo "$1" >&2 && exit 2; }
 # Usage: step NAME MINUTES COMMAND...
 step() {
     names+=("$1")
-    minutes[$1]=$2 commands[$1]=${*:3}
+    minutes[$1]=$2 commands[$1]=${*:3} lanes[$1]=1
+}
+
+# Declares a step that measures no time and mostly waits. Up to three adjacent ones run at once.
+concurrent_step() {
+    step "$@"
+    lanes[$1]=3
 }
 
 # Prints the steps. `.ci/ignored-tests` reads the `cargo test` commands in this list.
@@ -19,9 +25,9 @@ list_steps() {
     local name total=0
     for name in "${names[@]}"; do
         printf '%-30s %4d min  %s\n' "$name" "${minutes[$name]}" "${commands[$name]}"
-        total=$((total + ${minutes[$name]}))
+        total=$((total + 60 * ${minutes[$name]} / ${lanes[$name]}))
     done
-    printf '%-30s %4d min\n' 'total, without builds' "$total"
+    printf '%-30s %4d min\n' 'duration, without builds' $((total / 60))
 }
 
 # Selects the steps whose names start with the arguments, or all steps by default. Handles --list and --help.
@@ -71,22 +77,35 @@ run_step() {
     fi
 }
 
+# Runs a step, and writes its status and duration to the file RESULT.
+# Usage: record_step NAME RESULT
+record_step() {
+    local started=$SECONDS status=passed
+    printf '%(%H:%M)T %s: started, about %d min\n' -1 "$1" "${minutes[$1]}"
+    run_step "$1" "$2.log" || status=FAILED
+    echo "$status $((SECONDS - started))" >"$2"
+    printf '%(%H:%M)T %s: %s\n' -1 "$1" "$status"
+    [ $status = passed ] || tail -n 20 "$2.log" | cut -c 1-300
+}
+
 # Runs the selected steps and prints a summary. Fails if a step failed. Skips steps that have passed under the same KEY,
 # which must identify all their inputs.
 # Usage: run_steps KEY
 run_steps() {
-    local results=$target/${0##*/}/$1 name started status seconds passed=0 failed=0
+    local results=$target/${0##*/}/$1 name status seconds passed=0 failed=0
     mkdir -p "$results"
     echo "logs: $results"
     for name in "${selected[@]}"; do
         if grep -qs ^passed "$results/$name"; then continue; fi
-        printf '%(%H:%M)T %s, about %d min: ' -1 "$name" "${minutes[$name]}"
-        started=$SECONDS status=passed
-        run_step "$name" "$results/$name.log" || status=FAILED
-        echo "$status $((SECONDS - started))" >"$results/$name"
-        echo "$status"
-        [ $status = passed ] || tail -n 20 "$results/$name.log" | cut -c 1-300
+        while [ "$(jobs -rp | wc -l)" -ge "${lanes[$name]}" ]; do wait -n || true; done
+        if [ "${lanes[$name]}" = 1 ]; then
+            record_step "$name" "$results/$name"
+        else
+            # A background job would otherwise ignore Ctrl-C.
+            (trap - INT QUIT && record_step "$name" "$results/$name") &
+        fi
     done
+    wait
 
     printf '\n%-6s  %7s  %s\n' result seconds step
     for name in "${selected[@]}"; do

@@ -8,6 +8,7 @@ mod serve;
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
+use std::sync::OnceLock;
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -38,6 +39,12 @@ fn wait_for<T>(description: &str, mut probe: impl FnMut() -> Option<T>) -> T {
 /// Returns a cached archive of a minimal Debian with systemd, sshd and nftables, built from the
 /// host's apt release and mirror.
 fn minimal_debian() -> PathBuf {
+    // Concurrent tests would write the same unfinished archive.
+    static ARCHIVE: OnceLock<PathBuf> = OnceLock::new();
+    ARCHIVE.get_or_init(cache_minimal_debian).clone()
+}
+
+fn cache_minimal_debian() -> PathBuf {
     let ask_apt = || {
         run(Command::new("apt-get").args([
             "indextargets",
