@@ -94,7 +94,7 @@ pub const EVENT_AGE: &str = "quorumcall-age-ms";
 pub const EXPORT: &str = "quorumcall-export";
 
 /// Request metadata key on `Reads.ListRecords`: the node may omit the contacts' histories, and
-/// return more contacts than the largest page size.
+/// return more contacts than the largest page size, in `encoded_contacts`.
 pub const WITHOUT_HISTORY: &str = "quorumcall-without-history";
 
 // prost omits this derive for messages with repeated messages.

@@ -20,7 +20,8 @@ pub struct Export<Q>(pub Q);
 pub struct ExportWithoutHistory(api::ListRecordsRequest);
 
 impl Export<api::ListRecordsRequest> {
-    /// Lets the node omit the histories. Nodes up to release 0.1.5 still send them.
+    /// Lets the node omit the histories, and fill `encoded_contacts` instead of `contacts`. Nodes up
+    /// to release 0.1.5 do neither.
     pub fn without_history(self) -> ExportWithoutHistory {
         ExportWithoutHistory(self.0)
     }

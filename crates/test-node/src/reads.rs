@@ -274,6 +274,7 @@ impl Reads for TestService {
             live,
             linked_customers: Vec::new(),
             has_looked: true,
+            encoded_contacts: Vec::new(),
         }))
     }
 

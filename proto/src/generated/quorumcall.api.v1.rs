@@ -4266,6 +4266,10 @@ pub struct ListRecordsResponse {
     /// The ids that are linked to the requested customer, whose contacts are included.
     #[prost(string, repeated, tag = "8")]
     pub linked_customers: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Encoded RecordedContact messages. May replace `contacts`, but only if the request has the metadata
+    /// `quorumcall-without-history`.
+    #[prost(bytes = "bytes", repeated, tag = "9")]
+    pub encoded_contacts: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
 }
 /// A request to list an agent's states.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -10,11 +10,8 @@ pub(crate) mod file;
 pub(crate) mod format;
 mod freshness;
 mod human;
-mod parquet;
-mod sheet;
 mod table;
 mod writeback;
-mod xlsx;
 mod zone;
 
 use std::io::{self, Write};
@@ -33,15 +30,9 @@ pub(crate) use self::human::{clock, decimal_mark, format_future, format_past, pl
 pub use self::human::{
     decimal, duration, estimate, mean_duration, percent, round_for_display, time,
 };
-pub(crate) use self::parquet::ParquetWriter;
-pub use self::sheet::Separator;
-pub(crate) use self::sheet::{
-    Cell, ColumnType, CsvStyle, CsvWriter, Heading, RowWriter, Sheet, SheetFormat,
-};
 pub(crate) use self::table::{Column, Table, is_machine_readable, left, right, whole};
 pub use self::table::{PropertyList, set_machine_readable};
-pub(crate) use self::writeback::{SyncingWriter, UNSYNCED_BYTES_MAX};
-pub(crate) use self::xlsx::{XLSX_ROWS_MAX, XlsxWriter};
+pub(crate) use self::writeback::SyncingWriter;
 pub use self::zone::set_centre_zone as note_zone;
 pub(crate) use self::zone::{
     centre_zone, input_zone as zone_of_people, set_user_zone as choose_zone,
@@ -49,6 +40,11 @@ pub(crate) use self::zone::{
 };
 pub use client::counters::QueueCounters;
 pub(crate) use client::counters::{OutgoingCounters, share};
+pub use sheet_writer::Separator;
+pub(crate) use sheet_writer::{
+    Cell, ColumnType, CsvStyle, CsvWriter, Heading, ParquetWriter, RowWriter, Sheet, SheetFormat,
+    XLSX_ROWS_MAX, XlsxWriter,
+};
 
 /// A printable command result.
 pub trait Printable: Serialize {

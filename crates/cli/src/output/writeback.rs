@@ -7,9 +7,7 @@ use std::fs::File;
 use std::io::{self, Write};
 
 use proto::files::Output;
-
-/// The most data that a command writes between two syncs. A disk takes a few milliseconds for it.
-pub(crate) const UNSYNCED_BYTES_MAX: usize = 4 << 20;
+use sheet_writer::UNSYNCED_BYTES_MAX;
 
 /// A writer that syncs its output after every [`UNSYNCED_BYTES_MAX`].
 pub(crate) struct SyncingWriter<'a> {

@@ -71,10 +71,9 @@ impl FileArgs {
     ) -> Result<String, Failure> {
         let Some(file) = self.create()? else { return print(report, options.output) };
         let (sheet, mut stdout) = (sheet(), Vec::new());
-        let summary =
-            file.write(&sheet, sheet.rows.len() as u64, &mut stdout, &mut |write_row| {
-                sheet.rows.iter().try_for_each(|row| write_row(row))
-            })?;
+        let summary = file.write(&sheet, sheet.rows.len() as u64, &mut stdout, &mut |writer| {
+            sheet.rows.iter().try_for_each(|row| writer.write_row(row))
+        })?;
         if let Some(warning) = warning {
             terminal.say(warning);
         }

@@ -8,14 +8,12 @@ use proto::files::{self, Output};
 
 use crate::failure::{ErrorCode, Failure};
 use crate::output::{
-    Cell, CsvStyle, CsvWriter, ParquetWriter, RowWriter, Sheet, SheetFormat, SyncingWriter,
+    CsvStyle, CsvWriter, ParquetWriter, RowWriter, Sheet, SheetFormat, SyncingWriter,
     XLSX_ROWS_MAX, XlsxWriter,
 };
 
-/// Receives one row of a report.
-pub(crate) type RowSink<'a> = dyn FnMut(&[Cell]) -> Result<(), Failure> + 'a;
-/// Passes all rows of a report to a sink, in order.
-pub(crate) type RowSource<'a> = dyn FnMut(&mut RowSink<'_>) -> Result<(), Failure> + 'a;
+/// Passes all rows of a report to a writer, in order.
+pub(crate) type RowSource<'a> = dyn FnMut(&mut dyn RowWriter) -> io::Result<()> + 'a;
 
 /// An open target of `--file`. A regular file appears or changes only when it is complete.
 pub(crate) struct ReportFile<'a> {
@@ -39,6 +37,10 @@ impl<'a> ReportFile<'a> {
             style,
             output: output.map_err(|error| write_failed(path, &error))?,
         })
+    }
+
+    pub(crate) fn format(&self) -> SheetFormat {
+        self.format
     }
 
     /// Returns whether the rows go to standard output.
@@ -74,13 +76,9 @@ impl<'a> ReportFile<'a> {
     ) -> Result<String, Failure> {
         self.check_capacity(row_count)?;
         let (path, is_stdout, temporary_dir) = (self.path, self.is_stdout(), self.temporary_dir());
-        let mut is_pipe_closed = false;
-        let mut failed = |error: io::Error| {
-            is_pipe_closed = error.kind() == ErrorKind::BrokenPipe;
-            write_failed(path, &error)
-        };
+        let failed = |error: io::Error| write_failed(path, &error);
         let output = self.output.as_mut().map(SyncingWriter::new);
-        let mut output = output.transpose().map_err(&mut failed)?;
+        let mut output = output.transpose().map_err(failed)?;
         let writer = match (&mut output, self.format) {
             (None, _) => CsvWriter::new(stdout, sheet, self.style).map(boxed),
             (Some(out), SheetFormat::Csv) => CsvWriter::new(out, sheet, self.style).map(boxed),
@@ -89,15 +87,16 @@ impl<'a> ReportFile<'a> {
                 XlsxWriter::new(out, sheet, row_count, &temporary_dir).map(boxed)
             }
         };
-        let written = writer.map_err(&mut failed).and_then(|mut writer| {
-            source(&mut |row| writer.write_row(row).map_err(&mut failed))?;
-            writer.finish().map_err(&mut failed)
+        let written = writer.and_then(|mut writer| {
+            source(&mut *writer)?;
+            writer.finish()
         });
+        let is_pipe_closed = written.as_ref().is_err_and(|it| it.kind() == ErrorKind::BrokenPipe);
         // A reader such as `head` may stop early.
         if !(is_stdout && is_pipe_closed) {
-            written?;
+            written.map_err(failed)?;
         }
-        self.output.map_or(Ok(()), Output::commit).map_err(|error| write_failed(path, &error))?;
+        self.output.map_or(Ok(()), Output::commit).map_err(failed)?;
         Ok(match is_stdout {
             true => String::new(),
             false => tr!("report-rows-written", rows = row_count, file = path.display()) + "\n",

@@ -22,6 +22,7 @@ const USER_FACING_DIRS: &[&str] = &[
     "crates/http-api/src/api/config",
     "crates/lab/src",
     "crates/i18n/src",
+    "crates/sheet-writer/src",
     "crates/spreadsheet/src",
     "node/src/program",
     "quorumcall/src",

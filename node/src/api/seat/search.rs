@@ -172,8 +172,9 @@ impl<RT: AsyncRuntime> WorkspaceService<RT> {
                             SearchRange { time: from..to, after: None, newest_first: true };
                         loop {
                             let room = RESULTS_MAX - found.len();
+                            let is_full = |page: &[_]| page.len() >= room;
                             let (page, next) =
-                                column_page(&view, &filter, &range, room, |logged| {
+                                column_page(&view, &filter, &range, is_full, |logged| {
                                     Ok(pick(logged, &has_text))
                                 })?;
                             found.extend(page);

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use acd::text::Attributes;
 use futures::{StreamExt, stream};
+use prost::Message;
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 
@@ -29,12 +30,15 @@ async fn long_page_ends_at_its_size_limit_without_gaps() {
         api::ListRecordsRequest { linearizable: true, page_size: 1_000, ..Default::default() };
     let (mut lengths, mut ids) = (Vec::new(), BTreeSet::new());
     while lengths.is_empty() || query.after.is_some() {
-        let page = with_retry(async || {
+        let mut page = with_retry(async || {
             let mut request = tonic::Request::new(query.clone());
             request.metadata_mut().insert(proto::WITHOUT_HISTORY, 1.into());
             reads.clone().list_records(request).await
         })
         .await;
+        assert_eq!(page.encoded_contacts.is_empty(), lengths.is_empty());
+        let decode = |bytes| api::RecordedContact::decode(bytes).unwrap();
+        page.contacts.extend(page.encoded_contacts.into_iter().map(decode));
         lengths.push(page.contacts.len());
         ids.extend(page.contacts.into_iter().map(|it| it.record.unwrap().contact));
         query.after = page.next;

@@ -144,9 +144,11 @@ pub(super) fn run(
     let sheet = |rows: &[Row]| with_period(report.sheet(from_ms, rows), period, &report.clock);
     let mut stdout = Vec::new();
     let summary =
-        file.write(&sheet(&[]), report.rows.len() as u64, &mut stdout, &mut |write_row| {
+        file.write(&sheet(&[]), report.rows.len() as u64, &mut stdout, &mut |writer| {
             let mut batches = report.rows.chunks(ROWS_PER_BATCH);
-            batches.try_for_each(|rows| sheet(rows).rows.iter().try_for_each(|row| write_row(row)))
+            batches.try_for_each(|rows| {
+                sheet(rows).rows.iter().try_for_each(|row| writer.write_row(row))
+            })
         })?;
     if let Some(warning) = report.warning() {
         terminal.say(&warning);

@@ -178,7 +178,7 @@ pub(crate) async fn audit_search<RT: AsyncRuntime>(
     is_export: bool,
     found: &api::ListRecordsResponse,
 ) -> Result<(), Status> {
-    let count = found.contacts.len() + found.live.len();
+    let count = found.contacts.len() + found.encoded_contacts.len() + found.live.len();
     if count == 0 && request.after.is_some() {
         return Ok(());
     }

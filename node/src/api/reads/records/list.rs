@@ -11,7 +11,6 @@ use acd::record::{Amended, ContactRecord, Record};
 use acd::time::{LogTime, Millis};
 use acd::{Centre, level};
 use openraft_rt::AsyncRuntime;
-use prost::Message;
 use proto::api::v1 as api;
 use storage::StorageError;
 use storage::records::{
@@ -20,7 +19,7 @@ use storage::records::{
 };
 use tonic::Status;
 
-use super::column_page::column_page;
+use super::column_page::{column_page, export_page};
 use super::customers::CustomerLookup;
 use super::list_position::ListPositions;
 use super::repeats::RepeatFilter;
@@ -39,11 +38,6 @@ use crate::api::reads::service::{PAGE_ROWS_MAX, ReadsService, ScanPool, Viewer, 
 
 /// The shortest page of an unfiltered list that reads column files, as exports do.
 const COLUMN_LIST_ROWS_MIN: usize = 500;
-/// The length of a long export's pages. Each page costs an audit entry and a pass over the recent
-/// records, but a longer one would delay routing while it is encoded.
-const EXPORT_PAGE_ROWS: usize = 4_000;
-/// The encoded size at which such a page ends early.
-const EXPORT_PAGE_BYTES: usize = 4 << 20;
 
 /// Returns the retention cutoff if contacts since `from` have been deleted. Returns `None` if all
 /// are retained or the query has no start time.
@@ -94,7 +88,6 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             && reads_columns
             && request.page_size == PAGE_ROWS_MAX
             && request.after.is_some();
-        let limit = if is_long_export { EXPORT_PAGE_ROWS } else { limit };
         let pool = match reads_columns && text.is_some() {
             true => ScanPool::Searches,
             false => ScanPool::General,
@@ -208,6 +201,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                     }
                     Ok(Some((cursor_of(logged), record, amendments)))
                 };
+                let mut encoded_contacts = Vec::new();
                 let (found, mut next) = if reads_columns {
                     let mut columns = match &text {
                         Some(text) => text.column_filter(SearchTarget::Contacts),
@@ -216,7 +210,26 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                     filter.narrow(&mut columns);
                     let PageRequest { from, to, limit, after, newest_first, .. } = wanted;
                     let range = SearchRange { time: from..to, after, newest_first };
-                    column_page(&view, &columns, &range, limit, contact_at)?
+                    if is_long_export {
+                        let next;
+                        (encoded_contacts, next) =
+                            export_page(&view, &columns, &range, |logged| {
+                                let Some((_, record, amendments)) = contact_at(logged)? else {
+                                    return Ok(None);
+                                };
+                                full_record_to_wire(&histories, *record, &amendments, &mut 0)
+                                    .map(Some)
+                            })?;
+                        (Vec::new(), next)
+                    } else {
+                        column_page(
+                            &view,
+                            &columns,
+                            &range,
+                            |page| page.len() >= limit,
+                            contact_at,
+                        )?
+                    }
                 } else {
                     let mut failure = None;
                     let pick = |logged: &LoggedRecord| {
@@ -232,18 +245,15 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                     failure.map_or(page, Err)?
                 };
                 let mut contacts = Vec::with_capacity(found.len());
-                let (mut last, mut room, mut bytes) = (None, CHUNK_EVENTS_MAX, 0);
+                let (mut last, mut room) = (None, CHUNK_EVENTS_MAX);
                 for (at, record, amendments) in found {
                     let passed = record.passages.as_ref().map_or(0, |passed| passed.moments);
                     // The contact does not fit, so it starts the next page.
-                    if (passed as usize > room || bytes > EXPORT_PAGE_BYTES) && last.is_some() {
+                    if passed as usize > room && last.is_some() {
                         next = last;
                         break;
                     }
                     let contact = full_record_to_wire(&histories, *record, &amendments, &mut room)?;
-                    if is_long_export {
-                        bytes += contact.encoded_len();
-                    }
                     contacts.push(contact);
                     last = Some(at);
                 }
@@ -270,6 +280,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 Ok::<_, StorageError>(api::ListRecordsResponse {
                     freshness: None,
                     contacts,
+                    encoded_contacts,
                     next,
                     incomplete,
                     deleted_before_ms: deleted.map(|before| before.0),

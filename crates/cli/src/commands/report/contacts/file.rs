@@ -1,19 +1,17 @@
 //! `quorumcall report contacts --file`.
 //!
 //! `--last` selects the newest contacts, but a file starts with the oldest, and its columns depend
-//! on the scripts of all contacts. The rows therefore pass through a [`Spool`].
+//! on the scripts of all contacts. The rows therefore pass through [`ReversedRows`].
 
 use std::io::{self, Write};
-use std::sync::mpsc;
-use std::{iter, thread};
 
 use acd::features::ivr::PATH_ATTRIBUTE;
-use i18n::{Language, tr};
+use i18n::tr;
 use proto::api::v1 as api;
+use sheet_writer::{ReversedRows, SparseRow};
 
-use super::pages::read_pages;
+use super::pages::{ContactFilter, decode_row, read_pages};
 use super::script_columns::ScriptColumns;
-use super::spool::Spool;
 use super::{ContactsArgs, RecordRow, omissions};
 use crate::commands::report::coverage::with_period;
 use crate::connection::ClusterConnection;
@@ -24,9 +22,6 @@ use crate::records::record::{Attribute, Record};
 use crate::records::report_file::ReportFile;
 use crate::terminal::{ProgressBar, Terminal};
 
-/// The most pages of rows that wait for the writer, about 4 MB each. They accumulate while it
-/// compresses a row group.
-const PAGES_AHEAD_MAX: usize = 6;
 /// The columns before the optional interval.
 const FIRST_COLUMNS: [(&str, ColumnType); 20] = [
     ("arrived", ColumnType::Time),
@@ -67,46 +62,45 @@ pub(super) fn export(
     let (range, limit) = ((request.from_ms, request.to_ms), u64::from(args.last));
     let temporary_dir = file.temporary_dir();
     let spool_failed = |error: io::Error| Failure::write_failed(&temporary_dir, &error);
-    let (mut spool, mut scripts) = (Spool::new(&temporary_dir), ScriptColumns::default());
+    let mut scripts = ScriptColumns::default();
     let mut bar = ProgressBar::new(terminal);
 
     let interval = args.by.map(|_| ("from", ColumnType::Time));
     let columns = FIRST_COLUMNS.into_iter().chain(interval).chain(ADDED_COLUMNS);
-    let columns = columns.map(|(name, kind)| Heading::new(name, kind));
-    let fixed_width = columns.clone().count();
+    let mut columns: Vec<_> = columns.map(|(name, kind)| Heading::new(name, kind)).collect();
+    let mut rows = ReversedRows::new(file.format(), &columns, &temporary_dir);
+    let in_campaign: ContactFilter<'_> = &|contact| args.matches_campaign(contact);
+    let filter = args.campaign.is_some().then_some(in_campaign);
     let searched = args.period(range, clock.now_ms);
     let (mut spooled, mut oldest_ms) = (0_u64, searched.to_ms);
-    let read =
-        read_pages(connection, request, limit, &|it| args.matches_campaign(it), &mut |page| {
-            spooled += page.len() as u64;
-            file.check_capacity(spooled)?;
-            let mut rows = Vec::with_capacity(page.len());
-            for contact in page {
-                let mut row = RecordRow::of(contact)?;
-                oldest_ms = row.record.contact.closed_ms;
-                row.from_ms =
-                    args.by.map(|length| clock.interval_start(oldest_ms, length)).transpose()?;
-                let (script, mut cells) =
-                    (row.record.contact.script.take(), Vec::with_capacity(fixed_width));
-                append_cells(row, &mut cells);
-                if let Some(result) = script {
-                    scripts.pack(result, &mut cells);
-                }
-                rows.push(cells);
-            }
-            // The number of matches is unknown: reading ends at the limit or at the period's start.
-            let length_ms = searched.to_ms.saturating_sub(searched.from_ms);
-            let elapsed_ms = searched.to_ms.saturating_sub(oldest_ms);
-            let by_time = elapsed_ms.saturating_mul(100) / length_ms.max(1);
-            let label = tr!("export-progress-reading", contacts = spooled);
-            bar.update(by_time.max(spooled * 100 / limit), 100, &label);
-            spool.push(&rows).map_err(spool_failed)
-        })?;
+    let read = read_pages(connection, request, limit, filter, &mut |page| {
+        spooled += page.len() as u64;
+        file.check_capacity(spooled)?;
+        for contact in page {
+            let mut row = decode_row(contact)?;
+            oldest_ms = row.record.contact.closed_ms;
+            row.from_ms =
+                args.by.map(|length| clock.interval_start(oldest_ms, length)).transpose()?;
+            let script = row.record.contact.script.take();
+            let texts = script.map(|result| scripts.add(result)).unwrap_or_default();
+            let mut cells = Vec::with_capacity(columns.len());
+            append_cells(row, &mut cells);
+            rows.push(SparseRow { cells, texts }).map_err(spool_failed)?;
+        }
+        // The number of matches is unknown: reading ends at the limit or at the period's start.
+        let length_ms = searched.to_ms.saturating_sub(searched.from_ms);
+        let elapsed_ms = searched.to_ms.saturating_sub(oldest_ms);
+        let by_time = elapsed_ms.saturating_mul(100) / length_ms.max(1);
+        let label = tr!("export-progress-reading", contacts = spooled);
+        bar.update(by_time.max(spooled * 100 / limit), 100, &label);
+        Ok(())
+    })?;
 
+    columns.extend(scripts.headings());
     let sheet = Sheet {
-        columns: columns.chain(scripts.headings()).collect(),
         // This row receives the cells that are the same for all contacts.
-        rows: vec![Vec::new()],
+        rows: vec![vec![Cell::Empty; columns.len()]],
+        columns,
         zone: clock.zone.time_zone().clone(),
         incomplete: read.incomplete,
     };
@@ -114,44 +108,21 @@ pub(super) fn export(
     // The rows may go to the same terminal as the bar.
     let mut bar = Some(bar).filter(|_| !file.is_stdout());
     let mut written = 0_u64;
-    let complete = |mut cells: Vec<Cell>| {
-        scripts.unpack(&mut cells, fixed_width);
-        cells.reserve_exact(sheet.columns.len() - cells.len());
-        cells.extend(sheet.rows.iter().flatten().cloned());
-        cells
-    };
-    let summary = file.write(&sheet, read.contacts, stdout, &mut |write_row| {
-        let pages = iter::from_fn(|| spool.pop().transpose())
-            .map(|page| page.map(|rows| rows.into_iter().rev().map(complete).collect::<Vec<_>>()));
-        pipelined(pages, |rows| {
-            for row in rows.map_err(spool_failed)? {
-                write_row(&row)?;
-                written += 1;
-            }
+    let summary = file.write(&sheet, read.contacts, stdout, &mut |writer| {
+        while let Some(batch) = rows.pop()? {
+            written += writer.write_batch(batch, &sheet)? as u64;
             if let Some(bar) = &mut bar {
                 let label = tr!("export-progress-writing", contacts = written);
                 bar.update(written, read.contacts, &label);
             }
-            Ok(())
-        })
+        }
+        Ok(())
     })?;
     drop(bar);
     for line in omissions(&clock, read.incomplete, read.deleted_before_ms, read.more) {
         terminal.say(&line);
     }
     Ok(summary)
-}
-
-/// Produces `pages` on another thread, while this one passes them to `write` until that fails.
-fn pipelined<T: Send>(
-    mut pages: impl Iterator<Item = T> + Send,
-    write: impl FnMut(T) -> Result<(), Failure>,
-) -> Result<(), Failure> {
-    let ((sender, receiver), language) = (mpsc::sync_channel(PAGES_AHEAD_MAX), Language::current());
-    thread::scope(|scope| {
-        scope.spawn(move || language.scope(|| pages.all(|page| sender.send(page).is_ok())));
-        receiver.into_iter().try_for_each(write)
-    })
 }
 
 /// Appends the cells of [`FIRST_COLUMNS`], the interval if any, and [`ADDED_COLUMNS`].

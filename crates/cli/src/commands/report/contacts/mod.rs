@@ -5,7 +5,6 @@ mod number_suffix;
 mod pages;
 pub(super) mod partitions;
 mod script_columns;
-mod spool;
 
 use std::io::Write;
 use std::mem;

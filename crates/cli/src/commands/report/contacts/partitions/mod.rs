@@ -29,8 +29,7 @@ use serde::Serialize;
 use self::destination::{Destination, unusable};
 use self::manifest::{FORMAT, Manifest};
 use self::plan::{Action, PlannedDay, plan};
-use super::RecordRow;
-use super::pages::read_pages;
+use super::pages::{decode_row, read_pages};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, ErrorCode, Failure};
 use crate::options::Options;
@@ -249,10 +248,10 @@ fn export_day(
     destination.write_day(planned.day, &mut |out| {
         let mut writer = Box::new(ParquetWriter::new(out, &sheet).map_err(failed)?);
         let mut rows = 0;
-        let read = read_pages(connection, request.clone(), u64::MAX, &|_| true, &mut |page| {
+        let read = read_pages(connection, request.clone(), u64::MAX, None, &mut |page| {
             rows += page.len() as u64;
             for contact in page {
-                writer.write_row(&schema::cells(&RecordRow::of(contact)?)).map_err(failed)?;
+                writer.write_row(&schema::cells(&decode_row(contact)?)).map_err(failed)?;
             }
             on_progress(rows);
             Ok(())

@@ -1,4 +1,4 @@
-//! Spreadsheet export.
+//! Typed tables, and their encoding as CSV.
 
 use std::io::{self, Write};
 use std::path::Path;
@@ -11,10 +11,12 @@ use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 use spreadsheet::escape::escape_formulas;
 
+use crate::reversed::decode_rows;
+
 const TIME_FORMAT: &str = "%Y-%m-%d %H:%M:%S";
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub(crate) enum Cell {
+pub enum Cell {
     Empty,
     Text(String),
     /// A contact id, which must not be parsed as a number or date. Asterisk's look like
@@ -33,24 +35,24 @@ pub(crate) enum Cell {
 
 impl Cell {
     /// Creates a text cell, or an empty cell for `None`.
-    pub(crate) fn text(text: Option<impl Into<String>>) -> Self {
+    pub fn text(text: Option<impl Into<String>>) -> Self {
         text.map_or(Self::Empty, |text| Self::Text(text.into()))
     }
 
     /// Creates a count, or an empty cell for `None`.
-    pub(crate) fn count(count: Option<u32>) -> Self {
+    pub fn count(count: Option<u32>) -> Self {
         count.map_or(Self::Empty, |count| Self::Count(count.into()))
     }
 
     /// Creates the text `yes` or `no`, or an empty cell for `None`.
-    pub(crate) fn yes_or_no(flag: Option<bool>) -> Self {
+    pub fn yes_or_no(flag: Option<bool>) -> Self {
         Self::text(flag.map(|flag| if flag { "yes" } else { "no" }))
     }
 }
 
 /// The type of a column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum ColumnType {
+pub enum ColumnType {
     Text,
     Count,
     Duration,
@@ -61,25 +63,32 @@ pub(crate) enum ColumnType {
 
 /// A column's name and type.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Heading {
+pub struct Heading {
     pub name: String,
     /// The type of all non-empty cells.
     pub kind: ColumnType,
 }
 
 impl Heading {
-    pub(crate) fn new(name: impl Into<String>, kind: ColumnType) -> Self {
+    pub fn new(name: impl Into<String>, kind: ColumnType) -> Self {
         Self { name: name.into(), kind }
     }
 }
 
 /// A table of typed columns and rows.
-pub(crate) struct Sheet {
+pub struct Sheet {
     pub columns: Vec<Heading>,
     pub rows: Vec<Vec<Cell>>,
     pub zone: TimeZone,
     /// Whether data may be missing. Recorded in XLSX and Parquet metadata.
     pub incomplete: bool,
+}
+
+impl Sheet {
+    /// Returns the cell for a [sparse row](crate::SparseRow) that lacks column number `at`.
+    pub(crate) fn default_cell(&self, at: usize) -> &Cell {
+        self.rows.first().and_then(|row| row.get(at)).unwrap_or(&Cell::Empty)
+    }
 }
 
 /// CSV field separator.
@@ -96,7 +105,7 @@ pub enum Separator {
 
 /// CSV formatting options.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct CsvStyle {
+pub struct CsvStyle {
     pub separator: Separator,
     pub decimal_comma: bool,
     pub byte_order_mark: bool,
@@ -104,7 +113,7 @@ pub(crate) struct CsvStyle {
 
 /// An export format, determined by the file extension.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum SheetFormat {
+pub enum SheetFormat {
     Csv,
     Xlsx,
     /// Apache Parquet, for DuckDB and other analytics engines.
@@ -114,7 +123,7 @@ pub(crate) enum SheetFormat {
 impl SheetFormat {
     /// Returns the format for `file`, or `None` for an unknown extension. Standard output (`-`)
     /// uses CSV.
-    pub(crate) fn of(file: &Path) -> Option<Self> {
+    pub fn of(file: &Path) -> Option<Self> {
         let ending = file.extension().and_then(|ending| ending.to_str()).map(str::to_lowercase);
         match ending.as_deref() {
             Some("csv" | "tsv" | "txt") => Some(Self::Csv),
@@ -127,9 +136,18 @@ impl SheetFormat {
 }
 
 /// Encodes a sheet row by row.
-pub(crate) trait RowWriter {
+pub trait RowWriter {
     /// Appends a row that has one cell per column.
     fn write_row(&mut self, row: &[Cell]) -> io::Result<()>;
+
+    /// Appends a batch that [`ReversedRows`](crate::ReversedRows) encoded for this writer's format,
+    /// and returns its number of rows. The first row of `sheet` supplies the missing cells.
+    fn write_batch(&mut self, batch: Vec<u8>, sheet: &Sheet) -> io::Result<usize> {
+        let rows = decode_rows(&batch)?;
+        let count = rows.len();
+        rows.into_iter().try_for_each(|row| self.write_row(&row.into_cells(sheet)))?;
+        Ok(count)
+    }
 
     /// Writes all buffered data and the format's trailer.
     fn finish(self: Box<Self>) -> io::Result<()>;
@@ -139,7 +157,7 @@ pub(crate) trait RowWriter {
 ///
 /// Text that a spreadsheet would parse as a formula, such as `+380441234567`, is prefixed with an
 /// apostrophe.
-pub(crate) struct CsvWriter<'a> {
+pub struct CsvWriter<'a> {
     csv: csv::Writer<&'a mut dyn Write>,
     style: CsvStyle,
     zone: TimeZone,
@@ -147,7 +165,7 @@ pub(crate) struct CsvWriter<'a> {
 
 impl<'a> CsvWriter<'a> {
     /// Writes the header row of `sheet`.
-    pub(crate) fn new(out: &'a mut dyn Write, sheet: &Sheet, style: CsvStyle) -> io::Result<Self> {
+    pub fn new(out: &'a mut dyn Write, sheet: &Sheet, style: CsvStyle) -> io::Result<Self> {
         let delimiter = match style.separator {
             Separator::Comma => b',',
             Separator::Semicolon => b';',
@@ -208,7 +226,7 @@ fn csv_field(cell: &Cell, style: CsvStyle, zone: &TimeZone) -> String {
 }
 
 /// Converts to civil time in `zone`, or `None` if out of range.
-pub(super) fn civil_time(ms: u64, zone: &TimeZone) -> Option<DateTime> {
+pub(crate) fn civil_time(ms: u64, zone: &TimeZone) -> Option<DateTime> {
     let at = Timestamp::from_millisecond(i64::try_from(ms).ok()?).ok()?;
     Some(zone.to_datetime(at))
 }
@@ -243,7 +261,7 @@ fn resembles_value(text: &str) -> bool {
             && words.all(is_part_of_value)
 }
 
-pub(super) fn seconds(ms: u64) -> f64 {
+pub(crate) fn seconds(ms: u64) -> f64 {
     ms as f64 / 1_000.0
 }
 
@@ -255,8 +273,8 @@ mod tests {
     use test_support::arbitrary_text;
     use zip::ZipArchive;
 
-    use super::super::xlsx::{IN_MEMORY_ROWS_MAX, INCOMPLETE, XlsxWriter};
     use super::*;
+    use crate::xlsx::{IN_MEMORY_ROWS_MAX, INCOMPLETE, XlsxWriter};
 
     fn write_all(mut writer: Box<dyn RowWriter + '_>, sheet: &Sheet) -> io::Result<()> {
         sheet.rows.iter().try_for_each(|row| writer.write_row(row))?;

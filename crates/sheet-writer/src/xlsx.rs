@@ -7,20 +7,20 @@ use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
 use rust_xlsxwriter::{DocProperties, ExcelDateTime, Format, Workbook, Worksheet, XlsxError};
 
-use super::sheet::{Cell, RowWriter, Sheet, civil_time, seconds};
+use crate::sheet::{Cell, RowWriter, Sheet, civil_time, seconds};
 
 /// Maximum number of rows below the header of a worksheet.
-pub(crate) const XLSX_ROWS_MAX: u64 = 1_048_575;
+pub const XLSX_ROWS_MAX: u64 = 1_048_575;
 /// Maximum number of rows that are kept in memory, which is needed to fit the columns to their
 /// contents. Larger worksheets go through a temporary file.
-pub(super) const IN_MEMORY_ROWS_MAX: u64 = 20_000;
+pub(crate) const IN_MEMORY_ROWS_MAX: u64 = 20_000;
 /// The width of columns that are not fitted, in characters. It has room for a date and time.
 const COLUMN_WIDTH: u8 = 20;
 /// Document comment for a workbook with incomplete data.
-pub(super) const INCOMPLETE: &str = "Incomplete: the responding node is missing some records.";
+pub(crate) const INCOMPLETE: &str = "Incomplete: the responding node is missing some records.";
 
 /// Writes a workbook with a frozen header row and autofilter. The output is deterministic.
-pub(crate) struct XlsxWriter<'a> {
+pub struct XlsxWriter<'a> {
     out: &'a mut (dyn Write + Send),
     book: Workbook,
     worksheet: Worksheet,
@@ -35,7 +35,7 @@ pub(crate) struct XlsxWriter<'a> {
 impl<'a> XlsxWriter<'a> {
     /// Starts a workbook with the columns and metadata of `sheet`, for `rows` rows. A large one is
     /// buffered in `temporary_dir`.
-    pub(crate) fn new(
+    pub fn new(
         out: &'a mut (dyn Write + Send),
         sheet: &Sheet,
         rows: u64,

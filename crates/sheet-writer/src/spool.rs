@@ -1,18 +1,14 @@
-//! A stack of pages on disk, which reverses the order of an export in little memory.
+//! A stack of byte strings on disk.
 
 use std::fs::File;
-use std::io::{self, Read, Write};
+use std::io;
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
-use flate2::Compression;
-use flate2::read::DeflateDecoder;
-use flate2::write::DeflateEncoder;
+use crate::UNSYNCED_BYTES_MAX;
 
-use crate::output::{Cell, UNSYNCED_BYTES_MAX};
-
-/// Compressed pages of rows. The latest are in memory, so that small exports need no file.
-pub(super) struct Spool {
+/// A stack of pages. The latest are in memory, so that small exports need no file.
+pub(crate) struct Spool {
     dir: PathBuf,
     /// The earlier pages, in a private file without a name, which disappears with the process.
     file: Option<File>,
@@ -23,15 +19,13 @@ pub(super) struct Spool {
 }
 
 impl Spool {
-    pub(super) fn new(dir: &Path) -> Self {
+    pub(crate) fn new(dir: &Path) -> Self {
         Self { dir: dir.to_owned(), file: None, tail: Vec::new(), lengths: Vec::new() }
     }
 
-    pub(super) fn push(&mut self, rows: &[Vec<Cell>]) -> io::Result<()> {
-        let start = self.tail.len();
-        let mut encoder = DeflateEncoder::new(&mut self.tail, Compression::fast());
-        encoder.write_all(&postcard::to_allocvec(rows).map_err(io::Error::other)?)?;
-        self.lengths.push(encoder.finish()?.len() - start);
+    pub(crate) fn push(&mut self, page: &[u8]) -> io::Result<()> {
+        self.tail.extend_from_slice(page);
+        self.lengths.push(page.len());
         if self.tail.len() >= UNSYNCED_BYTES_MAX {
             let file = self.file.take().map_or_else(|| tempfile::tempfile_in(&self.dir), Ok)?;
             let file = self.file.insert(file);
@@ -43,7 +37,7 @@ impl Spool {
     }
 
     /// Removes and returns the last page, or `None` if there is none.
-    pub(super) fn pop(&mut self) -> io::Result<Option<Vec<Vec<Cell>>>> {
+    pub(crate) fn pop(&mut self) -> io::Result<Option<Vec<u8>>> {
         let Some(length) = self.lengths.pop() else { return Ok(None) };
         if let Some(file) = self.file.as_ref().filter(|_| self.tail.is_empty()) {
             let start = file.metadata()?.len().saturating_sub(length as u64);
@@ -52,9 +46,7 @@ impl Spool {
             // The exported file can use the space.
             file.set_len(start)?;
         }
-        let (compressed, mut bytes) = (self.tail.split_off(self.tail.len() - length), Vec::new());
-        DeflateDecoder::new(compressed.as_slice()).read_to_end(&mut bytes)?;
-        postcard::from_bytes(&bytes).map(Some).map_err(io::Error::other)
+        Ok(Some(self.tail.split_off(self.tail.len() - length)))
     }
 }
 
@@ -64,11 +56,7 @@ mod tests {
 
     #[test]
     fn pages_return_in_reverse_from_memory_and_file() {
-        let page = |seq: u64| {
-            let incompressible = (0..UNSYNCED_BYTES_MAX as u64 / 20)
-                .map(|at| Cell::Count(at.wrapping_mul(0x9e37_79b9_7f4a_7c15)));
-            vec![vec![Cell::Text(seq.to_string())], incompressible.collect()]
-        };
+        let page = |seq: u8| vec![seq; UNSYNCED_BYTES_MAX / 2 + usize::from(seq)];
         let dir = tempfile::tempdir().unwrap();
         let mut spool = Spool::new(dir.path());
         (0..7).for_each(|seq| spool.push(&page(seq)).unwrap());
