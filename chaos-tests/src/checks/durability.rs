@@ -35,7 +35,8 @@ pub(super) fn check_durability(history: &History, log: &AgreedLog) -> Verdict {
         let answers = entry.submissions.iter().zip(&entry.results);
         let mut same =
             answers.filter(|(found, _)| is_same_submission(found, &operation.submission));
-        if !same.any(|(_, answer)| Outcome::of(index, answer) == operation.outcome) {
+        if !same.any(|(_, answer)| is_same_outcome(&Outcome::of(index, answer), &operation.outcome))
+        {
             let outcome = &operation.outcome;
             findings.at(
                 || format!("{command:?} returned {outcome:?}, which contradicts the log"),
@@ -47,6 +48,21 @@ pub(super) fn check_durability(history: &History, log: &AgreedLog) -> Verdict {
     match findings.verdict() {
         Verdict::True => records::unknown_if_unwritten(history).unwrap_or(Verdict::True),
         other => other,
+    }
+}
+
+/// Returns whether the client `received` the outcome that this release computes from the log.
+///
+/// A leader of the previous release cannot decode a command of a later feature level, so its
+/// rejection has another code. The `client` crate converts that code too.
+fn is_same_outcome(replayed: &Outcome, received: &Outcome) -> bool {
+    match (replayed, received) {
+        (Outcome::Rejected { code: expected, .. }, Outcome::Rejected { code, message, .. })
+            if expected == "needs-upgrade" && code == "malformed" =>
+        {
+            message.ends_with("unknown to this version")
+        }
+        _ => replayed == received,
     }
 }
 
