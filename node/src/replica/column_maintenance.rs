@@ -12,8 +12,10 @@ use super::ReplicaState;
 
 /// Interval between checks of the feature level and the free disk space, and between retries.
 const CHECK_INTERVAL: Duration = Duration::from_secs(10);
-/// Pause after a step during which a segment was written. Commands then need the CPU more.
-const BUSY_PAUSE: Duration = Duration::from_secs(1);
+/// The time without a new segment that ends a burst of commands.
+const QUIET_PERIOD: Duration = Duration::from_secs(2);
+/// The most periods for which a burst defers a step, so that files are built under any load.
+const DEFERRALS_MAX: usize = 15;
 
 /// Builds missing column files until the runtime shuts down, using at most half a core.
 pub(crate) async fn maintain_columns<RT: AsyncRuntime>(
@@ -21,7 +23,7 @@ pub(crate) async fn maintain_columns<RT: AsyncRuntime>(
     records: Arc<RecordStore>,
 ) {
     // Do not compete with startup for CPU.
-    RT::sleep(BUSY_PAUSE).await;
+    wait_for_quiet::<RT>(&records).await;
     loop {
         let may_write = state.view().centre().version() >= level::COLUMN_FILES;
         let (started_at, written, store) =
@@ -34,17 +36,32 @@ pub(crate) async fn maintain_columns<RT: AsyncRuntime>(
             Ok(true) => {
                 RT::sleep(RT::Instant::now().saturating_duration_since(started_at)).await;
                 if records.covered_to() != written {
-                    RT::sleep(BUSY_PAUSE).await;
+                    wait_for_quiet::<RT>(&records).await;
                 }
             }
             Ok(false) => {
                 // A timeout is as good a reason to check as a notification.
                 let _ = RT::timeout(CHECK_INTERVAL, pin!(records.wait_for_column_work())).await;
+                if records.covered_to() != written {
+                    wait_for_quiet::<RT>(&records).await;
+                }
             }
             Err(error) => {
                 tracing::warn!(%error, "failed to build column files; searches read the records");
                 RT::sleep(CHECK_INTERVAL).await;
             }
+        }
+    }
+}
+
+/// Waits while segments are written in quick succession, which takes thousands of commands per
+/// second. Commands then need the CPU more, and searches read the records instead.
+async fn wait_for_quiet<RT: AsyncRuntime>(records: &RecordStore) {
+    for _ in 0..DEFERRALS_MAX {
+        let written = records.covered_to();
+        RT::sleep(QUIET_PERIOD).await;
+        if records.covered_to() == written {
+            return;
         }
     }
 }
