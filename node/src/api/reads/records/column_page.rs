@@ -40,8 +40,8 @@ pub(in crate::api) fn column_page<T>(
     Ok((picked, if has_more { page_end } else { next }))
 }
 
-/// Returns a page of a long export. Each contact is encoded at once, while it is in the CPU's cache,
-/// so the thread that also routes contacts only copies bytes.
+/// Returns a page of a long export. Contacts are encoded during the scan, for cache locality and to
+/// keep that work off the routing thread.
 pub(super) fn export_page(
     view: &RecordView<'_>,
     filter: &ColumnFilter,
