@@ -3625,7 +3625,7 @@ export type UploadedList = {
 export type Weakness = {
   /** `quorum`, `isolated-site`, `queue`, `skill`, `inbound-calls`, `outbound-calls`, `inbox`, `web-app`, `integration`, `records`, `assets`, `ca-key`, `recordings`, `below-target` or `below-target-at-peak`. Null if unknown. */
   kind: string | null
-  /** The affected medium, if a queue keeps agents for its other media. */
+  /** The affected medium, if a queue or skill keeps agents for its other media. */
   medium: string | null
   /** The smallest change that removes the weakness. */
   remedy: Remedy

@@ -74,7 +74,7 @@ pub struct Weakness {
     pub kind: Option<String>,
     /// The affected site, queue, skill, inbox or integration.
     pub subject: Option<String>,
-    /// The affected medium, if a queue keeps agents for its other media.
+    /// The affected medium, if a queue or skill keeps agents for its other media.
     pub medium: Option<String>,
     /// The smallest change that removes the weakness.
     pub remedy: Remedy,
