@@ -17,6 +17,7 @@ use openraft_rt::AsyncRuntime;
 use proto::api::v1::GetContactRequest;
 use proto::api::v1::reads_client::ReadsClient;
 use tonic::Code;
+use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use crate::cluster::{noop_observers, put_skill, start_all, submit_as_operator};
 
@@ -25,10 +26,17 @@ const SLOW_RATE: Rate = Rate { bytes_per_second: 250_000, queue: Duration::from_
 
 const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
 
-/// Returns a command that takes about 300 bytes in the log.
+/// Returns a command that takes about 300 bytes in the log. Its name is pseudo-random, so that
+/// compression leaves most of it for the link to carry.
 pub(super) fn put_long_name(number: usize) -> Submission {
-    let skill = SkillId::new(&format!("skill-{}", number % 100)).unwrap();
-    let name = Label::new(&"x".repeat(200)).unwrap();
+    let letter = |at: u64| xxh3_64_with_seed(&at.to_le_bytes(), number as u64) % 94;
+    let name: String = (0..200).map(|at| char::from(b'!' + letter(at) as u8)).collect();
+    put_named_skill(number % 100, &name)
+}
+
+fn put_named_skill(number: usize, name: &str) -> Submission {
+    let skill = SkillId::new(&format!("skill-{number}")).unwrap();
+    let name = Label::new(name).unwrap();
     let put = ConfigCommand::PutSkill { skill, name, expected: None };
     Submission::new(PrincipalId::new(ADMIN).unwrap(), put.into())
 }
@@ -91,6 +99,38 @@ fn snapshot_over_slow_link_does_not_block_commands() {
     run(2, |world: World| async move {
         let network = Network::new(&world);
         check_catch_up(&world, &network, &SITES, false).await;
+    });
+}
+
+#[test]
+fn snapshot_travels_compressed() {
+    const SKILLS: usize = 2_000;
+    const NAME_BYTES: usize = 200;
+    run(5, |world: World| async move {
+        let network = Network::new(&world);
+        let cluster = Cluster::found(&world, &network, &SITES, Profile::Metro, noop_observers());
+        let cluster = start_all(cluster).await;
+        let leader = cluster.leader().unwrap();
+        let away = leader % 3 + 1;
+        world.crash(Host::Node(away));
+        let name = "x".repeat(NAME_BYTES);
+        for first in (0..SKILLS).step_by(10) {
+            let put = |n| submit_as_operator(&world, &cluster, leader, put_named_skill(n, &name));
+            for answer in join_all((first..first + 10).map(put)).await {
+                assert!(matches!(answer, Answer::Committed { .. }), "{answer:?}");
+            }
+        }
+
+        let bytes_per_second = 50_000;
+        let rate = Some(Rate { bytes_per_second, ..SLOW_RATE });
+        network.set_default_link(Link { rate, ..Link::default() });
+        cluster.start_node(away).await;
+        let (start, missed) = (world.now(), applied(&cluster, leader));
+        let uncompressed = Duration::from_secs((SKILLS * NAME_BYTES) as u64 / bytes_per_second);
+        while applied(&cluster, away) < missed {
+            assert!(world.now() - start < uncompressed, "{} of {missed}", applied(&cluster, away));
+            NodeRuntime::sleep(Duration::from_millis(100)).await;
+        }
     });
 }
 

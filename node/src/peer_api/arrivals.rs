@@ -10,6 +10,7 @@ use storage::{Snapshot, SnapshotReceiver, SnapshotStore};
 use tonic::metadata::MetadataMap;
 use tonic::{Status, Streaming};
 
+use super::compression::StreamDecoder;
 use super::{error_status, refused};
 use crate::errors;
 use crate::peers::SnapshotOffset;
@@ -129,11 +130,18 @@ impl SnapshotInbox {
         let vote = vote.ok_or_else(|| refused("the snapshot's start message has no vote"))?;
         let length = start.length;
         let call = self.run_blocking::<RT, _>(move |inbox| inbox.begin(offset)).await?;
+        let mut decoder = StreamDecoder::new();
         while let Some(v1::SnapshotChunk { chunk }) = chunks.message().await? {
-            let Some(Chunk::Data(data)) = chunk else {
-                return Err(refused("only data chunks may follow a snapshot's start message"));
+            let store = move |inbox: &Self| {
+                let write = |data: &[u8]| inbox.write(call, data, length);
+                match chunk {
+                    Some(Chunk::Data(data)) => write(&data),
+                    Some(Chunk::Compressed(data)) => decoder.decode(&data, write),
+                    _ => Err(refused("only data chunks may follow a snapshot's start message")),
+                }
+                .map(|()| decoder)
             };
-            self.run_blocking::<RT, _>(move |inbox| inbox.write(call, &data, length)).await?;
+            decoder = self.run_blocking::<RT, _>(store).await?;
         }
         let snapshot = self.run_blocking::<RT, _>(move |inbox| inbox.finish(call, length)).await?;
         Ok((vote, snapshot))

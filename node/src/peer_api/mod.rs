@@ -54,6 +54,7 @@ use crate::rpc::Caller;
 use crate::submit::answer_to_wire;
 
 pub use self::arrivals::SnapshotInbox;
+pub(crate) use self::compression::compress_stream;
 use self::thrifty::{Append, batch_appends};
 
 pub struct PeerService<RT: AsyncRuntime> {

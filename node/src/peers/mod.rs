@@ -22,6 +22,7 @@ mod probe;
 mod rollback;
 pub mod service_reports;
 mod snapshot_resume;
+mod snapshot_sender;
 mod vitals;
 
 pub(crate) use acknowledged::Reminder;

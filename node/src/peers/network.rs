@@ -6,7 +6,6 @@ use std::io;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use bytes::Bytes;
 use futures::future::BoxFuture;
 use futures::stream::{self, BoxStream};
 use futures::{Stream, StreamExt};
@@ -22,10 +21,9 @@ use openraft::{OptionalSend, RaftNetworkFactory};
 use openraft_rt::{AsyncRuntime, Select2};
 use proto::api::v1::commands_client::CommandsClient;
 use proto::api::v1::islands_client::IslandsClient;
-use proto::peer::v1;
 use proto::peer::v1::peer_client::PeerClient as Grpc;
 use proto::peer::v1::recording_holder_client::RecordingHolderClient;
-use storage::{Snapshot, StorageError};
+use storage::Snapshot;
 
 use super::acknowledged::AckedPositions;
 use super::boots::BootTracker;
@@ -34,13 +32,12 @@ use super::convert;
 use super::log_match::LogMatcher;
 use super::members::{MemberDirectory, headers};
 use super::pacer::{InFlightAppends, Pacer};
-use super::snapshot_resume::SnapshotOffset;
+use super::snapshot_sender::send_snapshot;
 use crate::drill::{Fence, PeerFence};
 use crate::environment::{BoxByteStream, Connector};
-use crate::errors;
 use crate::identity::{self, ClusterId, Credentials};
 use crate::log_time::LogClock;
-use crate::raft::stored::{vote_from_stored, vote_to_stored};
+use crate::raft::stored::vote_from_stored;
 use crate::raft::{LogId, Member, NodeId, Types, Vote};
 use crate::rpc::{Channel, ClientTls, DialConfig, Timer};
 
@@ -365,39 +362,6 @@ fn malformed<RT: AsyncRuntime>(error: &crate::raft::stored::DecodeError) -> RPCE
     RPCError::Network(NetworkError::new(error))
 }
 
-fn malformed_status(error: impl std::fmt::Display) -> tonic::Status {
-    tracing::error!(%error, "failed to read snapshot for transfer");
-    errors::unavailable(errors::relayed(error))
-}
-
-/// Sends a snapshot, resuming an interrupted transfer if possible.
-async fn send_snapshot<RT: AsyncRuntime>(
-    channels: Channels<RT>,
-    vote: Vote,
-    snapshot: Snapshot,
-) -> Result<tonic::Response<v1::SnapshotResponse>, tonic::Status> {
-    let task_snapshot = snapshot.clone();
-    let checksum = RT::spawn_blocking(move || task_snapshot.checksum()).await;
-    let checksum = checksum.map_err(malformed_status)?.map_err(malformed_status)?;
-    let request = |from| {
-        let chunks = snapshot_chunks(vote, snapshot.clone(), from, channels.pacer.clone());
-        let mut request = tonic::Request::new(chunks);
-        SnapshotOffset { checksum, from }.write_headers(request.metadata_mut());
-        request
-    };
-    let mut peer = grpc(channels.bulk.clone());
-    match peer.install_snapshot(request(0)).await {
-        Err(status) => match SnapshotOffset::read(status.metadata()) {
-            Some(received) if received.checksum == checksum => {
-                tracing::info!(from = received.from, "resuming snapshot transfer to peer");
-                peer.install_snapshot(request(received.from)).await
-            }
-            _ => Err(status),
-        },
-        sent => sent,
-    }
-}
-
 type AppendResponseStream<'s, RT> =
     BoxStream<'s, Result<AppendResult<Types<RT>>, RPCError<Types<RT>>>>;
 
@@ -532,7 +496,8 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
     ) -> Result<SnapshotResponse<Types<RT>>, StreamingError<Types<RT>>> {
         self.channels.log_matcher.close(vote.leader_id);
         let timeout = option.hard_ttl();
-        let call = send_snapshot(self.channels.clone(), vote, snapshot.snapshot);
+        let (peer, pacer) = (grpc(self.channels.bulk.clone()), self.channels.pacer.clone());
+        let call = send_snapshot(peer, pacer, vote, snapshot.snapshot);
         let cancel = Box::pin(cancel);
         let response = match RT::select2(cancel, RT::timeout(timeout, call)).await {
             Select2::First(closed) => return Err(StreamingError::Closed(closed)),
@@ -588,39 +553,4 @@ fn split_paced<RT: AsyncRuntime>(
             Some((piece, (requests, rest)))
         }
     })
-}
-
-/// Streams a snapshot file in chunks. A read error ends the stream early, and the receiver then
-/// rejects the snapshot as too short.
-fn snapshot_chunks<RT: AsyncRuntime>(
-    vote: Vote,
-    snapshot: Snapshot,
-    from: u64,
-    pacer: Pacer<RT>,
-) -> impl Stream<Item = v1::SnapshotChunk> {
-    use v1::snapshot_chunk::Chunk;
-    let length = snapshot.length();
-    let start = v1::SnapshotStart { vote: Some(vote_to_stored(&vote)), length };
-    let chunk = |chunk| v1::SnapshotChunk { chunk: Some(chunk) };
-    let first = stream::once(std::future::ready(chunk(Chunk::Start(start))));
-    let rest = stream::unfold((snapshot, from), move |(snapshot, offset)| {
-        let pacer = pacer.clone();
-        async move {
-            let mut piece = vec![0; pacer.chunk_bytes()];
-            let read = RT::spawn_blocking(move || {
-                let length = snapshot.read_raw(offset, &mut piece)?;
-                piece.truncate(length);
-                Ok::<_, StorageError>((piece, snapshot))
-            });
-            let read = read.await.map_err(malformed_status).ok()?;
-            let (piece, snapshot) = read.map_err(malformed_status).ok()?;
-            if piece.is_empty() {
-                return None;
-            }
-            pacer.throttle(piece.len()).await;
-            let next = offset + piece.len() as u64;
-            Some((chunk(Chunk::Data(Bytes::from(piece))), (snapshot, next)))
-        }
-    });
-    first.chain(rest)
 }

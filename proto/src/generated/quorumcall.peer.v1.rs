@@ -128,7 +128,7 @@ pub mod transfer_leader_response {
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SnapshotChunk {
     /// Required. The first is a start, all others are bytes.
-    #[prost(oneof = "snapshot_chunk::Chunk", tags = "1, 2")]
+    #[prost(oneof = "snapshot_chunk::Chunk", tags = "1, 2, 3")]
     pub chunk: ::core::option::Option<snapshot_chunk::Chunk>,
 }
 /// Nested message and enum types in `SnapshotChunk`.
@@ -140,6 +140,10 @@ pub mod snapshot_chunk {
         Start(super::SnapshotStart),
         #[prost(bytes, tag = "2")]
         Data(::prost::bytes::Bytes),
+        /// Replaces `data`: a piece of one DEFLATE stream that spans the call. Releases up to 0.1.5
+        /// reject it with INVALID_ARGUMENT.
+        #[prost(bytes, tag = "3")]
+        Compressed(::prost::bytes::Bytes),
     }
 }
 /// The header of a snapshot transfer.
