@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 
 use acd::agent::Agent;
 use acd::config::{AgentConfig, QueueConfig, SitePolicy};
-use acd::ids::AgentId;
+use acd::ids::{AgentId, SiteId};
 
 use super::AGENTS_MAX;
 use super::action::Action;
 use super::situation::Situation;
+use crate::simulation::Model;
 
 /// Limits on the agents whom an action may move.
 pub(super) struct MoveLimits<'a> {
@@ -82,7 +83,7 @@ impl Situation<'_> {
     }
 
     /// Picks up to `count` agents, each from the queues that then have the most agents to spare.
-    /// Also returns how many of them their queues do not need to meet their targets.
+    /// A queue keeps agents at two sites where possible. Also returns how many of them their queues do not need to meet their targets.
     fn donors(&self, needy: usize, count: usize, limits: &MoveLimits<'_>) -> (Vec<AgentId>, usize) {
         let queue = &self.model.queues[needy];
         let demands = &self.queues[needy].behaviour.demands;
@@ -108,23 +109,25 @@ impl Situation<'_> {
         let mut allocated: Vec<_> = self.queues.iter().map(|queue| queue.allocated).collect();
         let mut members: Vec<_> =
             self.queues.iter().map(|queue| f64::from(queue.members)).collect();
+        let mut spread = SiteSpread::of(&self.model, needy);
         let (mut chosen, mut spare) = (Vec::new(), 0);
         while chosen.len() < count {
             // An agent who also serves the needy queue adds less than a whole agent to it.
-            let cover = |served: &[usize]| {
+            let cover = |served: &[usize], agents: &[usize]| {
                 let sum =
                     |field: &dyn Fn(usize) -> f64| served.iter().map(|at| field(*at)).sum::<f64>();
                 let (have, need) = (sum(&|at| allocated[at]), sum(&|at| self.queues[at].required));
                 // The surplus of a pool's other queues does not help a queue that only it serves.
                 let stays_staffed = |at: &usize| members[*at] > self.queues[*at].required;
+                let stays_spread = agents.iter().any(|at| spread.can_spare(*at, served));
                 (
-                    (!served.contains(&needy), served.iter().all(stays_staffed)),
+                    (!served.contains(&needy), served.iter().all(stays_staffed), stays_spread),
                     (have - 0.5) / need.max(0.5),
                 )
             };
             let available = pools.iter_mut().filter(|(_, agents)| !agents.is_empty());
-            let best = available.max_by(|(one, _), (other, _)| {
-                let (one, other) = (cover(one), cover(other));
+            let best = available.max_by(|one, other| {
+                let (one, other) = (cover(one.0, one.1), cover(other.0, other.1));
                 one.0.cmp(&other.0).then(one.1.total_cmp(&other.1))
             });
             let Some((served, agents)) = best else { break };
@@ -133,9 +136,46 @@ impl Situation<'_> {
             spare += usize::from(served.is_empty() || total.round() > required);
             served.iter().for_each(|at| allocated[*at] *= (1.0 - 1.0 / total).max(0.0));
             served.iter().for_each(|at| members[*at] -= 1.0);
-            chosen.extend(agents.pop().map(|at| self.model.agents[at].id.clone()));
+            let best = agents.iter().rposition(|at| spread.can_spare(*at, served));
+            let agent = agents.remove(best.unwrap_or(agents.len() - 1));
+            spread.remove(agent, served);
+            chosen.push(self.model.agents[agent].id.clone());
         }
         (chosen, spare)
+    }
+}
+
+/// The sites of the donor queues' agents. Agents and queues are positions in the model.
+struct SiteSpread<'a> {
+    model: &'a Model,
+    /// The number of agents at each site, for each queue. Empty for the queue that gains agents.
+    queues: Vec<BTreeMap<&'a SiteId, usize>>,
+}
+
+impl<'a> SiteSpread<'a> {
+    fn of(model: &'a Model, needy: usize) -> Self {
+        let mut queues = vec![BTreeMap::new(); model.queues.len()];
+        for agent in &model.agents {
+            for queue in model.queues_of(agent).into_iter().filter(|queue| *queue != needy) {
+                *queues[queue].entry(&agent.home_site).or_default() += 1;
+            }
+        }
+        Self { model, queues }
+    }
+
+    /// Returns whether `agent` can leave the queues `served` without making any of them depend on
+    /// one site.
+    fn can_spare(&self, agent: usize, served: &[usize]) -> bool {
+        let site = &self.model.agents[agent].home_site;
+        served.iter().all(|at| self.queues[*at].len() != 2 || self.queues[*at][site] > 1)
+    }
+
+    fn remove(&mut self, agent: usize, served: &[usize]) {
+        let site = &self.model.agents[agent].home_site;
+        for at in served {
+            self.queues[*at].entry(site).and_modify(|agents| *agents -= 1);
+            self.queues[*at].retain(|_, agents| *agents > 0);
+        }
     }
 }
 

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use acd::agent::{Agent, Presence};
 use acd::board::Board;
 use acd::channel::Channel;
-use acd::config::AgentConfig;
 use acd::ids::{AgentId, QueueId, Revision};
 use acd::time::{LogTime, Millis};
 
@@ -116,20 +115,7 @@ impl<'a> Situation<'a> {
             visits.iter().map(|it| now.since(it.arrived)).max().unwrap_or_default().min(period)
         };
         let windows = (window(&visits), window(&outbound_calls));
-        let is_on_duty = |agent: &&Agent| {
-            let site = agent.live_session().map(|session| board.site(session.site));
-            site.is_some_and(|site| !site.state.is_out())
-                && agent.presence == Presence::Ready
-                && agent.pending.is_none()
-        };
-        let mut agents: Vec<_> = board.agents().filter(is_on_duty).collect();
-        agents.sort_unstable_by_key(|agent| agent.id());
-        let on_duty = agents.iter().map(|agent| AgentConfig {
-            queues: agent.queues().to_vec(),
-            home_site: board.works_at(agent).clone(),
-            ..agent.config.to_config()
-        });
-        let model = Model { agents: on_duty.collect(), ..Model::of(board) };
+        let (model, agents) = Model::on_duty(board);
         let answered = board.contacts().filter(|contact| contact.stage.is_live());
         let handling = answered.filter_map(|contact| {
             let agent = board.agent(contact.stage.engagement()?.agent);

@@ -321,6 +321,24 @@ impl<'a> Matrix<'a> {
     }
 }
 
+/// Returns the [new weaknesses](new_weaknesses) of a plan that turns `before` into `after`. A plan
+/// that leaves the roster unchanged, such as a temporary move, is judged by the agents on duty.
+///
+/// # Errors
+///
+/// Fails if a configuration cannot be simulated.
+pub fn plan_weaknesses(
+    before: &Board,
+    after: &Board,
+    witness_sites: &[SiteId],
+) -> Result<Vec<api::NewWeakness>, Rejection> {
+    let (old, new) = (Model::of(before), Model::of(after));
+    if (&old.queues, &old.agents) != (&new.queues, &new.agents) {
+        return new_weaknesses(&old, &new, witness_sites);
+    }
+    new_weaknesses(&Model::on_duty(before).0, &Model::on_duty(after).0, witness_sites)
+}
+
 /// Returns the queues and skills that depend on one site's agents in `after`, but not in `before`.
 /// No remedy names one of the `witness_sites`.
 ///

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use acd::Centre;
+use acd::agent::{Agent, Presence};
 use acd::board::Board;
 use acd::command::{ClusterCommand, Command, ConfigCommand, SiteCommand, Submission};
 use acd::config::{AgentConfig, Overflow, QueueConfig, SiteConfig};
@@ -41,6 +42,25 @@ impl Model {
         let required = board.contacts().flat_map(|contact| contact.requirements.iter());
         model.skills.extend(required.map(|requirement| requirement.skill.clone()));
         model
+    }
+
+    /// Returns the model of the agents on duty, with their temporary moves, and those agents in the
+    /// same order.
+    pub(crate) fn on_duty(board: &Board) -> (Self, Vec<&Agent>) {
+        let is_on_duty = |agent: &&Agent| {
+            let site = agent.live_session().map(|session| board.site(session.site));
+            site.is_some_and(|site| !site.state.is_out())
+                && agent.presence == Presence::Ready
+                && agent.pending.is_none()
+        };
+        let mut agents: Vec<_> = board.agents().filter(is_on_duty).collect();
+        agents.sort_unstable_by_key(|agent| agent.id());
+        let configs = agents.iter().map(|agent| AgentConfig {
+            queues: agent.queues().to_vec(),
+            home_site: board.works_at(agent).clone(),
+            ..agent.config.to_config()
+        });
+        (Self { agents: configs.collect(), ..Self::of(board) }, agents)
     }
 
     /// Returns the position of a queue in [`Self::queues`].

@@ -1,12 +1,13 @@
 //! Recommendations for an operator.
 
 use acd::config::{Assignment, QueueConfig};
-use acd::ids::QueueId;
+use acd::ids::{AgentId, QueueId};
 use acd::time::{LogTime, Millis};
 use workforce::rebalance::{Action, Assessment, Predictor, Situation, Verdict};
+use workforce::resilience::plan_weaknesses;
 use workforce::simulation::Simulation;
 
-use crate::scenario::{BILLING, SALES, Scenario, closed_since, level, minute, submit};
+use crate::scenario::{BILLING, SALES, Scenario, closed_since, level, minute, queue, submit};
 
 /// Returns the options for the worst queue, best first. There are none if no queue needs help.
 pub fn options(simulation: &Simulation<'_>) -> Vec<Assessment> {
@@ -54,6 +55,45 @@ fn recommended_move_relieves_a_surge() {
     let levels = [(&without, SALES), (&with, SALES), (&with, BILLING)];
     let [unaided, aided, donor] = levels.map(|(visits, queue)| level(visits, queue, 30..70));
     assert!(aided > unaided + 0.25 && donor > 0.7, "{unaided} {aided} {donor}");
+}
+
+/// The only billing agent at Lviv in [`surge_with_one_agent_at_lviv`].
+const AT_LVIV: &str = "billing-0001";
+
+fn surge_with_one_agent_at_lviv() -> Scenario {
+    let mut day = Scenario::new(0, 30, [30, 4]).with_load(SALES, 8.0, 0..30);
+    let kyiv = day.model.sites[0].clone();
+    for (agent, shift) in day.model.agents.iter_mut().zip(&mut day.shifts).take(30).skip(2) {
+        (agent.home_site, shift.site) = (kyiv.clone(), kyiv.clone());
+    }
+    day
+}
+
+#[test]
+fn move_leaves_its_donor_agents_at_two_sites() {
+    let day = surge_with_one_agent_at_lviv();
+    let options = options(&day.run_until(minute(20)));
+    let moved: Vec<_> = options.iter().flat_map(|option| option.action.agents()).collect();
+    assert!(moved.len() > 3 && moved.iter().all(|agent| agent.as_str() != AT_LVIV), "{moved:?}");
+}
+
+#[test]
+fn temporary_move_reports_the_single_point_of_failure_that_it_creates() {
+    let day = surge_with_one_agent_at_lviv();
+    let created_by_moving = |agent: &str| {
+        let mut simulation = day.run_until(minute(1));
+        let before = simulation.centre().board();
+        let action =
+            Action::Move { queue: queue(SALES), agents: vec![AgentId::new(agent).unwrap()] };
+        let commands = Situation::new(&before, Vec::new()).commands(&action, Millis::hours(1));
+        for command in commands.unwrap() {
+            submit(&mut simulation, "simulation-operator", command);
+        }
+        let created = plan_weaknesses(&before, &simulation.centre().board(), &[]).unwrap();
+        created.into_iter().map(|it| [it.site, it.weakness.unwrap().subject]).collect::<Vec<_>>()
+    };
+    assert_eq!(created_by_moving(AT_LVIV), [["kyiv", "billing"]]);
+    assert!(created_by_moving("billing-0000").is_empty());
 }
 
 #[test]

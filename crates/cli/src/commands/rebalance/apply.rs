@@ -15,6 +15,7 @@ use crate::change::consent::{Confirmation, Consent};
 use crate::change::flow::{ChangeFlow, Proposal};
 use crate::change::outcome::Outcome;
 use crate::change::plan::format_outline;
+use crate::change::preview::Preview;
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
 use crate::options::Options;
@@ -34,6 +35,9 @@ struct RebalancingPlan {
     for_ms: Option<u64>,
     /// The outcome of each command, in the order of the agents.
     outcomes: Vec<Outcome>,
+    /// The single points of failure that the option creates.
+    #[serde(skip)]
+    weaknesses: Vec<String>,
 }
 
 impl RebalancingPlan {
@@ -66,6 +70,7 @@ impl RebalancingPlan {
             Some(ms) => tr!("rebalance-plan-move", agents = named, length = duration(ms)),
             None => tr!("rebalance-plan-return", agents = named),
         });
+        consequences.extend(self.weaknesses.iter().cloned());
         format!("{}\n{}", table.text(""), format_outline(&[], &consequences))
     }
 }
@@ -100,7 +105,9 @@ impl Application<'_> {
         let commands = commands.map_err(|why| Failure::unexpected_response(why.to_string()))?;
         let for_ms = option.duration_ms.or((option.action == "move").then_some(length.0));
         let question = tr!("rebalance-confirm", option = title(&option));
-        let plan = RebalancingPlan { option, horizon_ms, for_ms, outcomes: Vec::new() };
+        let preview = Preview::request(connection, &commands);
+        let weaknesses = preview.iter().flat_map(Preview::describe_weaknesses).collect();
+        let plan = RebalancingPlan { option, horizon_ms, for_ms, outcomes: Vec::new(), weaknesses };
         let proposal = Proposal {
             text: plan.text(),
             failed_precondition: None,

@@ -29,8 +29,7 @@ use proto::api::v1::preview_response as wire;
 use proto::stored::v1 as stored;
 use tokio::sync::oneshot;
 use tonic::Status;
-use workforce::resilience::new_weaknesses;
-use workforce::simulation::Model;
+use workforce::resilience::plan_weaknesses;
 
 use super::cluster::agent_counts;
 use super::outcome::answer_to_wire;
@@ -153,11 +152,12 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         response.staffing.retain(|staffing| has_queue(&scope, &staffing.queue));
         response.newcomers.retain(|new_arrivals| has_queue(&scope, &new_arrivals.queue));
         if configures && scope.is_everything() {
-            let (before, after) = (Model::of(&preview.before), Model::of(&preview.centre.board()));
             let nodes = preview.centre.members();
             let witnesses =
                 witness_sites(nodes.map(|(node, at)| (at.clone(), node.role == NodeRole::Witness)));
-            response.weaknesses = new_weaknesses(&before, &after, &witnesses).map_err(malformed)?;
+            response.weaknesses =
+                plan_weaknesses(&preview.before, &preview.centre.board(), &witnesses)
+                    .map_err(malformed)?;
         }
         Ok(response)
     }
