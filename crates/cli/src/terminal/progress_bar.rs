@@ -26,6 +26,14 @@ impl<'a> ProgressBar<'a> {
             self.drawn_at = Some(Instant::now());
         }
     }
+
+    /// Replaces the bar with a message, which also reaches a log.
+    pub(crate) fn say(&mut self, message: &str) {
+        if self.drawn_at.take().is_some() {
+            self.terminal.show_status("");
+        }
+        self.terminal.say(message);
+    }
 }
 
 impl Drop for ProgressBar<'_> {

@@ -198,7 +198,7 @@ fn read_digests(
     terminal: &mut dyn Terminal,
 ) -> Result<api::ListDayDigestsResponse, Failure> {
     let (started, mut bar, mut segments) = (Instant::now(), ProgressBar::new(terminal), 0);
-    let mut first_index = None;
+    let (mut first_index, mut has_announced_wait) = (None, false);
     while started.elapsed() < DIGESTS_TIMEOUT {
         let response =
             connection.read(api::ListDayDigestsRequest { time_zone: zone.to_string() })?;
@@ -209,7 +209,9 @@ fn read_digests(
             segments = pending.max(segments);
             bar.update(segments - pending, segments, tr!("export-progress-digests"));
         } else if response.awaits_erasure && response.erasure_index < first_index {
-            bar.update(0, 1, tr!("export-progress-erasure"));
+            if !std::mem::replace(&mut has_announced_wait, true) {
+                bar.say(tr!("export-progress-erasure"));
+            }
             sleep(ERASURE_POLL_INTERVAL);
         } else {
             return Ok(response);
