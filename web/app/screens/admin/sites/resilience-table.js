@@ -2,11 +2,13 @@
 
 import {badge} from '../../../components/widgets.js'
 import {h} from '../../../core/dom.js'
-import {formatNumber, formatServiceLevel, formatSpan} from '../../../core/format.js'
+import {formatNumber, formatServiceLevel, formatSpan, isolate} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
+import {nameIn} from '../config/model.js'
 import {drillCommand, worstFirst} from './resilience-model.js'
 
 /** @typedef {import('./resilience-model.js').Row} Row */
+/** @typedef {import('../config/model.js').Config} Config */
 
 /** @type {Record<string, string>} */
 const TONES = {critical: 'bad', degraded: 'warn', tolerated: 'good'}
@@ -45,11 +47,26 @@ function figuresRow(row, now) {
   )
 }
 
-/** @param {Row} row */
-function notesRow(row) {
+/**
+ * Describes a weakness. The sentences use ids, so a queue's name, which the other screens show, is added.
+ * @param {Row} row @param {number} index @param {Config | undefined} config
+ */
+function weaknessNote(row, index, config) {
+  const [{kind, subject}, {effect, remedy}] = [row.weaknesses[index], row.text.weaknesses[index]]
+  const isShortfall = kind?.startsWith('below-target')
+  const name = subject && (isShortfall || kind === 'queue') ? nameIn(config, 'queue', subject) : subject
+  return [
+    h('b', {class: !isShortfall && 'is-bad'}, effect),
+    name && name.toLowerCase() !== subject?.toLowerCase() ? ` (${subject}: ${isolate(name)}). ` : '. ',
+    t('resilience-remedy', {remedy}),
+  ]
+}
+
+/** @param {Row} row @param {Config | undefined} config */
+function notesRow(row, config) {
   const command = drillCommand(row)
   const notes = [
-    ...row.text.weaknesses.map(({effect, remedy}) => [h('b', null, effect), '. ', t('resilience-remedy', {remedy})]),
+    ...row.weaknesses.map((_, index) => weaknessNote(row, index, config)),
     ...(row.more_weaknesses > 0 ? [t('resilience-more', {count: row.more_weaknesses})] : []),
     ...(command ? [[t('resilience-rehearse'), ' ', h('code', null, command)]] : []),
   ]
@@ -58,8 +75,12 @@ function notesRow(row) {
   return h('tr', {class: 'resilience-notes'}, h('td', {colspan: FIGURES.length + 2}, h('ul', null, items)))
 }
 
-/** @param {import('./resilience-model.js').Report} report @param {number} now The time of the report, in ms. */
-export function matrixTable(report, now) {
+/**
+ * @param {import('./resilience-model.js').Report} report
+ * @param {number} now The time of the report, in ms.
+ * @param {Config | undefined} config The source of the queues' names.
+ */
+export function matrixTable(report, now, config) {
   const heads = ['failure', 'verdict', ...FIGURES].map(id =>
     h('th', {scope: 'col', class: FIGURES.includes(id) && 'num'}, t(`resilience-column-${id}`)),
   )
@@ -67,7 +88,7 @@ export function matrixTable(report, now) {
     'table',
     {class: 'table resilience-table'},
     h('thead', null, h('tr', null, heads)),
-    worstFirst(report).map(row => h('tbody', null, figuresRow(row, now), notesRow(row))),
+    worstFirst(report).map(row => h('tbody', null, figuresRow(row, now), notesRow(row, config))),
   )
   return h('div', {class: 'table-wrap', tabindex: 0, role: 'region', 'aria-label': t('resilience-matrix')}, table)
 }

@@ -5,6 +5,7 @@ import {get, now} from '../../../core/api.js'
 import {h, patch} from '../../../core/dom.js'
 import {formatRecent, formatServiceLevel, joinParts} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
+import {loadConfig} from '../config/model.js'
 import {callout} from '../section.js'
 import {summaryTone} from './resilience-model.js'
 import {matrixTable} from './resilience-table.js'
@@ -69,9 +70,12 @@ export function showResilience(panel, signal) {
     const isCurrent = () => request === requests && !signal.aborted
     render(loadingState())
     try {
+      // A user who cannot read the configuration sees only the queues' ids.
+      const loadingConfig = loadConfig().catch(() => undefined)
       /** @type {Report} */
       const report = await get('/v1/resilience', {pairs: hasPairs}, {slow: true})
-      if (isCurrent()) render(matrixTable(report, Date.parse(report.as_of ?? '') || now()), report)
+      const config = await loadingConfig
+      if (isCurrent()) render(matrixTable(report, Date.parse(report.as_of ?? '') || now(), config), report)
     } catch (error) {
       if (isCurrent()) render(failureState(error, load))
     }
