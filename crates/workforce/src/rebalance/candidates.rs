@@ -83,7 +83,9 @@ impl Situation<'_> {
     }
 
     /// Picks up to `count` agents, each from the queues that then have the most agents to spare.
-    /// A queue keeps agents at two sites where possible. Also returns how many of them their queues do not need to meet their targets.
+    /// Also returns how many of them their queues do not need to meet their targets.
+    ///
+    /// A donor queue keeps agents at two sites where possible.
     fn donors(&self, needy: usize, count: usize, limits: &MoveLimits<'_>) -> (Vec<AgentId>, usize) {
         let queue = &self.model.queues[needy];
         let demands = &self.queues[needy].behaviour.demands;
