@@ -12,10 +12,12 @@ use super::ReplicaState;
 
 /// Interval between checks of the feature level and the free disk space, and between retries.
 const CHECK_INTERVAL: Duration = Duration::from_secs(10);
-/// The time without a new segment that ends a burst of commands.
-const QUIET_PERIOD: Duration = Duration::from_secs(2);
+/// The idle time before a new segment, below which that segment starts a burst.
+const BURST_IDLE_MAX: Duration = Duration::from_millis(250);
+/// The time without a new segment that ends a burst.
+const QUIET_PERIOD: Duration = Duration::from_secs(1);
 /// The most periods for which a burst defers a step, so that files are built under any load.
-const DEFERRALS_MAX: usize = 15;
+const DEFERRALS_MAX: usize = 30;
 
 /// Builds missing column files until the runtime shuts down, using at most half a core.
 pub(crate) async fn maintain_columns<RT: AsyncRuntime>(
@@ -32,30 +34,31 @@ pub(crate) async fn maintain_columns<RT: AsyncRuntime>(
         let Ok(step) = RT::spawn_blocking(move || store.maintain_columns(may_write)).await else {
             return;
         };
-        match step {
+        let elapsed = || RT::Instant::now().saturating_duration_since(started_at);
+        let was_busy = match step {
             Ok(true) => {
-                RT::sleep(RT::Instant::now().saturating_duration_since(started_at)).await;
-                if records.covered_to() != written {
-                    wait_for_quiet::<RT>(&records).await;
-                }
+                RT::sleep(elapsed()).await;
+                true
             }
             Ok(false) => {
                 // A timeout is as good a reason to check as a notification.
                 let _ = RT::timeout(CHECK_INTERVAL, pin!(records.wait_for_column_work())).await;
-                if records.covered_to() != written {
-                    wait_for_quiet::<RT>(&records).await;
-                }
+                elapsed() < BURST_IDLE_MAX
             }
             Err(error) => {
                 tracing::warn!(%error, "failed to build column files; searches read the records");
                 RT::sleep(CHECK_INTERVAL).await;
+                false
             }
+        };
+        if was_busy && records.covered_to() != written {
+            wait_for_quiet::<RT>(&records).await;
         }
     }
 }
 
-/// Waits while segments are written in quick succession, which takes thousands of commands per
-/// second. Commands then need the CPU more, and searches read the records instead.
+/// Waits for the end of a burst, in which segments are written about as fast as their files can be
+/// built. Commands then need the CPU more, and searches read the records instead.
 async fn wait_for_quiet<RT: AsyncRuntime>(records: &RecordStore) {
     for _ in 0..DEFERRALS_MAX {
         let written = records.covered_to();
