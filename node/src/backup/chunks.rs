@@ -33,6 +33,8 @@ pub(crate) struct BackupInputs {
     pub segments: Vec<(SegmentInfo, String)>,
     /// The latest time that the accepted gaps between `segments` affect, if there are any.
     pub incomplete_until_ms: Option<u64>,
+    /// Whether `segments` may contain customers who were erased before the backup.
+    pub awaits_erasure: bool,
     /// The assets that the snapshot names. All must be in `asset_store` or in `stored`.
     pub assets: Vec<Asset>,
     pub asset_store: Arc<AssetStore>,
@@ -76,6 +78,7 @@ impl BackupChunks {
             records,
             segments,
             incomplete_until_ms,
+            awaits_erasure,
             assets,
             asset_store,
             sealed_ca,
@@ -97,6 +100,7 @@ impl BackupChunks {
             segments: segments.len() as u64,
             record_bytes,
             incomplete_until_ms,
+            awaits_erasure,
         };
         let (mut writer, start) = Writer::begin();
         let head = writer.item(Item::Head(head));

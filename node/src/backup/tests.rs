@@ -183,6 +183,7 @@ impl Fixture {
                 .collect(),
             records: Arc::new(store),
             incomplete_until_ms: None,
+            awaits_erasure: false,
             assets: Vec::new(),
             asset_store,
             sealed_ca,

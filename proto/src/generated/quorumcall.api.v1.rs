@@ -3075,7 +3075,7 @@ pub mod remedy {
         Unspecified = 0,
         /// Add `count` sites with a voter or witness each.
         AddSites = 1,
-        /// Repair the voters and links in `repairs`.
+        /// Repair the nodes and links in `repairs`.
         RepairCluster = 2,
         /// Move voters, so that the remaining sites have a majority.
         SpreadVoters = 3,

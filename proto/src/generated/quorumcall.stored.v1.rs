@@ -14049,6 +14049,9 @@ pub struct BackupHead {
     /// Present if an admin accepted gaps between the record files: no missing record was written after this time.
     #[prost(uint64, optional, tag = "9")]
     pub incomplete_until_ms: ::core::option::Option<u64>,
+    /// Whether the node had not finished an earlier erasure, so that the record files may contain erased customers.
+    #[prost(bool, tag = "10")]
+    pub awaits_erasure: bool,
 }
 /// A record file, as stored in a node's data directory.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]

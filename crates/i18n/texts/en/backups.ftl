@@ -10,6 +10,7 @@ backup-damaged-remedy = use another copy or an older backup, and check the disk 
 backup-data-truncated = the data is truncated
 backup-encrypted-no = no: customer phone numbers are stored in plain text
 backup-encrypted-yes = yes, the entire file, with the passphrase
+backup-erasure-unfinished-warning = warning: the node had not finished an erasure, so this backup may contain erased customers. A restore erases them again. Replace it with a new backup in an hour
 backup-file-size = { $file } ({ $bytes } bytes)
 backup-input-is-terminal = cannot read binary backup data from a terminal
 backup-no-passphrase-warning = warning: this backup omits the CA key because no passphrase was given; all identities must be reissued after a restore. Set --passphrase-file FILE or QUORUMCALL_PASSPHRASE_FILE to include the key, or use --without-authority to suppress this warning

@@ -10,6 +10,7 @@ backup-damaged-remedy = візьміть інший примірник або с
 backup-data-truncated = дані обриваються
 backup-encrypted-no = ні: номери клієнтів у ній записано відкрито
 backup-encrypted-yes = так, уся копія, парольною фразою
+backup-erasure-unfinished-warning = попередження: вузол не завершив стирання, тому резервна копія може містити дані стертих клієнтів. Під час відновлення їх буде стерто знову. За годину замініть її новою копією
 backup-file-size = { $file } ({ $bytes } Б)
 backup-input-is-terminal = резервна копія — двійкові дані, а введення йде з термінала
 backup-no-passphrase-warning = попередження: резервна копія не містить ключа ЦС, бо не задано парольну фразу; після відновлення всі посвідчення доведеться перевидати. Щоб додати ключ, задайте --passphrase-file FILE або QUORUMCALL_PASSPHRASE_FILE; --without-authority вимикає це попередження

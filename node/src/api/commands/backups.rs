@@ -1,5 +1,6 @@
 //! The `Backups` service: streams a full or incremental backup of the cluster.
 
+mod erasure;
 mod gaps;
 
 use std::collections::BTreeSet;
@@ -20,7 +21,7 @@ use proto::backup::STORED_OBJECTS_MAX;
 use proto::record_gaps::RecordGaps;
 use proto::stored::v1 as stored;
 use proto::stored::v1::submission::Command as Group;
-use storage::records::RecordStore;
+use storage::records::{ErasedCustomers, RecordStore};
 use storage::{Snapshot, SnapshotStore};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 use tonic::{Code, Request, Response, Status};
@@ -354,10 +355,13 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
         self.audit(&caller, request, reason, sealed_ca.is_some()).await?;
         // The snapshot covers everything so far, including the audit entry.
         let mut assets = self.node.state().view().centre().assets();
+        let erasure_index = ErasedCustomers::by(self.node.state().view().centre()).latest_index();
         let snapshot = self.take_snapshot().await?;
         // The snapshot was taken between these two views of the state.
         assets.extend(self.node.state().view().centre().assets());
         let assets = self.gather_assets(assets, stored.as_ref()).await?;
+        let is_erased = erasure::wait_for::<RT>(erasure_index, self.node.state(), &self.records);
+        let awaits_erasure = !is_erased.await;
         let to = snapshot.meta.last_log_id.map_or(0, |id| id.index);
         let mut segments = self.records.segment_files(to);
         // A corrupt file counts as a gap.
@@ -382,6 +386,7 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
             records: self.records.clone(),
             segments,
             incomplete_until_ms: incomplete_until.map(|time| time.0.min(taken_ms)),
+            awaits_erasure,
             assets,
             asset_store: self.node.assets().store().clone(),
             sealed_ca,

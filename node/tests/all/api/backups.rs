@@ -1,14 +1,19 @@
-//! Backups of a cluster that has lost records on every node, or has not finalised its upgrade.
+//! Backups after a loss of records on every node, after an erasure, and before finalisation.
 
 use std::fs;
+use std::io::Write;
+use std::sync::Arc;
 
+use acd::record::Record;
+use acd::text::Attributes;
+use node::environment::RealDisk;
 use proto::api::v1 as api;
 use proto::api::v1::backups_client::BackupsClient;
 use proto::backup::{BadBackup, Reader};
 use proto::record_gaps::RecordGaps;
-use proto::stored::v1::BackupSegment;
 use proto::stored::v1::backup_item::Item;
-use storage::records::segment_file;
+use proto::stored::v1::{BackupSegment, Enqueue};
+use storage::records::{MemoryIndex, RECORD_DIR, RecordStore, segment_file};
 
 use super::centre::*;
 use crate::common::*;
@@ -63,4 +68,52 @@ async fn incremental_backup_needs_the_upgrade() {
     let rejected = client.save_incremental(message).await.map(drop).unwrap_err();
     let error = proto::error_text::ErrorText::from_status(&rejected).unwrap();
     assert_eq!(error.id, "rejection-needs-upgrade");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn backup_omits_a_customer_who_has_just_been_erased() {
+    let centre = TestCentre::open("").await;
+    for (id, number) in [("c-1", "+380441234567"), ("c-2", "+380447654321")] {
+        let attributes = Attributes::default().with_prepended("from", number).unwrap();
+        let attributes = attributes.as_bytes().to_vec().into();
+        let call = Enqueue { attributes, ..call(id, "billing") };
+        retry_until_committed(async || centre.contacts(1, "edge").enqueue(call.clone()).await)
+            .await;
+        centre.hang_up(id).await;
+    }
+    let customer = "+380441234567".to_owned();
+    let erase = api::EraseCustomerRequest { request: Some(request()), reason: None, customer };
+    retry_until_committed(async || {
+        centre.administration(1, ADMIN).erase_customer(erase.clone()).await
+    })
+    .await;
+
+    let client = BackupsClient::with_origin(centre.channel(2, ADMIN), origin());
+    let message = || api::SaveBackupRequest { request: Some(request()), ..Default::default() };
+    let mut stream = with_retry(async || client.clone().save(message()).await).await;
+    let dir = tempfile::tempdir().unwrap();
+    fs::create_dir(dir.path().join(RECORD_DIR)).unwrap();
+    let (mut reader, mut file) = (Reader::new(), None);
+    while let Some(chunk) = stream.message().await.unwrap() {
+        let pushed = reader.push(&chunk.bytes, |item| {
+            match item {
+                Item::Head(head) => assert!(!head.awaits_erasure),
+                Item::Segment(BackupSegment { from, to }) => {
+                    file = fs::File::create(dir.path().join(segment_file(from, to))).ok();
+                }
+                Item::Records(bytes) => file.as_mut().unwrap().write_all(&bytes).unwrap(),
+                _ => {}
+            }
+            Ok::<_, BadBackup>(())
+        });
+        pushed.unwrap();
+    }
+    let disk = Arc::new(RealDisk::new(dir.path()));
+    let store = RecordStore::open(disk, Box::new(MemoryIndex::default())).unwrap();
+    let records = store.records(0..=store.covered_to().unwrap()).unwrap();
+    let contacts = records.iter().filter_map(|logged| match &logged.record {
+        Record::Contact(contact) => Some(contact.contact.as_str()),
+        _ => None,
+    });
+    assert_eq!(contacts.collect::<Vec<_>>(), ["c-2"]);
 }

@@ -40,7 +40,7 @@ pub(super) fn run(
         }
         terminal.say(tr!("backup-check-needs-quorum"));
     }
-    summary.warn_of_missing_data(terminal);
+    summary.warn_of_defects(terminal);
     print(&summary, options.output)
 }
 

@@ -72,6 +72,8 @@ pub(super) struct BackupSummary {
     pub missing_records: RecordGaps,
     /// The latest time that `missing_records` affects, if the backup states it.
     incomplete_until_ms: Option<u64>,
+    /// Whether the records may contain customers who were erased before the backup.
+    awaits_erasure: bool,
     #[serde(skip)]
     pub epoch: Epoch,
 }
@@ -267,6 +269,7 @@ impl<'a> Verifier<'a> {
             epoch: Epoch::of(&centre, head.taken_ms),
             missing_records: RecordGaps::between(&segments),
             incomplete_until_ms: head.incomplete_until_ms,
+            awaits_erasure: head.awaits_erasure,
             authority: has_ca,
             encrypted,
             missing_assets: centre.assets().difference(&assets).count(),
@@ -280,8 +283,11 @@ fn damaged_state(path: &Path, why: &str) -> Failure {
 }
 
 impl BackupSummary {
-    /// Warns if the backup lacks records or audio, and names the affected prompts.
-    pub(super) fn warn_of_missing_data(&self, terminal: &mut dyn Terminal) {
+    /// Warns if the backup may contain erased customers, or lacks records or audio.
+    pub(super) fn warn_of_defects(&self, terminal: &mut dyn Terminal) {
+        if self.awaits_erasure {
+            terminal.say(tr!("backup-erasure-unfinished-warning"));
+        }
         if !self.missing_records.is_empty() {
             let ranges = self.missing_records.to_string();
             terminal.say(&tr!("backup-records-missing-warning", ranges));

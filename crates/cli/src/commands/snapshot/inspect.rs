@@ -41,6 +41,6 @@ pub(super) fn run(
         ),
     };
     let summary = file::read(&source.name, source.file, passphrase)?;
-    summary.warn_of_missing_data(terminal);
+    summary.warn_of_defects(terminal);
     print(&summary, options.output)
 }

@@ -168,7 +168,7 @@ pub(super) fn run(
     if seals.is_some() && !summary.has_ca_key() {
         terminal.say(tr!("backup-ca-key-unavailable-warning"));
     }
-    summary.warn_of_missing_data(terminal);
+    summary.warn_of_defects(terminal);
     if let Some((archive, keep)) = archive.zip(*keep) {
         archive.expire(&summary.id, summary.taken_ms, keep, terminal)?;
     }
