@@ -61,9 +61,15 @@ pub(super) async fn send_snapshot<RT: AsyncRuntime>(
             Ok(response) => return Ok(response),
             Err(rejection) => rejection,
         };
-        attempt = attempt.after(&rejection).ok_or(rejection)?;
-        let (from, compressed) = (attempt.offset.from, attempt.is_compressed);
-        tracing::info!(from, compressed, "resuming snapshot transfer to peer");
+        let Some(next) = attempt.after(&rejection) else { return Err(rejection) };
+        if next.is_compressed == attempt.is_compressed {
+            let (from, compressed) = (next.offset.from, next.is_compressed);
+            tracing::info!(from, compressed, "resuming snapshot transfer to peer");
+        } else {
+            let error = rejection.message();
+            tracing::info!(error, "peer rejected a compressed snapshot; sending it uncompressed");
+        }
+        attempt = next;
     }
 }
 
