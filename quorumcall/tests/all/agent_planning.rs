@@ -186,6 +186,26 @@ fn enqueue(contact: &str, queue: &str) -> Command {
 }
 
 #[test]
+fn temporary_move_warns_of_a_single_point_of_failure() {
+    let _turn = ClusterPermit::acquire_idle();
+    let floor = Floor::open_at("last-agent", 3, &SITES, &["kyiv", "lviv"]);
+    floor.call("sales", 1);
+    // Only `a1` serves billing at Lviv.
+    for (agent, is_last) in [("a1", true), ("a0", false)] {
+        let rebalance = ["rebalance", "move", "sales", agent, "--dry-run"];
+        let explicit = ["agent", "move", agent, "--to", "sales", "--for", "10m", "--dry-run"];
+        for args in [&rebalance[..], &explicit] {
+            let plan = floor.read(args);
+            let warnings = plan["warnings"].as_array().expect("a preview").iter();
+            let mut warnings = warnings.filter_map(Value::as_str);
+            let warning = warnings.find(|it| it.contains("without kyiv, the queue billing"));
+            assert_eq!(warning.is_some(), is_last, "{plan}");
+            assert_eq!(floor.operator.run_ok(args).contains("the queue billing"), is_last);
+        }
+    }
+}
+
+#[test]
 fn idle_agents_are_recommended_and_a_schedule_is_planned() {
     let _turn = ClusterPermit::acquire_idle();
     let mut floor = Floor::open("workforce", 30);

@@ -15,7 +15,7 @@ use crate::change::consent::{Confirmation, Consent};
 use crate::change::flow::{ChangeFlow, Proposal};
 use crate::change::outcome::Outcome;
 use crate::change::plan::format_outline;
-use crate::change::preview::Preview;
+use crate::change::preview::{Preview, preview_caveat};
 use crate::connection::ClusterConnection;
 use crate::failure::{CommandOutput, Failure};
 use crate::options::Options;
@@ -35,9 +35,11 @@ struct RebalancingPlan {
     for_ms: Option<u64>,
     /// The outcome of each command, in the order of the agents.
     outcomes: Vec<Outcome>,
-    /// The single points of failure that the option creates.
+    /// Warnings of the single points of failure that the option creates. `None` without a preview.
+    warnings: Option<Vec<String>>,
+    /// A predicted rejection, or that no preview is available.
     #[serde(skip)]
-    weaknesses: Vec<String>,
+    caveat: Option<String>,
 }
 
 impl RebalancingPlan {
@@ -70,7 +72,7 @@ impl RebalancingPlan {
             Some(ms) => tr!("rebalance-plan-move", agents = named, length = duration(ms)),
             None => tr!("rebalance-plan-return", agents = named),
         });
-        consequences.extend(self.weaknesses.iter().cloned());
+        consequences.extend(self.warnings.iter().flatten().chain(&self.caveat).cloned());
         format!("{}\n{}", table.text(""), format_outline(&[], &consequences))
     }
 }
@@ -106,8 +108,9 @@ impl Application<'_> {
         let for_ms = option.duration_ms.or((option.action == "move").then_some(length.0));
         let question = tr!("rebalance-confirm", option = title(&option));
         let preview = Preview::request(connection, &commands);
-        let weaknesses = preview.iter().flat_map(Preview::describe_weaknesses).collect();
-        let plan = RebalancingPlan { option, horizon_ms, for_ms, outcomes: Vec::new(), weaknesses };
+        let warnings = preview.as_ref().map(|it| it.describe_weaknesses().collect());
+        let (caveat, outcomes) = (preview_caveat(preview.as_ref()), Vec::new());
+        let plan = RebalancingPlan { option, horizon_ms, for_ms, outcomes, warnings, caveat };
         let proposal = Proposal {
             text: plan.text(),
             failed_precondition: None,

@@ -48,9 +48,8 @@ pub(super) struct MovePlan {
     /// A caveat about the accuracy of the preview.
     #[serde(skip)]
     doubt: Option<String>,
-    /// Warnings of the single points of failure that the move creates.
-    #[serde(skip)]
-    weaknesses: Vec<String>,
+    /// Warnings of the single points of failure that the move creates. `None` without a preview.
+    warnings: Option<Vec<String>>,
 }
 
 /// One agent's row in the plan of a move to other queues.
@@ -125,7 +124,7 @@ impl MovePlan {
             queues: Vec::new(),
             offered: None,
             doubt: None,
-            weaknesses: Vec::new(),
+            warnings: None,
         })
     }
 
@@ -134,7 +133,7 @@ impl MovePlan {
         self.doubt = preview_caveat(preview);
         let Some(preview) = preview else { return };
         self.offered = Some(preview.offered());
-        self.weaknesses = preview.describe_weaknesses().collect();
+        self.warnings = Some(preview.describe_weaknesses().collect());
         let waiting: BTreeMap<_, _> = queues
             .iter()
             .filter_map(|queue| Some((&queue.config.as_ref()?.id, queue.waiting)))
@@ -307,7 +306,7 @@ impl Printable for MovePlan {
             Some(_) if self.queues.is_empty() => String::new(),
             _ => queues.text("no queues affected"),
         };
-        let more = offered.iter().chain(&self.weaknesses).chain(&self.doubt);
+        let more = offered.iter().chain(self.warnings.iter().flatten()).chain(&self.doubt);
         let more: String = more.map(|text| format!("{}\n", sanitise(text))).collect();
         let count = self.move_count();
         let mut all = vec![tr!("agent-move-summary", count)];
