@@ -81,7 +81,8 @@ pub fn describe_remedy(weakness: &Weakness) -> String {
         RemedyKind::AssignAgents => tr!("resilience-remedy-assign", count = *count, site, name),
         RemedyKind::GiveSkill => tr!("resilience-remedy-skill", count = *count, site, name),
         RemedyKind::GiveCapacity => {
-            let medium = text(&weakness.medium);
+            // The medium is a key of the centre file, so it is not translated.
+            let medium = &weakness.medium;
             tr!("resilience-remedy-capacity", count = *count, site, name, medium)
         }
         RemedyKind::AllowSite => tr!("resilience-remedy-allow-site", site, name),

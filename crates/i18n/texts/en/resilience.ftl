@@ -6,7 +6,7 @@ help-resilience-pairs = Also assess the loss of each pair of sites
 resilience-baseline = Without a failure, the service level of the next { $horizon } is { $level }.
 resilience-check-failed = the centre would not survive every listed failure
 resilience-check-remedy = apply the remedies in the table
-resilience-drilled = { $recovery }, { $level }, { $age } ago
+resilience-drilled = recovery { $recovery }, SL { $level }, { $age } ago
 resilience-failure-gateway = gateway at { $site }
 resilience-failure-link = link { $site } × { $other }
 resilience-failure-node = node { $site }-{ $node }
@@ -32,8 +32,8 @@ resilience-remedy-assign = { $count ->
 }
 resilience-remedy-ca-key = copy authority.pem to a voter at { $site }
 resilience-remedy-capacity = { $count ->
-    [one] give an agent of { $name } at { $site } capacity for { $medium }
-   *[other] give { $count } agents of { $name } at { $site } capacity for { $medium }
+    [one] raise capacity.{ $medium } above 0 for an agent of { $name } at { $site }
+   *[other] raise capacity.{ $medium } above 0 for { $count } agents of { $name } at { $site }
 }
 resilience-remedy-catch-up = let a node at { $site } finish copying the data
 resilience-remedy-enable-island = enable island mode at { $site }

@@ -171,6 +171,8 @@ pub(super) struct Survivors<'a> {
     pub roster: &'a Model,
     /// The sites that can serve users, those with the most agents first.
     pub sites: Vec<&'a SiteId>,
+    /// A node that is down, and whose repair would add a site to `sites`.
+    pub repair: Option<api::FailureScenario>,
 }
 
 impl<'a> Survivors<'a> {
@@ -180,10 +182,11 @@ impl<'a> Survivors<'a> {
         let agents =
             |site: &SiteId| roster.agents.iter().filter(|it| it.home_site == *site).count();
         sites.sort_by_cached_key(|site| std::cmp::Reverse(agents(site)));
-        Self { roster, sites }
+        Self { roster, sites, repair: None }
     }
 
-    /// Returns a remedy at `site`, or else at the largest site. Without a site, one must be added.
+    /// Returns a remedy at `site`, or else at the largest site. Without a site, one must be
+    /// repaired or added.
     pub fn remedy(
         &self,
         kind: RemedyKind,
@@ -191,9 +194,13 @@ impl<'a> Survivors<'a> {
         subject: &str,
         count: u32,
     ) -> api::Remedy {
-        match site.or(self.sites.first().copied()) {
-            Some(site) => remedy(kind, site, subject, count),
-            None => remedy(RemedyKind::AddSites, "", "", 1),
+        match (site.or(self.sites.first().copied()), &self.repair) {
+            (Some(site), _) => remedy(kind, site, subject, count),
+            (None, Some(node)) => api::Remedy {
+                repairs: vec![node.clone()],
+                ..remedy(RemedyKind::RepairCluster, "", "", 0)
+            },
+            (None, None) => remedy(RemedyKind::AddSites, "", "", 1),
         }
     }
 

@@ -194,7 +194,11 @@ impl<'a> Matrix<'a> {
     }
 
     fn survivors(&self, failed: &[SiteId]) -> Survivors<'_> {
-        Survivors::of(&self.roster, failed, &self.inputs.topology.unusable_sites())
+        let topology = self.inputs.topology;
+        let mut nodes = topology.members.iter();
+        let down = nodes.find(|it| !it.is_up && !it.is_witness && !failed.contains(&it.site));
+        let repair = down.map(|it| (&Failure::Node(it.node, it.site.clone())).into());
+        Survivors { repair, ..Survivors::of(&self.roster, failed, &topology.unusable_sites()) }
     }
 
     /// Returns whether the failure takes away the calls of its sites.

@@ -202,6 +202,10 @@ fn remedy_names_neither_a_witness_nor_a_site_that_is_down() {
     centre.topology.members[1].is_witness = true;
     assert_eq!(skill(&centre), Some(expected(Kind::Skill, "de", Remedy::GiveSkill, "odesa")));
     centre.topology.members[2].is_up = false;
+    assert_eq!(skill(&centre), Some(expected(Kind::Skill, "de", Remedy::RepairCluster, "")));
+    let weakness = centre.assess(Failure::SiteAndAgents(site("kyiv"))).weaknesses.pop().unwrap();
+    assert_eq!(weakness.remedy.unwrap().repairs, [(&Failure::Node(3, site("odesa"))).into()]);
+    centre.topology.members[2].is_witness = true;
     assert_eq!(skill(&centre), Some(expected(Kind::Skill, "de", Remedy::AddSites, "")));
 }
 
