@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict'
 import {test} from 'node:test'
-import {drillCommand, summaryTone, worstFirst} from '../../app/screens/admin/sites/resilience-model.js'
+import {
+  drillCommand,
+  isShortfall,
+  queueNameOf,
+  summaryTone,
+  worstFirst,
+} from '../../app/screens/admin/sites/resilience-model.js'
 
 const failure = (kind, verdict, rest = {}) => ({kind, verdict, sites: ['kyiv', 'lviv'], keeps_quorum: true, ...rest})
 const report = (...failures) => ({failures, text: {failures: failures.map((_, index) => ({name: index}))}})
@@ -34,4 +40,21 @@ test('only failures that a drill can rehearse have a command', () => {
   assert.equal(drillCommand(failure('link')), 'quorumcall drill run link-loss --site kyiv --other lviv')
   assert.equal(drillCommand(failure('gateway')), null)
   assert.equal(drillCommand(failure('site', 'critical', {keeps_quorum: false})), null)
+})
+
+test('a weakness of a queue shows a name that differs from the id', () => {
+  const config = {queues: [{entry: {id: 'de', name: 'German desk'}}, {entry: {id: 'sales', name: 'Sales'}}]}
+  assert.equal(queueNameOf({kind: 'queue', subject: 'de'}, config), 'German desk')
+  assert.equal(queueNameOf({kind: 'below-target-at-peak', subject: 'de'}, config), 'German desk')
+  assert.equal(queueNameOf({kind: 'skill', subject: 'de'}, config), null)
+  assert.equal(queueNameOf({kind: 'queue', subject: 'sales'}, config), null)
+  assert.equal(queueNameOf({kind: 'queue', subject: 'de'}, undefined), null)
+})
+
+test('only a missed target is not marked as critical', () => {
+  const kinds = ['below-target', 'below-target-at-peak', 'queue', 'quorum', null]
+  assert.deepEqual(
+    kinds.map(kind => isShortfall({kind})),
+    [true, true, false, false, false],
+  )
 })

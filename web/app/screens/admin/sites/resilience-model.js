@@ -1,9 +1,12 @@
-// Orders the rows of the failure matrix, and derives their drills.
+// Orders the rows of the failure matrix, and derives their drills and queue names.
+
+import {nameIn} from '../config/model.js'
 
 /**
  * @typedef {import('../../../api-types.js').ResilienceReport} Report
  * @typedef {import('../../../api-types.js').FailureAssessment} Failure
  * @typedef {Failure & {text: import('../../../api-types.js').FailureText}} Row
+ * @typedef {Failure['weaknesses'][number]} Weakness
  */
 
 /** From worst to best. An unknown verdict must not look harmless. */
@@ -36,4 +39,18 @@ export function drillCommand({kind, sites: [site, other], keeps_quorum: keepsQuo
   if (!keepsQuorum) return null
   if (kind === 'link') return `quorumcall drill run link-loss --site ${site} --other ${other}`
   return kind === 'site' || kind === 'pbx' ? `quorumcall drill run ${kind}-loss --site ${site}` : null
+}
+
+/** Returns whether a weakness only lowers a service level, and so is not critical. @param {Weakness} weakness */
+export const isShortfall = ({kind}) => kind?.startsWith('below-target') ?? false
+
+/**
+ * Returns the name of a weakness's queue, or null if it has no queue or the name only repeats the id.
+ * @param {Weakness} weakness @param {import('../config/model.js').Config | undefined} config
+ */
+export function queueNameOf(weakness, config) {
+  const {kind, subject} = weakness
+  if (!subject || (kind !== 'queue' && !isShortfall(weakness))) return null
+  const name = nameIn(config, 'queue', subject)
+  return name.toLowerCase() === subject.toLowerCase() ? null : name
 }

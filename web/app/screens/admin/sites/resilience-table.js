@@ -4,8 +4,7 @@ import {badge} from '../../../components/widgets.js'
 import {h} from '../../../core/dom.js'
 import {formatNumber, formatServiceLevel, formatSpan, isolate} from '../../../core/format.js'
 import {t} from '../../../core/i18n.js'
-import {nameIn} from '../config/model.js'
-import {drillCommand, worstFirst} from './resilience-model.js'
+import {drillCommand, isShortfall, queueNameOf, worstFirst} from './resilience-model.js'
 
 /** @typedef {import('./resilience-model.js').Row} Row */
 /** @typedef {import('../config/model.js').Config} Config */
@@ -52,12 +51,11 @@ function figuresRow(row, now) {
  * @param {Row} row @param {number} index @param {Config | undefined} config
  */
 function weaknessNote(row, index, config) {
-  const [{kind, subject}, {effect, remedy}] = [row.weaknesses[index], row.text.weaknesses[index]]
-  const isShortfall = kind?.startsWith('below-target')
-  const name = subject && (isShortfall || kind === 'queue') ? nameIn(config, 'queue', subject) : subject
+  const [weakness, {effect, remedy}] = [row.weaknesses[index], row.text.weaknesses[index]]
+  const name = queueNameOf(weakness, config)
   return [
-    h('b', {class: !isShortfall && 'is-bad'}, effect),
-    name && name.toLowerCase() !== subject?.toLowerCase() ? ` (${subject}: ${isolate(name)}). ` : '. ',
+    h('b', {class: !isShortfall(weakness) && 'is-bad'}, effect),
+    name ? ` (${weakness.subject}: ${isolate(name)}). ` : '. ',
     t('resilience-remedy', {remedy}),
   ]
 }
