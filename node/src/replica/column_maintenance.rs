@@ -93,7 +93,7 @@ mod tests {
     fn waiting_shows_saturation_except_in_virtual_time() {
         let (_sender, silent) = mpsc::channel::<()>();
         let wait = || silent.recv_timeout(10 * SYNC_ALLOWANCE);
-        assert!(detect_saturation::<TokioRuntime, _>(wait).1);
+        assert_eq!(detect_saturation::<TokioRuntime, _>(wait).1, thread_cpu_time().is_some());
 
         let paused =
             tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build();
