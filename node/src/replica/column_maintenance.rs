@@ -7,6 +7,7 @@ use std::time::Duration;
 use acd::level;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use storage::records::RecordStore;
+use tokio::sync::watch;
 
 use super::ReplicaState;
 
@@ -14,31 +15,27 @@ use super::ReplicaState;
 const CHECK_INTERVAL: Duration = Duration::from_secs(10);
 /// The time without a new segment that ends a burst of commands.
 const QUIET_PERIOD: Duration = Duration::from_secs(2);
-/// The most periods for which a burst defers a step, so that files are built under any load.
-const DEFERRALS_MAX: usize = 15;
-/// The ratio of a step's duration to its CPU time that shows saturated cores. The ratio is about 1
-/// with a free core, and 2 to 4 under the load of `quorumcall bench`.
-const SATURATED_RATIO_MIN: f64 = 1.5;
-/// The part of a step's duration that is attributed to disk syncs instead.
-const SYNC_ALLOWANCE: Duration = Duration::from_millis(20);
+/// The longest time for which a burst defers a step, so that files are built under any load.
+const DEFERRAL_MAX: Duration = Duration::from_secs(30);
 
-/// Builds missing column files until the runtime shuts down, using at most half a core.
+/// Builds missing column files until the runtime shuts down, using at most half a core. `is_busy`
+/// comes from [`SegmentWriter::watch_busy`](super::SegmentWriter::watch_busy).
 pub(crate) async fn maintain_columns<RT: AsyncRuntime>(
     state: ReplicaState,
     records: Arc<RecordStore>,
+    mut is_busy: watch::Receiver<bool>,
 ) {
-    let mut written = records.covered_to();
     // Do not compete with startup for CPU.
     RT::sleep(QUIET_PERIOD).await;
     loop {
+        wait_for_free_core::<RT>(&mut is_busy).await;
         let may_write = state.view().centre().version() >= level::COLUMN_FILES;
-        let has_new_segment = std::mem::replace(&mut written, records.covered_to()) != written;
         let (started_at, store) = (RT::Instant::now(), records.clone());
-        let step = move || detect_saturation::<RT, _>(|| store.maintain_columns(may_write));
         // The runtime is shutting down.
-        let Ok((step, is_saturated)) = RT::spawn_blocking(step).await else { return };
+        let Ok(step) = RT::spawn_blocking(move || store.maintain_columns(may_write)).await else {
+            return;
+        };
         match step {
-            Ok(true) if has_new_segment && is_saturated => wait_for_quiet::<RT>(&records).await,
             Ok(true) => RT::sleep(RT::Instant::now().saturating_duration_since(started_at)).await,
             Ok(false) => {
                 // A timeout is as good a reason to check as a notification.
@@ -52,51 +49,46 @@ pub(crate) async fn maintain_columns<RT: AsyncRuntime>(
     }
 }
 
-/// Waits while segments are written in quick succession, which takes thousands of commands per
-/// second. Commands then need the CPU more, and searches read the records instead.
-async fn wait_for_quiet<RT: AsyncRuntime>(records: &RecordStore) {
-    for _ in 0..DEFERRALS_MAX {
-        let written = records.covered_to();
-        RT::sleep(QUIET_PERIOD).await;
-        if records.covered_to() == written {
-            return;
-        }
+/// Waits while segments are written in quick succession on saturated cores, which takes thousands
+/// of commands per second. Commands then need the CPU more, and searches read the records instead.
+async fn wait_for_free_core<RT: AsyncRuntime>(is_busy: &mut watch::Receiver<bool>) {
+    let deadline = RT::Instant::now() + DEFERRAL_MAX;
+    let mut is_recent = is_busy.has_changed().unwrap_or(false);
+    while is_recent && *is_busy.borrow_and_update() && RT::Instant::now() < deadline {
+        is_recent = matches!(RT::timeout(QUIET_PERIOD, pin!(is_busy.changed())).await, Ok(Ok(())));
     }
-}
-
-/// Runs `work`, and also returns whether it waited as long as it does on saturated cores. No time
-/// passes during simulated work, so a simulation never depends on the real CPU time.
-fn detect_saturation<RT: AsyncRuntime, T>(work: impl FnOnce() -> T) -> (T, bool) {
-    let (started_at, cpu_before) = (RT::Instant::now(), thread_cpu_time());
-    let result = work();
-    let duration = RT::Instant::now().saturating_duration_since(started_at);
-    let cpu = thread_cpu_time().zip(cpu_before).map(|(after, before)| after.saturating_sub(before));
-    tracing::debug!(?duration, ?cpu, "finished a step of column maintenance");
-    (result, cpu.is_some_and(|cpu| duration > cpu.mul_f64(SATURATED_RATIO_MIN) + SYNC_ALLOWANCE))
-}
-
-/// Returns the CPU time of the current thread, or `None` if the kernel does not report it.
-fn thread_cpu_time() -> Option<Duration> {
-    let statistics = std::fs::read_to_string("/proc/thread-self/schedstat").ok()?;
-    Some(Duration::from_nanos(statistics.split(' ').next()?.parse().ok()?))
 }
 
 #[cfg(test)]
 mod tests {
-    use std::sync::mpsc;
-
     use openraft_rt_tokio::TokioRuntime;
+    use tokio::time::{Instant, sleep};
 
     use super::*;
 
-    #[test]
-    fn waiting_shows_saturation_except_in_virtual_time() {
-        let (_sender, silent) = mpsc::channel::<()>();
-        let wait = || silent.recv_timeout(10 * SYNC_ALLOWANCE);
-        assert_eq!(detect_saturation::<TokioRuntime, _>(wait).1, thread_cpu_time().is_some());
+    /// Returns how long a step waits if the writer reports `states`, one per second from now.
+    async fn deferral(states: &[bool]) -> Duration {
+        let (writer, mut is_busy) = watch::channel(true);
+        let report = async {
+            for state in states {
+                writer.send_replace(*state);
+                sleep(Duration::from_secs(1)).await;
+            }
+        };
+        let wait = async {
+            let started = Instant::now();
+            wait_for_free_core::<TokioRuntime>(&mut is_busy).await;
+            started.elapsed()
+        };
+        tokio::join!(report, wait).1
+    }
 
-        let paused =
-            tokio::runtime::Builder::new_current_thread().enable_time().start_paused(true).build();
-        paused.unwrap().block_on(async { assert!(!detect_saturation::<TokioRuntime, _>(wait).1) });
+    #[tokio::test(start_paused = true)]
+    async fn step_waits_only_during_a_burst_on_saturated_cores() {
+        assert_eq!(deferral(&[]).await, Duration::ZERO, "the last write was long ago");
+        assert_eq!(deferral(&[false; 5]).await, Duration::ZERO);
+        assert_eq!(deferral(&[true, true, true, false]).await, Duration::from_secs(3));
+        assert_eq!(deferral(&[true; 5]).await, Duration::from_secs(4) + QUIET_PERIOD);
+        assert_eq!(deferral(&[true; 60]).await, DEFERRAL_MAX);
     }
 }

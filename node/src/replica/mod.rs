@@ -17,6 +17,7 @@ mod recent;
 mod replay;
 mod retention;
 mod rolling;
+mod saturation;
 mod snapshots;
 mod state;
 mod watch;

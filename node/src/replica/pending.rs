@@ -17,7 +17,9 @@ use acd::time::{LogTime, Millis};
 use openraft_rt::AsyncRuntime;
 use storage::records::{LoggedRecord, RecordStore};
 use storage::{StorageError, without_yielding};
-use tokio::sync::{mpsc, oneshot};
+use tokio::sync::{mpsc, oneshot, watch};
+
+use super::saturation::detect_saturation;
 
 /// Number of buffered records (about 5 MB) that triggers the writing of a segment file.
 pub(super) const RECORDS_PER_SEGMENT: usize = 10_000;
@@ -109,6 +111,7 @@ struct WriterProgress {
     /// The last entry whose records are both in a segment and indexed.
     written: AtomicU64,
     has_failed: AtomicBool,
+    is_busy: watch::Sender<bool>,
 }
 
 struct WriteJob {
@@ -135,6 +138,12 @@ impl SegmentWriter {
     /// the node must stop, which it does by attempting a snapshot that fails.
     pub(super) fn has_failed(&self) -> bool {
         self.progress.has_failed.load(Ordering::Relaxed)
+    }
+
+    /// Returns a flag that is `true` during a write, and after a write on saturated cores. Every
+    /// write updates it.
+    pub(crate) fn watch_busy(&self) -> watch::Receiver<bool> {
+        self.progress.is_busy.subscribe()
     }
 
     /// Records that the state was restored at index `applied` and log time `now`. Earlier records
@@ -177,8 +186,12 @@ async fn run_writer<RT: AsyncRuntime>(
     while let Some(WriteJob { batch, written }) = jobs.recv().await {
         if failed.is_none() {
             let (to, is_behind) = (batch.to, !jobs.is_empty());
+            progress.is_busy.send_replace(true);
             match write_segment::<RT>(&store, batch, is_behind).await {
-                Ok(()) => progress.written.store(to, Ordering::Release),
+                Ok(is_saturated) => {
+                    progress.written.store(to, Ordering::Release);
+                    progress.is_busy.send_replace(is_saturated);
+                }
                 Err(error) => {
                     tracing::error!(%error, "failed to write records; stopping the node");
                     progress.has_failed.store(true, Ordering::Relaxed);
@@ -197,12 +210,12 @@ async fn run_writer<RT: AsyncRuntime>(
 }
 
 /// Writes a segment, retrying a few times on failure. `is_behind` is `true` if more jobs are
-/// queued.
+/// queued. Returns whether the cores were saturated.
 async fn write_segment<RT: AsyncRuntime>(
     store: &Arc<RecordStore>,
     batch: RecordBatch,
     is_behind: bool,
-) -> Result<(), StorageError> {
+) -> Result<bool, StorageError> {
     let batch = Arc::new(batch);
     let mut pauses = RETRY_DELAYS.into_iter();
     loop {
@@ -211,9 +224,10 @@ async fn write_segment<RT: AsyncRuntime>(
             let write = || store.write_next(batch.from..=batch.to, &batch.records);
             if is_behind { without_yielding(write) } else { write() }
         };
-        let error = match RT::spawn_blocking(write).await.map_err(storage_error)? {
-            Ok(()) => return Ok(()),
-            Err(error) => error,
+        let measured = RT::spawn_blocking(move || detect_saturation::<RT, _>(write));
+        let error = match measured.await.map_err(storage_error)? {
+            (Ok(()), is_saturated) => return Ok(is_saturated),
+            (Err(error), _) => error,
         };
         let Some(pause) = pauses.next() else { return Err(error) };
         tracing::warn!(%error, "failed to write records; retrying");
