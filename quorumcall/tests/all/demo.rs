@@ -243,7 +243,10 @@ fn failover_is_reported_under_cpu_load() {
     let output = under_cpu_load(|| demo(&strikes));
     let printed = text(&output.stdout);
     assert_eq!(output.status.code(), Some(0), "{printed}{}", text(&output.stderr));
-    assert!(printed.contains("waiting: all positions kept."), "{printed}");
+    // The number of waiting callers is random, as in the README's output.
+    let kept =
+        ["waiting: all positions kept.", "1 waiting: position kept.", "The queue was empty."];
+    assert!(kept.iter().any(|sentence| printed.contains(sentence)), "{printed}");
     assert!(printed.contains("continue. 0 lost."), "{printed}");
 }
 

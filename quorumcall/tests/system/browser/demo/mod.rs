@@ -198,6 +198,12 @@ fn interactive_demo_covers_call_site_loss_and_partition() {
     let hints = ["K kill a site", "Wallboard: http://"];
     let screen = pane.wait_for_text(&hints);
     pane.wait_for_text(&["read-only", "Service level"]);
+    let address = web_app_address(&screen);
+    pages::take_a_call(&directory, address);
+    // An HTTP client does the same, or continues that call.
+    take_a_call(address);
+    // Without a surge, callers wait only by chance, so the site's loss might test no queue position.
+    pane.press("B");
     pane.wait_until("a line of customers", |text| {
         // The chart's legend has the count on the line below its name.
         let mut legend = text.lines().skip_while(|line| !line.contains(" waiting  ││"));
@@ -206,10 +212,6 @@ fn interactive_demo_covers_call_site_loss_and_partition() {
         let count = reading.and_then(|count| count.parse::<usize>().ok());
         count >= Some(10)
     });
-    let address = web_app_address(&screen);
-    pages::take_a_call(&directory, address);
-    // An HTTP client does the same, or continues that call.
-    take_a_call(address);
     pane.press("2");
     pane.wait_for_text(&["kyiv", "lviv", "dnipro", "leader"]);
 
