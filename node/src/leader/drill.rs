@@ -132,7 +132,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         let since = |at: RT::Instant| at.saturating_duration_since(started);
         let mut detector = FailureDetector::new(self.node, self.site_delays);
         let mut memory = DrillProgress::default();
-        let mut stepped = Duration::ZERO;
+        let (mut stepped, mut last_fenced) = (Duration::ZERO, Duration::ZERO);
         loop {
             RT::sleep(POLL_INTERVAL).await;
             let drill = self.state.view().centre().running_drill().cloned();
@@ -142,6 +142,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 continue;
             };
             if !self.is_unfenced() {
+                last_fenced = since(RT::Instant::now());
                 detector.end_term();
                 continue;
             }
@@ -176,7 +177,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 (Phase::Failing, true) => self.enforce_stop_rules(&drill, &detector).await,
                 (Phase::Recovering, true) => self.close_drill(&drill, at, &mut memory).await,
                 (Phase::Failing | Phase::Recovering, false)
-                    if self.is_leaderless_too_long(now).await =>
+                    if self.is_leaderless_too_long(now.saturating_sub(last_fenced)).await =>
                 {
                     tracing::error!(drill = %drill.id, "no leader during the drill; recalling the site");
                     self.recall_site(&drill, &mut memory).await;
@@ -233,7 +234,8 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
     }
 
     /// Returns whether there has been no leader, or no quorum for this leader, for much longer than
-    /// an election takes. `observed_for` is how long this node has been watching.
+    /// an election takes. `observed_for` is the time since this node started or was last fenced,
+    /// before which it could not have noticed a leader.
     async fn is_leaderless_too_long(&self, observed_for: Duration) -> bool {
         let since = |at: RT::Instant| RT::Instant::now().saturating_duration_since(at);
         let unresponsive = match super::last_quorum_response(&self.raft) {
@@ -246,7 +248,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 responded.into_iter().chain(self.clock.since_attended()).min()
             }
         };
-        unresponsive.unwrap_or(observed_for) > self.leaderless_threshold()
+        unresponsive.map_or(observed_for, |it| it.min(observed_for)) > self.leaderless_threshold()
     }
 
     /// Aborts the drill if it must not continue.

@@ -172,6 +172,8 @@ fn leader_site_drill_ends_after_terminal_is_killed() {
     assert_ne!(drill["times"]["leader"]["site"], site, "{drill}");
     assert_eq!(drill["acknowledged_operations_lost"], 0, "{}", drill["logs"]);
     assert_eq!(drill["recovery"]["seen_by_this_terminal_ms"], Value::Null);
+    let log = fs::read_to_string(cluster.log_path(leader)).expect("the drilled node's log");
+    assert!(log.contains("fence lifted") && !log.contains("no leader during the drill"), "{log}");
     operator.watch_until(&["resilience"], |matrix| {
         let mut rows = matrix["failures"].as_array().into_iter().flatten();
         let row = rows.find(|row| row["kind"] == "site" && row["sites"][0] == site);
