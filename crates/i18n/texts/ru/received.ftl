@@ -208,11 +208,7 @@ drill-finding-nodes-unreported = { $count ->
 }
 drill-finding-not-in-service = площадка { $site } доступна, но не в работе: её нужно вернуть вручную, или на момент завершения отчёта ещё шла выдержка (`quorumcall site return { $id }`)
 drill-finding-not-recovered = на момент завершения отчёта площадка { $site } не восстановилась
-drill-finding-orphaned-conversations = { $count ->
-    [one] { $count } разговор (по всем площадкам) во время учений потерял оператора или входной шлюз
-    [few] { $count } разговора (по всем площадкам) во время учений потеряли оператора или входной шлюз
-   *[other] { $count } разговоров (по всем площадкам) во время учений потеряли оператора или входной шлюз
-}
+drill-finding-orphaned-conversations = разговоров на всех площадках, в которых оператор или входной шлюз отключался, хотя бы ненадолго: { $count }
 drill-finding-overload-accepted = перегрузка остальных площадок согласована заранее
 drill-finding-partition-undetected = изоляция площадки { $site } не обнаружена
 drill-finding-stranded-contacts = { $count ->

@@ -208,11 +208,7 @@ drill-finding-nodes-unreported = { $count ->
 }
 drill-finding-not-in-service = майданчик { $site } доступний, але не в роботі: його треба повернути вручну, або на момент завершення звіту ще тривала витримка (`quorumcall site return { $id }`)
 drill-finding-not-recovered = на момент завершення звіту майданчик { $site } не відновився
-drill-finding-orphaned-conversations = { $count ->
-    [one] { $count } розмова (на всіх майданчиках) під час навчань втратила оператора або вхідний шлюз
-    [few] { $count } розмови (на всіх майданчиках) під час навчань втратили оператора або вхідний шлюз
-   *[other] { $count } розмов (на всіх майданчиках) під час навчань втратили оператора або вхідний шлюз
-}
+drill-finding-orphaned-conversations = розмов на всіх майданчиках, у яких оператор або вхідний шлюз від’єднувався, хоча б ненадовго: { $count }
 drill-finding-overload-accepted = перевантаження решти майданчиків погоджено заздалегідь
 drill-finding-partition-undetected = ізоляцію майданчика { $site } не виявлено
 drill-finding-stranded-contacts = { $count ->
