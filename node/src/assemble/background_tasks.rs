@@ -55,8 +55,8 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             drop(RT::spawn(self.shutdown.cancel_on_shutdown::<RT>(totals)));
         }
         if records.needs_maintenance() {
-            let is_busy = self.storage.segments.watch_busy();
-            let columns = maintain_columns::<RT>(self.state.clone(), records.clone(), is_busy);
+            let load = self.storage.segments.load();
+            let columns = maintain_columns::<RT>(self.state.clone(), records.clone(), load);
             drop(RT::spawn(self.shutdown.cancel_on_shutdown::<RT>(columns)));
             drop(RT::spawn(
                 self.shutdown.cancel_on_shutdown::<RT>(maintain_index::<RT>(records.clone())),

@@ -5,11 +5,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use acd::level;
+use futures::FutureExt;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use storage::records::RecordStore;
-use tokio::sync::watch;
 
 use super::ReplicaState;
+use super::saturation::WriterLoad;
 
 /// Interval between checks of the feature level and the free disk space, and between retries.
 const CHECK_INTERVAL: Duration = Duration::from_secs(10);
@@ -18,17 +19,16 @@ const QUIET_PERIOD: Duration = Duration::from_secs(2);
 /// The longest time for which a burst defers a step, so that files are built under any load.
 const DEFERRAL_MAX: Duration = Duration::from_secs(30);
 
-/// Builds missing column files until the runtime shuts down, using at most half a core. `is_busy`
-/// comes from [`SegmentWriter::watch_busy`](super::SegmentWriter::watch_busy).
+/// Builds missing column files until the runtime shuts down, using at most half a core.
 pub(crate) async fn maintain_columns<RT: AsyncRuntime>(
     state: ReplicaState,
     records: Arc<RecordStore>,
-    mut is_busy: watch::Receiver<bool>,
+    writer: Arc<WriterLoad>,
 ) {
     // Do not compete with startup for CPU.
     RT::sleep(QUIET_PERIOD).await;
     loop {
-        wait_for_free_core::<RT>(&mut is_busy).await;
+        wait_for_free_core::<RT>(&writer).await;
         let may_write = state.view().centre().version() >= level::COLUMN_FILES;
         let (started_at, store) = (RT::Instant::now(), records.clone());
         // The runtime is shutting down.
@@ -51,33 +51,36 @@ pub(crate) async fn maintain_columns<RT: AsyncRuntime>(
 
 /// Waits while segments are written in quick succession on saturated cores, which takes thousands
 /// of commands per second. Commands then need the CPU more, and searches read the records instead.
-async fn wait_for_free_core<RT: AsyncRuntime>(is_busy: &mut watch::Receiver<bool>) {
+async fn wait_for_free_core<RT: AsyncRuntime>(writer: &WriterLoad) {
     let deadline = RT::Instant::now() + DEFERRAL_MAX;
-    let mut is_recent = is_busy.has_changed().unwrap_or(false);
-    while is_recent && *is_busy.borrow_and_update() && RT::Instant::now() < deadline {
-        is_recent = matches!(RT::timeout(QUIET_PERIOD, pin!(is_busy.changed())).await, Ok(Ok(())));
+    let mut is_recent = writer.wait_for_report().now_or_never().is_some();
+    while is_recent && writer.is_busy() && RT::Instant::now() < deadline {
+        is_recent = RT::timeout(QUIET_PERIOD, pin!(writer.wait_for_report())).await.is_ok();
     }
 }
 
 #[cfg(test)]
 mod tests {
     use openraft_rt_tokio::TokioRuntime;
-    use tokio::time::{Instant, sleep};
+    use tokio::time::Instant;
 
     use super::*;
 
     /// Returns how long a step waits if the writer reports `states`, one per second from now.
     async fn deferral(states: &[bool]) -> Duration {
-        let (writer, mut is_busy) = watch::channel(true);
+        let writer = WriterLoad::default();
+        // An earlier step has consumed the report of a busy writer.
+        writer.report(true);
+        writer.wait_for_report().await;
         let report = async {
             for state in states {
-                writer.send_replace(*state);
-                sleep(Duration::from_secs(1)).await;
+                writer.report(*state);
+                TokioRuntime::sleep(Duration::from_secs(1)).await;
             }
         };
         let wait = async {
             let started = Instant::now();
-            wait_for_free_core::<TokioRuntime>(&mut is_busy).await;
+            wait_for_free_core::<TokioRuntime>(&writer).await;
             started.elapsed()
         };
         tokio::join!(report, wait).1

@@ -17,9 +17,9 @@ use acd::time::{LogTime, Millis};
 use openraft_rt::AsyncRuntime;
 use storage::records::{LoggedRecord, RecordStore};
 use storage::{StorageError, without_yielding};
-use tokio::sync::{mpsc, oneshot, watch};
+use tokio::sync::{mpsc, oneshot};
 
-use super::saturation::detect_saturation;
+use super::saturation::{WriterLoad, detect_saturation};
 
 /// Number of buffered records (about 5 MB) that triggers the writing of a segment file.
 pub(super) const RECORDS_PER_SEGMENT: usize = 10_000;
@@ -111,7 +111,7 @@ struct WriterProgress {
     /// The last entry whose records are both in a segment and indexed.
     written: AtomicU64,
     has_failed: AtomicBool,
-    is_busy: watch::Sender<bool>,
+    load: Arc<WriterLoad>,
 }
 
 struct WriteJob {
@@ -140,10 +140,9 @@ impl SegmentWriter {
         self.progress.has_failed.load(Ordering::Relaxed)
     }
 
-    /// Returns a flag that is `true` during a write, and after a write on saturated cores. Every
-    /// write updates it.
-    pub(crate) fn watch_busy(&self) -> watch::Receiver<bool> {
-        self.progress.is_busy.subscribe()
+    /// Returns the writer's load, which is reported before and after every write.
+    pub(crate) fn load(&self) -> Arc<WriterLoad> {
+        self.progress.load.clone()
     }
 
     /// Records that the state was restored at index `applied` and log time `now`. Earlier records
@@ -186,11 +185,11 @@ async fn run_writer<RT: AsyncRuntime>(
     while let Some(WriteJob { batch, written }) = jobs.recv().await {
         if failed.is_none() {
             let (to, is_behind) = (batch.to, !jobs.is_empty());
-            progress.is_busy.send_replace(true);
+            progress.load.report(true);
             match write_segment::<RT>(&store, batch, is_behind).await {
                 Ok(is_saturated) => {
                     progress.written.store(to, Ordering::Release);
-                    progress.is_busy.send_replace(is_saturated);
+                    progress.load.report(is_saturated);
                 }
                 Err(error) => {
                     tracing::error!(%error, "failed to write records; stopping the node");

@@ -1,8 +1,34 @@
 //! Detects saturated cores, from the time that a thread waits for one.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use openraft_rt::{AsyncRuntime, Instant as _};
+use tokio::sync::Notify;
+
+/// The segment writer's load, for one background task that yields to the writer.
+#[derive(Default)]
+pub(crate) struct WriterLoad {
+    is_busy: AtomicBool,
+    reported: Notify,
+}
+
+impl WriterLoad {
+    pub(super) fn report(&self, is_busy: bool) {
+        self.is_busy.store(is_busy, Ordering::Relaxed);
+        self.reported.notify_one();
+    }
+
+    /// Returns `true` during a write, and after a write on saturated cores.
+    pub(super) fn is_busy(&self) -> bool {
+        self.is_busy.load(Ordering::Relaxed)
+    }
+
+    /// Waits for a report. Completes at once if there was one since the previous call.
+    pub(super) async fn wait_for_report(&self) {
+        self.reported.notified().await;
+    }
+}
 
 /// A thread's time on a core and in the kernel's run queue. Waiting for the disk is neither.
 #[derive(Clone, Copy, Debug)]
