@@ -1,4 +1,4 @@
-//! Detects saturated cores, from the time that a thread waits for one.
+//! Detects CPU saturation from run-queue time, and reports the segment writer's load.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -24,7 +24,7 @@ impl WriterLoad {
         self.is_busy.load(Ordering::Relaxed)
     }
 
-    /// Waits for a report. Completes at once if there was one since the previous call.
+    /// Waits for the next report. Completes immediately if a report is pending.
     pub(super) async fn wait_for_report(&self) {
         self.reported.notified().await;
     }
