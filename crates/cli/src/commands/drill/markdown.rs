@@ -39,10 +39,10 @@ pub(super) fn markdown(drill: &DrillSummary) -> String {
     line(tr!("drill-report-timeline-columns"));
     line("|---|---|---|---|---|");
     let mut timeline = milestones(&drill.times).to_vec();
+    timeline.sort_by_key(|(_, at, _)| at.unwrap_or(u64::MAX));
     if drill.scenario.kind != SITE_LOSS {
-        // The other scenarios may skip milestones, and a site can return before the fault ends.
+        // The other scenarios may skip milestones.
         timeline.retain(|(_, at, _)| at.is_some());
-        timeline.sort_by_key(|(_, at, _)| *at);
     }
     for (what, at, name) in timeline {
         let [goal, verdict] = verdict(&drill.goals, name);

@@ -129,6 +129,9 @@ fn drill_is_planned_started_aborted_and_reported() {
         ] {
             assert!(text.contains(part), "{part}: {text}");
         }
+        let events = ["| fault |", "| report finalised |", "| site declared lost | – |"];
+        let positions = events.map(|event| text.find(event).expect(event));
+        assert!(positions.is_sorted(), "events are in time order, and missing ones last: {text}");
     }
     let output = Language::Ukrainian.scope(|| node.run(&["drill", "show", "1"]).assert_ok().out);
     for part in ["# Навчання 1: втрата майданчика lviv", "- Стан: перервано", "| збій | "]
