@@ -3,8 +3,8 @@
 use super::limits::SettingRange;
 
 /// The default number of runtime threads, on machines of any size. On two cores, cross-thread
-/// hand-offs usually cost more than a second thread gains (`docs/benchmarks.md`). The log and
-/// expensive reads have their own threads.
+/// hand-offs usually cost more than a second thread gains (`docs/design/measurements.md`). The
+/// log and expensive reads have their own threads.
 const THREADS_DEFAULT: usize = 1;
 
 /// The maximum configurable number of runtime threads, well above what any machine needs.

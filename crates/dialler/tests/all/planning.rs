@@ -120,7 +120,8 @@ proptest! {
     }
 }
 
-/// Prints the table in `docs/benchmarks.md`, and checks its main figures to the nearest percent.
+/// Prints the table in `docs/design/measurements.md`, and checks its main figures to the nearest
+/// percent.
 #[test]
 #[ignore = "benchmark: `chaos-tests/soak` runs it"]
 fn measure_pacing() {

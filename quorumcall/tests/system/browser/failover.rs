@@ -1,7 +1,7 @@
 //! Web app failover when a site is lost, including while the agent's computer is asleep.
 //!
-//! Each test prints its recovery time, for `docs/benchmarks.md`. The JavaScript tests check the
-//! page's timeouts on a virtual clock.
+//! Each test prints its recovery time, for `docs/design/measurements.md`. The JavaScript tests
+//! check the page's timeouts on a virtual clock.
 
 use std::cell::Cell;
 use std::fs;
