@@ -132,6 +132,23 @@ impl Centre {
         (rescue.until, rescue.due) = (rescue.until.max(until), earliest(rescue.due, Some(due)));
     }
 
+    /// Starts the rescues that were scheduled when a backup was taken, so that the restore holds
+    /// them like its other callbacks. Calls that only the restore interrupted are not rescued.
+    pub(crate) fn start_rescues_from_backup(&mut self) {
+        let Some(recovery) = self.recovery else { return };
+        let is_scheduled = |site: &Slot<Site>| {
+            self.sites.get(*site).rescue.is_some_and(|rescue| rescue.due.is_some())
+        };
+        let was_interrupted = |call: &Slot<Contact>| {
+            interrupted_since(self.contacts.get(*call)).is_some_and(|since| since < recovery.at)
+        };
+        let sites = self.sites.slots().filter(is_scheduled);
+        let mut calls: Vec<_> =
+            sites.flat_map(|site| self.rescue_candidates(site)).filter(was_interrupted).collect();
+        calls.sort_unstable_by_key(|slot| self.contacts.get(*slot).place());
+        self.rescue_calls(&calls);
+    }
+
     /// Ends an operator's rescue of a site that is not lost. The site's interrupted calls are still
     /// kept, and their automatic rescue stays scheduled.
     pub(crate) fn end_site_rescue(&mut self, site: Slot<Site>) {

@@ -84,6 +84,7 @@ impl Centre {
     }
 
     pub(super) fn hold_restored_work(&mut self, taken: LogTime, restored: LogTime) {
+        self.start_rescues_from_backup();
         self.features.restores.state.last = Some(LastRestore {
             epoch: self.epoch(),
             taken_ms: taken.0,

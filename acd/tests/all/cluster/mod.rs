@@ -5,7 +5,7 @@ pub mod islands;
 pub mod joining;
 mod large_centres;
 mod old_levels;
-mod recovery;
+pub mod recovery;
 mod relay;
 mod site_removal;
 mod sites;

@@ -15,7 +15,7 @@ use acd::{Centre, FIRST_EPOCH};
 
 use crate::scene::*;
 
-fn recovered(epoch: u64, node: u64, at: &str) -> ClusterCommand {
+pub fn recovered(epoch: u64, node: u64, at: &str) -> ClusterCommand {
     recovered_with_ca(epoch, node, at, false)
 }
 

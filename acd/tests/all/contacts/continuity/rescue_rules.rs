@@ -3,6 +3,7 @@
 use acd::channel::Channel;
 use acd::command::{ContactCommand, Enqueue};
 use acd::features::do_not_call::{DoNotCallCommand, hash_number};
+use acd::features::restores::RestoreCommand;
 use acd::ids::{ImportId, Revision};
 use acd::limits::RESCUE_GRACE;
 use acd::record::Outcome;
@@ -10,6 +11,7 @@ use acd::time::Millis;
 
 use super::rescue::rescuing_after;
 use super::{call_from, centre, dial, number, rescue, serve_all};
+use crate::cluster::recovery::recovered;
 use crate::contacts::histories::restore;
 use crate::scene::*;
 
@@ -177,4 +179,37 @@ fn rescue_without_a_connector_goes_to_the_first_that_attaches() {
     s.advance(seconds(5));
     s.attach("edge-lviv", "lviv");
     assert_eq!((s.state("cut"), s.contact("cut").ingress.as_str()), ("queued", "edge-lviv"));
+}
+
+/// Restores a backup in which the rescue of Kyiv's two callers is not yet due. A third caller,
+/// `live`, is still on the line.
+fn restore_before_rescue() -> Scene {
+    let mut s = rescuing_after(Millis::minutes(1));
+    add_two_callers(&mut s);
+    reboot(&mut s);
+    dial(&mut s, "live", 3, "kyiv");
+    let taken = s.centre.now();
+    s.advance(seconds(1));
+    let node = Scene::node_of("kyiv").0;
+    let sender = format!("node-{node}");
+    s.apply_ok(&sender, recovered(77, node, "kyiv"));
+    s.apply_ok(&sender, RestoreCommand::Restored { taken, restored: s.centre.now() });
+    restore(&mut s);
+    s
+}
+
+#[test]
+fn restore_holds_rescues_that_were_not_yet_due() {
+    let mut s = restore_before_rescue();
+    s.attach("edge-kyiv", "kyiv");
+    s.add_ready_agent("lesia", "kyiv", &[("billing", 1)]);
+    s.advance(Millis::minutes(2));
+    let mut held: Vec<_> = s.centre.held_callbacks().map(|it| it.id.as_str()).collect();
+    held.sort_unstable();
+    assert_eq!(held, ["talking", "waiting"]);
+    assert!(serve_all(&mut s, "lesia").is_empty());
+
+    s.apply_ok("olena", RestoreCommand::Resume);
+    s.advance(seconds(1));
+    assert_eq!(serve_all(&mut s, "lesia"), ["talking", "waiting"]);
 }
