@@ -33,6 +33,9 @@ pub(super) struct RingAll {
     refused: Vec<u64>,
     /// The winner's offer, until its phone has stayed up for [`SETTLING_TIME`].
     pub unsettled: Option<u64>,
+    /// The winner's offer, from the response to its `Accept` until its `Accepted` event. The response
+    /// can overtake older verdicts and events, which must not undo the result.
+    pub early_winner: Option<u64>,
 }
 
 impl RingAll {
@@ -48,6 +51,12 @@ impl Call {
         self.leg.iter().chain(&self.ring_all.legs).any(|leg| leg.token == token)
     }
 
+    /// Returns the call's own offer if the cluster's events have not yet reached its acceptance.
+    fn early_winner(&self) -> Option<u64> {
+        let own = self.leg.as_ref().map(|leg| leg.token);
+        self.ring_all.early_winner.filter(|winner| own == Some(*winner))
+    }
+
     /// Rings a phone-only agent, while other phones may be ringing for the same call.
     pub(super) fn ring_in_parallel(&mut self, token: u64, agent: &str, phone: &stored::Phone) {
         if self.has_standby_leg(agent) {
@@ -56,7 +65,8 @@ impl Call {
         }
         let is_repeated = self.has_leg(token)
             || self.ring_all.refused.contains(&token)
-            || self.pickups.is_pending(token);
+            || self.pickups.is_pending(token)
+            || self.early_winner().is_some();
         if is_repeated || self.is_hang_up_due() {
             return;
         }
@@ -73,12 +83,14 @@ impl Call {
             self.drop_leg(ANSWERED_ELSEWHERE);
             self.leg = Some(winner);
             self.ring_all.unsettled = Some(token);
+            self.ring_all.early_winner = Some(token);
             self.set_timer(SETTLING_TIME, super::CallTimer::Settled(token));
         }
     }
 
     pub(super) fn drop_parallel_legs(&mut self) {
-        for leg in take(&mut self.ring_all).legs {
+        self.ring_all.refused.clear();
+        for leg in take(&mut self.ring_all.legs) {
             self.hang_up_leg(leg, ANSWERED_ELSEWHERE);
         }
     }
@@ -96,8 +108,12 @@ impl Call {
     }
 
     /// Handles the cluster's verdict that `token` is the oldest open offer. Earlier offers have
-    /// ended, and later ones may be open too. Returns `true` if `token` belongs to a ring-all leg.
+    /// ended, and later ones may be open too. Returns `true` if `token` belongs to a ring-all leg,
+    /// or to an offer that the winner's `Accept` has since ended.
     pub(super) fn reconcile_parallel_legs(&mut self, token: u64) -> bool {
+        if self.early_winner().is_some_and(|winner| token < winner) {
+            return true;
+        }
         if self.bridged_token() == Some(token) {
             self.drop_parallel_legs();
         }

@@ -182,6 +182,7 @@ impl Call {
     /// Handles the cluster's confirmation that `agent` has accepted the offer `token`.
     pub(in crate::call) fn on_accepted(&mut self, token: u64, agent: &str) {
         self.select_parallel_leg(token);
+        self.ring_all.early_winner = None;
         self.drop_parallel_legs();
         if let Some(phone) = self.default_phone(token, agent) {
             self.ring(token, agent, &phone, false);

@@ -26,6 +26,10 @@ fn ring(scenario: &mut Scenario, token: u64) {
     }));
 }
 
+fn accepted(token: u64) -> Happened {
+    Happened::Accepted(event::Accepted { token, agent: format!("agent-{token}") })
+}
+
 #[test]
 fn only_the_confirmed_answer_is_bridged() {
     let mut scenario = ringing();
@@ -66,6 +70,37 @@ fn verdict_for_a_newer_offer_stops_the_old_legs() {
     assert!(scenario.call.has_leg(10) && scenario.call.has_leg(11));
 }
 
+/// A second stream claims the call while the phones ring, and the response to `Accept` overtakes the
+/// claim's verdict and its repeated `Ring` events.
+#[test]
+fn verdict_older_than_the_answer_keeps_the_winner() {
+    for winner in 7..=9 {
+        let mut scenario = ringing();
+        scenario.call.on_channel_state(&format!("qc-{winner}-all"), true);
+        scenario.accept(winner);
+        scenario.take_actions();
+        scenario.call.apply_verdict(Verdict::WithAgent(acd::ids::OfferToken(7)));
+        (7..=9).for_each(|token| ring(&mut scenario, token));
+        scenario.apply_event(accepted(winner));
+        let actions = scenario.take_actions();
+        let changes_leg = |it: &String| it.starts_with("DELETE") || it == "POST create";
+        assert!(!actions.iter().any(changes_leg), "winner {winner}: {actions:?}");
+        assert_eq!(scenario.call.bridged_token(), Some(winner));
+    }
+}
+
+/// The `Accepted` event was lost with a stream, and the call has since been offered again.
+#[test]
+fn verdict_newer_than_the_answer_rings_again() {
+    let mut scenario = ringing();
+    scenario.call.on_channel_state("qc-8-all", true);
+    scenario.accept(8);
+    scenario.call.apply_verdict(Verdict::WithAgent(acd::ids::OfferToken(10)));
+    (10..=11).for_each(|token| ring(&mut scenario, token));
+    assert!(scenario.take_actions().contains(&"DELETE qc-8-all".to_owned()));
+    assert!(scenario.call.has_leg(10) && scenario.call.has_leg(11));
+}
+
 #[test]
 fn answer_during_a_restart_is_submitted_before_bridging() {
     let customer = line(CALLER, "Up", "quorumcall,call,support", CALLER);
@@ -89,6 +124,7 @@ fn caller_waits_again_if_the_winner_hangs_up_at_once() {
         let mut scenario = ringing();
         scenario.call.on_channel_state("qc-8-all", true);
         scenario.accept(8);
+        scenario.apply_event(accepted(8));
         scenario.call.on_response(RequestPurpose::Bridging(8), 204);
         if has_settled {
             scenario.call.on_timer(CallTimer::Settled(8));
