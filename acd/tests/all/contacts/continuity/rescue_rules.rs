@@ -7,6 +7,7 @@ use acd::features::restores::RestoreCommand;
 use acd::ids::{ImportId, Revision};
 use acd::limits::RESCUE_GRACE;
 use acd::record::Outcome;
+use acd::reply::Verdict;
 use acd::time::Millis;
 
 use super::rescue::rescuing_after;
@@ -212,4 +213,20 @@ fn restore_holds_rescues_that_were_not_yet_due() {
     s.apply_ok("olena", RestoreCommand::Resume);
     s.advance(seconds(1));
     assert_eq!(serve_all(&mut s, "lesia"), ["talking", "waiting"]);
+}
+
+#[test]
+fn held_rescue_ends_if_the_caller_is_still_on_the_line() {
+    let mut s = restore_before_rescue();
+    s.attach("edge-kyiv", "kyiv");
+    assert_eq!(s.reattach("edge-kyiv", &["waiting"]), [Verdict::Waiting]);
+    let held: Vec<_> = s.centre.held_callbacks().map(|it| it.id.as_str()).collect();
+    assert_eq!(held, ["talking"]);
+    assert_eq!(s.contact("waiting").channel, Channel::Voice);
+    s.add_ready_agent("lesia", "kyiv", &[("billing", 1)]);
+    assert_eq!(serve_all(&mut s, "lesia"), ["waiting"]);
+
+    s.apply_ok("olena", RestoreCommand::Resume);
+    s.advance(seconds(1));
+    assert_eq!(serve_all(&mut s, "lesia"), ["talking"]);
 }
