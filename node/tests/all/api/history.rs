@@ -59,8 +59,8 @@ async fn every_node_serves_past_screens_and_events() {
         assert_eq!((&*reason.queue, &*reason.stage), ("loans", "queued"));
         assert_eq!((&*reason.excluded[0].rule, reason.excluded[0].agents), ("offline", 3));
 
-        let (from_ms, to_ms) = (freshness.now_ms - 60_000, freshness.now_ms + 1);
-        // One point per second, since only the first screen in each interval is used.
+        // A point is the first screen in its interval, so the last interval starts at this screen.
+        let (from_ms, to_ms) = (freshness.now_ms - 59_000, freshness.now_ms + 1_000);
         let time_series = api::GetCurveRequest { from_ms, to_ms, points: 60 };
         let points = history.get_curve(time_series).await.unwrap().into_inner().points;
         let last = points.last().unwrap();
