@@ -69,7 +69,7 @@ function open(anchor, label, items) {
     listeners.abort()
     if (list.contains(document.activeElement)) anchor.focus()
     anchor.ariaExpanded = 'false'
-    list.remove()
+    layer.remove()
   }
   const entries = items.map(item => renderItem(item, close))
   const list = h('div', {class: 'menu', role: 'menu', 'aria-label': label}, entries)
@@ -87,8 +87,11 @@ function open(anchor, label, items) {
   const closeIfOutside = event => event.composedPath().some(node => node === list || node === anchor) || close()
   for (const name of ['pointerdown', 'focusin', 'resize'])
     addEventListener(name, closeIfOutside, {signal: listeners.signal})
-  const container = anchor.closest('dialog') ?? document.querySelector('main') ?? document.body
-  container.append(list)
+  // The shell's menus need a landmark of their own, because a screen that finishes loading empties `main`.
+  const landmark = anchor.closest('dialog, main')
+  const layer = landmark ? list : h('section', {'aria-label': label}, list)
+  const container = landmark ?? document.body
+  container.append(layer)
   place(list, anchor)
   anchor.ariaExpanded = 'true'
   opened = {anchor, close}

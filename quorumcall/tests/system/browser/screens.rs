@@ -187,6 +187,15 @@ fn shell_offers_only_permitted_screens_and_keeps_the_theme() {
     follow(&page, "admin");
     page.wait_for_all(&["No access"]);
 
+    // A menu that opens while a screen is loading stays open.
+    page.evaluate(
+        r#"document.querySelector('.nav [href="/reports"]').click()
+        document.querySelector('.account').click()"#,
+    );
+    page.wait_for_script("document.querySelector('main .subbar') !== null");
+    page.find("menuitem", "Sign out");
+    page.press("Escape");
+
     page.resize(390, 844, 2);
     page.touch("button", "More");
     page.find("menuitem", "Incidents");
