@@ -4,7 +4,7 @@ use phone_lab::{Asterisk, Config, with_asterisk};
 use proto::api::v1::desktop_request::{Ready, Request};
 
 use crate::phones::agents::desktop::TestDesktop;
-use crate::phones::fixture::PhoneFixture;
+use crate::phones::fixture::{PhoneFixture, poll_until};
 use crate::phones::{connect_call, kyiv_config};
 
 const AGENTS: &str = r#"
@@ -60,8 +60,11 @@ fn phone_in_call_is_busy_for_other_sites() {
         in_lviv.kill();
         centre.restore(1, &backup);
         centre.wait_for_queue_length(1);
+        let calls_before = lena.incoming_count();
         in_lviv.start();
-        let refused = lena.next_incoming_call().await.until_ended().await;
+        // `next_incoming_call` omits a missed call, and this one rings for only milliseconds.
+        poll_until("the offer rings Lena", || lena.incoming_count() > calls_before);
+        let refused = lena.until_ended().await;
         assert!(refused.reason.contains("cause=17"), "{refused:?}");
         centre.wait_until_not_ready("lena", "other-call");
         anns.until_hears("lena").await;
