@@ -29,6 +29,7 @@ mod durable_mark;
 mod flushed;
 mod group_commit;
 mod queue;
+mod reclaim;
 mod rotation;
 mod store;
 #[cfg(test)]

@@ -99,7 +99,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
         error
     }
 
-    fn flush_callback(&self, callback: IOFlushed<Types<RT>>) -> FlushCallback<RT> {
+    pub(super) fn flush_callback(&self, callback: IOFlushed<Types<RT>>) -> FlushCallback<RT> {
         FlushCallback::new(callback, self.failure.clone(), self.flush_times.clone())
     }
 
@@ -114,28 +114,14 @@ impl<RT: AsyncRuntime> Shared<RT> {
         F: FnOnce(&mut RaftLog<Types<RT>>) -> io::Result<()> + Send + 'static,
     {
         let (callback, receiver) = Types::<RT>::oneshot();
-        self.change_and_sync(action, bytes, IOFlushed::signal(callback), change)?;
-        let flushed = receiver.await.map_err(|_| io::Error::from(io::ErrorKind::BrokenPipe));
-        flushed.and_then(|result| result).map_err(|error| self.record_failure(action, error))
-    }
-
-    /// Applies a change that appends no entries, and notifies `callback` once it is durable.
-    fn change_and_sync<F>(
-        self: &Arc<Self>,
-        action: &'static str,
-        bytes: u64,
-        callback: IOFlushed<Types<RT>>,
-        change: F,
-    ) -> io::Result<()>
-    where
-        F: FnOnce(&mut RaftLog<Types<RT>>) -> io::Result<()> + Send + 'static,
-    {
-        let flushed = self.flush_callback(callback);
+        let flushed = self.flush_callback(IOFlushed::signal(callback));
         self.submit_change(bytes, move |shared, log| {
             let failed = |error| shared.record_failure(action, error);
             change(log).map_err(failed)?;
             shared.sync_now(log, flushed).map_err(failed)
-        })
+        })?;
+        let flushed = receiver.await.map_err(|_| io::Error::from(io::ErrorKind::BrokenPipe));
+        flushed.and_then(|result| result).map_err(|error| self.record_failure(action, error))
     }
 }
 
@@ -289,14 +275,14 @@ impl<RT: AsyncRuntime> RaftLogStorage<Types<RT>> for FileLog<RT> {
     /// first.
     async fn purge(&mut self, log_id: LogId) -> io::Result<()> {
         let upto = StoredLogId(log_id);
-        let purge = move |log: &mut RaftLog<Types<RT>>| {
+        self.shared.submit_change(RECORD_BYTES, move |shared, log| {
+            let failed = |error| shared.record_failure("purge", error);
             let state = log.log_state();
             if state.last().is_some_and(|last| last.0.index <= log_id.index && *last > upto) {
                 let keep = state.committed().max(state.purged()).map_or(0, |id| id.0.index + 1);
-                log.truncate(keep)?;
+                log.truncate(keep).map_err(failed)?;
             }
-            log.purge(upto).map(drop)
-        };
-        self.shared.change_and_sync("purge", RECORD_BYTES, IOFlushed::noop(), purge)
+            shared.purge_and_reclaim(log, upto).map_err(failed)
+        })
     }
 }
