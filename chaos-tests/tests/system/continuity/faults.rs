@@ -56,6 +56,8 @@ impl Workload<'_, '_> {
                 sleep_until(started_ms + EXPERT_DELAY_MS);
                 self.chat(safe_site);
             });
+            // The staged callback moves to another site only after 30 s, and random ones are rare.
+            self.scope.spawn(move || self.request_callback(safe_site, EXPERT_DELAY_MS / 1_000));
         }
         let due_ms = started_ms + fault.seconds * 1_000;
         self.scope.spawn(move || self.keep_calling(fault, due_ms));
