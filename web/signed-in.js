@@ -36,12 +36,10 @@ export function watch(person) {
 }
 
 /** Signs somebody out, and goes with them where they do so elsewhere. @param {() => Promise<string | undefined>} signOut */
-export async function leave(signOut) {
+export async function leave(signOut, navigate = then => (then ? location.assign(then) : location.reload())) {
   isLeaving = true
   try {
-    const then = await signOut()
-    if (then) location.assign(then)
-    else location.reload()
+    navigate(await signOut())
   } catch (error) {
     isLeaving = false
     throw error

@@ -110,14 +110,19 @@ export function replaceSession(request) {
 }
 
 /** Signs out at the gateway, and returns the identity provider's sign-out page, if it has one. */
-export async function requestSignOut() {
+async function requestSignOut() {
   const response = await ask('POST', '/seat/sign-out', {})
   clearDrafts()
   return response?.then
 }
 
-/** Ends the session, also at the identity provider. @param {string} [next] The page to load afterwards. */
-export const endSession = next => leave(async () => (await requestSignOut()) ?? next)
+/**
+ * Ends the session, also at the identity provider. Other requests that fail meanwhile do not reload the page, which
+ * would interrupt the sign-out.
+ * @param {string} [next] The page to load afterwards.
+ * @param {(page?: string) => void} [navigate] Loads that page, or reloads without one.
+ */
+export const endSession = (next, navigate) => leave(async () => (await requestSignOut()) ?? next, navigate)
 
 /** Replaces what `signOut` does, for a screen that must finish work first. @param {() => any} handler */
 export function setSignOutHandler(handler) {

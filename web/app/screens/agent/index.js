@@ -6,7 +6,7 @@ import {reload} from '../../../seat.js'
 import {h, patch} from '../../core/dom.js'
 import {joinParts} from '../../core/format.js'
 import {t} from '../../core/i18n.js'
-import {requestSignOut, setSignOutHandler} from '../../core/session.js'
+import {endSession, setSignOutHandler} from '../../core/session.js'
 import {store} from '../../core/store.js'
 import {guardFrames} from './crm.js'
 import {prepareWindow} from './crm-window.js'
@@ -94,7 +94,7 @@ export function mount({root, toolbar: topBar, signal, user}) {
     workspace.perform('sign-out', async () => {
       if (workspace.session.state) await workspace.goOffline()
       // Reloads the other tabs too, and visits the identity provider if it has a sign-out page.
-      reload(await requestSignOut())
+      await endSession(undefined, reload)
     }),
   )
 

@@ -24,6 +24,26 @@ const ATTACH_FILE: &str = "(picker => {
     picker.files = chosen.files
     picker.dispatchEvent(new Event('change'))
 })(document.querySelector('.composer [type=file]'))";
+/// Script that withholds the sign-out's response until the page has found its session ended, and
+/// drops it if the page then reloads.
+const DELAY_SIGN_OUT: &str = "(send => {
+    const checked = Promise.withResolvers()
+    let isReloading = false
+    navigation.addEventListener('navigate', () => (isReloading = true))
+    window.fetch = async (url, options) => {
+        const response = await send(url, options)
+        if (url.includes('/seat/me') && response.status === 401) {
+            const problem = await response.json()
+            response.json = async () => problem
+            setTimeout(checked.resolve)
+        } else if (url.endsWith('/seat/sign-out')) {
+            document.dispatchEvent(new Event('visibilitychange'))
+            await checked.promise
+            if (isReloading) await new Promise(() => {})
+        }
+        return response
+    }
+})(fetch)";
 
 fn request() -> stored::MessageContent {
     let name = "contract.pdf".to_owned();
@@ -105,6 +125,7 @@ fn only_one_agent_answers_a_mail_and_drafts_survive() {
     marta.find("heading", "Available");
     marta.wait_for_script(HAS_NO_DRAFTS);
     marta.evaluate("localStorage.setItem('quorumcall.draft marta requeued', '{}')");
+    marta.evaluate(DELAY_SIGN_OUT);
     sign_out(&marta);
     marta.find("heading", "Sign in");
     marta.wait_for_script(HAS_NO_DRAFTS);
