@@ -3,9 +3,14 @@
 //! A call that began before the running Asterisk started was lost with the previous process. It is
 //! reported as interrupted, so that the caller keeps their place for a redial or a rescue callback.
 //! Any other missing call ended while only the connector was away, and is reported as a hang-up.
+//!
+//! The cluster may offer a lost call before the report commits, and an offer does not say whether
+//! the contact has become a callback. Such offers are withheld until the cluster's list of calls
+//! settles that, so that no agent's phone rings for a dead call.
 
 use std::collections::{HashMap, HashSet};
 
+use acd::reply::Verdict;
 use client::{ClientError, Committed};
 use futures::stream;
 use jiff::Timestamp;
@@ -14,6 +19,7 @@ use proto::api::v1 as api;
 use proto::api::v1::commands_client::CommandsClient;
 use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{Command, HangUp, Interrupted};
+use proto::stored::v1::contact_event::Event as Happened;
 use serde_json::Value;
 use tonic::transport::Channel;
 use tonic::{Response, Status};
@@ -21,16 +27,15 @@ use tonic::{Response, Status};
 use super::Connector;
 use super::background_requests::BackgroundResult;
 use super::nodes::ClusterAccess;
-use crate::call::Call;
 
 /// Tracks which calls were lost with an earlier Asterisk process.
 #[derive(Debug, Default)]
 pub(super) struct LostCalls {
     /// When the running Asterisk started, by its own clock.
     asterisk_started: Option<Timestamp>,
-    /// The contacts whose customers were on the line when this connector lost the previous
-    /// Asterisk process.
-    witnessed: HashSet<String>,
+    /// The contacts whose calls are known to be lost, each with the withheld events of its current
+    /// offers.
+    withheld: HashMap<String, Vec<Happened>>,
     /// The interrupted contacts that have been reported, or whose report is in flight. They stay
     /// live in the cluster until the caller's place expires.
     reported: HashSet<String>,
@@ -39,18 +44,31 @@ pub(super) struct LostCalls {
 impl LostCalls {
     /// Forgets the contacts that are not among the live `calls`, and the reports that have had no
     /// lasting effect, because the cluster is routing their calls again.
-    fn retain(&mut self, calls: &[api::ContactStatus]) {
+    ///
+    /// Returns the withheld events of the forgotten contacts, which may be callbacks by now.
+    fn retain(&mut self, calls: &[api::ContactStatus]) -> Vec<(String, Vec<Happened>)> {
         let is_routed = |call: &api::ContactStatus| {
             call.channel() == stored::Channel::Voice && matches!(&*call.stage, "queued" | "offered")
         };
         let live: HashMap<_, _> = calls.iter().map(|call| (&call.id, call)).collect();
-        self.witnessed.retain(|contact| live.contains_key(contact));
         self.reported.retain(|contact| live.get(contact).is_some_and(|call| !is_routed(call)));
+        self.withheld.extract_if(|contact, _| !live.contains_key(contact)).collect()
+    }
+
+    /// Withholds `event` if the call of `contact` is lost, and otherwise returns it.
+    fn withhold(&mut self, contact: &str, event: Happened) -> Option<Happened> {
+        let Some(events) = self.withheld.get_mut(contact) else { return Some(event) };
+        match event {
+            Happened::BecameCallback(_) | Happened::Closed(_) => _ = self.withheld.remove(contact),
+            Happened::Queued(_) | Happened::StrandedUntilMs(_) => events.clear(),
+            event => events.push(event),
+        }
+        None
     }
 
     fn is_interrupted(&self, call: &api::ContactStatus) -> bool {
         let times = began_at(call).zip(self.asterisk_started);
-        self.witnessed.contains(&call.id)
+        self.withheld.contains_key(&call.id)
             || times.is_some_and(|(began, started)| began < started.as_second())
     }
 }
@@ -102,20 +120,26 @@ impl Connector {
         let lost = on_line.filter(|(_, call)| call.is_from_earlier_connection());
         for contact in lost.map(|(contact, _)| contact.clone()).collect::<Vec<_>>() {
             self.remove_call(&contact);
-            self.lost_calls.witnessed.insert(contact);
+            self.lost_calls.withheld.insert(contact, Vec::new());
         }
     }
 
     /// Reports each of `calls` that has no call on this connector, as interrupted or as hung up.
     /// `calls` are the live contacts that the cluster attributes to this connector.
     pub(super) fn report_lost_calls(&mut self, calls: &[api::ContactStatus]) {
-        self.lost_calls.retain(calls);
+        for (contact, events) in self.lost_calls.retain(calls) {
+            events.into_iter().for_each(|event| self.deliver_to_call(&contact, event));
+        }
         for call in calls {
             if !self.lost_calls.is_interrupted(call) {
                 self.hang_up_lost(call.id.clone());
             } else if !self.has_live_call(&call.id)
                 && self.lost_calls.reported.insert(call.id.clone())
             {
+                // An earlier offer may have created a callback's placeholder. The streams would
+                // claim that call as soon as the cluster strands it.
+                self.with_call(&call.id, |call| call.apply_verdict(Verdict::Closed));
+                self.lost_calls.withheld.entry(call.id.clone()).or_default();
                 let (cluster, contact) = (self.cluster.clone(), call.id.clone());
                 self.spawn_request(async move {
                     let report = cluster.report_interrupted(&contact).await;
@@ -125,14 +149,33 @@ impl Connector {
         }
     }
 
-    /// Drops the placeholder that an offer of a lost call has created. The streams would otherwise
-    /// claim that call when they reconnect, and the cluster would offer it again.
-    pub(super) fn on_stranded(&mut self, contact: &str) {
-        if self.lost_calls.reported.contains(contact)
-            && self.calls.get(contact).is_some_and(Call::is_awaiting_callback)
-        {
-            self.remove_call(contact);
+    /// Returns `event`, unless the call of `contact` is lost. An offer of such a contact requests
+    /// the cluster's list of calls, which leads to a report or releases the offer.
+    pub(super) fn withhold_if_lost(&mut self, contact: &str, event: Happened) -> Option<Happened> {
+        if self.calls.contains_key(contact) {
+            return Some(event);
         }
+        let is_offer = matches!(event, Happened::Offered(_));
+        let event = self.lost_calls.withhold(contact, event);
+        if is_offer && event.is_none() {
+            self.list_cluster_calls();
+        }
+        event
+    }
+
+    /// Requests the live contacts that the cluster attributes to this connector.
+    pub(super) fn list_cluster_calls(&self) {
+        let site = self.context.config.site.as_str().to_owned();
+        let name = self.cluster.name.clone();
+        self.spawn_lookup(|directory| async move {
+            match directory.calls_of(&name, &site).await {
+                Ok(calls) => Some(BackgroundResult::ClusterCalls(calls)),
+                Err(error) => {
+                    tracing::debug!(%error, "failed to list the cluster's calls");
+                    None
+                }
+            }
+        });
     }
 
     pub(super) fn on_interruption_report(&mut self, contact: String, report: InterruptionReport) {
@@ -238,6 +281,26 @@ mod tests {
             .map(|stage| api::ContactStatus { stage: stage.into(), ..inbound(stage) });
         lost.retain(&live);
         assert_eq!(lost.reported, HashSet::from(["stranded".to_owned()]));
+    }
+
+    #[test]
+    fn withheld_offer_is_released_only_for_a_callback() {
+        let offer = |token| {
+            Happened::Offered(stored::contact_event::Offered { token, ..Default::default() })
+        };
+        let mut lost = after_restart();
+        assert_eq!(lost.withhold("other", offer(1)), Some(offer(1)));
+        for contact in ["call", "listed-callback", "announced-callback"] {
+            lost.withheld.insert(contact.to_owned(), Vec::new());
+            for event in [offer(1), Happened::StrandedUntilMs(0), offer(2)] {
+                assert_eq!(lost.withhold(contact, event), None);
+            }
+        }
+        lost.withhold("announced-callback", Happened::BecameCallback(Default::default()));
+        assert_eq!(lost.withhold("announced-callback", offer(3)), Some(offer(3)));
+        let released = lost.retain(&[inbound("call")]);
+        assert_eq!(released, [("listed-callback".to_owned(), vec![offer(2)])]);
+        assert_eq!(lost.withhold("call", offer(4)), None);
     }
 
     #[test]

@@ -330,17 +330,7 @@ impl Connector {
     /// Looks for calls that exist in the cluster but not in Asterisk, and for agents who were left
     /// without a connector.
     pub(super) fn find_lost_calls(&self) {
-        let site = self.context.config.site.as_str().to_owned();
-        let name = self.cluster.name.clone();
-        self.spawn_lookup(|directory| async move {
-            match directory.calls_of(&name, &site).await {
-                Ok(calls) => Some(BackgroundResult::ClusterCalls(calls)),
-                Err(error) => {
-                    tracing::debug!(%error, "failed to list the cluster's calls");
-                    None
-                }
-            }
-        });
+        self.list_cluster_calls();
         self.reconcile_phone_states();
         self.find_phone_agents();
     }

@@ -145,6 +145,14 @@ impl Connector {
             }
             return self.with_call(&about, |call| call.happened(contact, what));
         }
+        if let Some(what) = self.withhold_if_lost(contact, what) {
+            self.deliver_to_call(contact, what);
+        }
+    }
+
+    /// Passes a cluster event to the contact's call. Creates the call of an outbound contact or an
+    /// offered callback.
+    pub(in crate::connector) fn deliver_to_call(&mut self, contact: &str, what: Happened) {
         let is_outgoing = |new: &stored::contact_event::Enqueued| {
             new.channel() == stored::Channel::Outgoing && !self.calls.contains_key(contact)
         };
@@ -161,11 +169,7 @@ impl Connector {
             self.calls
                 .insert(contact.to_owned(), Call::restore_callback(self.context.clone(), contact));
         }
-        let is_stranded = matches!(what, Happened::StrandedUntilMs(_));
         self.with_call(contact, |call| call.happened(contact, what));
-        if is_stranded {
-            self.on_stranded(contact);
-        }
     }
 
     pub(in crate::connector) fn on_phone_agent_event(&mut self, news: PhoneAgentEvent) {

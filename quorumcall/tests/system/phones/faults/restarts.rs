@@ -4,6 +4,11 @@ use std::io::{self, Write};
 use std::net::{Ipv4Addr, SocketAddr, TcpStream};
 use std::time::Instant;
 
+use acd::channel::Channel;
+use acd::codec::encode_submission;
+use acd::command::{ContactCommand, Enqueue, HeldContact, Submission};
+use acd::ids::{ContactId, PrincipalId, QueueId};
+use client::Client;
 use phone_lab::{Asterisk, Dial, with_asterisk};
 
 use crate::phones::fixture::PhoneFixture;
@@ -85,6 +90,63 @@ fn hang_ups_during_outage_are_reconciled() {
         anns.hang_up();
         annas.until_ended().await;
     });
+}
+
+#[test]
+fn call_lost_with_asterisk_is_not_offered_again() {
+    with_asterisk(async || {
+        let centre = PhoneFixture::bootstrap_centre("lost-call");
+        let mut kyiv = Asterisk::start(kyiv_config());
+        let connector = centre.start_connector("kyiv", &kyiv);
+        let (anna, ann, oleh) = (kyiv.phone("anna"), kyiv.caller("ann"), kyiv.caller("oleh"));
+        let anns = ann.dial(Dial::to("600").from("+380441234501"));
+        anns.until_hears("music").await;
+        let lost = centre.wait_for_only_contact();
+        kyiv.kill();
+        anns.hang_up();
+        kyiv.boot();
+        connector.wait_for_log("reported a call that was lost with its Asterisk");
+        anna.call("*45").until_ended().await;
+        centre.wait_until_ready("anna");
+
+        // A claim that was sent before the connector noticed the restart requeues the call.
+        let claim = HeldContact { contact: ContactId::new(&lost).unwrap(), token: None };
+        let claim = ContactCommand::Reattach { contacts: vec![claim] };
+        submit_as_connector(&centre, claim.clone()).await;
+        centre.wait_for_stage(&lost, "stranded");
+        let serve_oleh = async || {
+            let olehs = oleh.dial(Dial::to("600").from("+380441234502"));
+            let annas = anna.next_incoming_call().await;
+            assert!(annas.header("From").contains("441234502"), "{}", annas.header("From"));
+            annas.answer();
+            olehs.until_hears("anna").await;
+            olehs.hang_up();
+            annas.until_ended().await;
+        };
+        serve_oleh().await;
+
+        // A call whose enqueue is committed after the restart looks like a callback, until the
+        // connector lists the cluster's calls. An offer of the first call makes it do so.
+        let late = "kyiv-1700000000.1";
+        let (id, queue) = (ContactId::new(late).unwrap(), QueueId::new("support").unwrap());
+        let enqueue = ContactCommand::Enqueue(Enqueue::new(id, queue, Channel::Voice));
+        submit_as_connector(&centre, enqueue).await;
+        let ring = anna.next_incoming_call().await;
+        let vira = kyiv.phone("vira");
+        vira.call("*45").until_ended().await;
+        submit_as_connector(&centre, claim).await;
+        ring.until_ended().await;
+        centre.wait_for_stage(late, "stranded");
+        centre.must_succeed(&["agent", "log-out", "vira", "--yes", "--reason", "test"]);
+        serve_oleh().await;
+    });
+}
+
+/// Commits `command` with the identity of Kyiv's connector, like a request that was delayed.
+async fn submit_as_connector(centre: &PhoneFixture, command: ContactCommand) {
+    let client = Client::new(&centre.identity("pbx-kyiv"), &[], TEST_TIMEOUT).expect("nodes");
+    let submission = Submission::new(PrincipalId::new("pbx-kyiv").unwrap(), command.into());
+    client.submit(encode_submission(&submission).into()).await.expect("the command is applied");
 }
 
 #[test]
