@@ -67,7 +67,7 @@ join-directory-unusable = cannot join the cluster: { $file } is not usable
 join-interrupted = interrupted by { $why }; run the same command to resume
 join-listen-mismatch-cause = it listens on { $old }, not { $address }
 join-listen-mismatch-remedy = keep the old value of --listen, or update `listen` in node.toml
-join-loopback-notice = that address is local to this machine; if the cluster runs on another machine, run `quorumcall node address 1 HOST:PORT` there and create a new token
+join-loopback-notice = that address is local to this machine; if the cluster runs on another machine, run `quorumcall node address NODE HOST:PORT` there and create a new token
 join-other-ca-cause = { $address } presented a different CA than the one in the token
 join-progress-awaiting-leader = waiting for the leader to connect
 join-progress-awaiting-promotion = learner, caught up; waiting for promotion to voter
@@ -155,6 +155,7 @@ restore-record-files = { $count ->
 }
 restore-records-missing = the backup lacks the records for log entries { $from } to { $to }
 restore-revocations-lost = CERTIFICATES, KEYS AND PASSWORDS REVOKED since { $taken } MAY BE VALID AGAIN, and later DO-NOT-CALL entries may be lost: repeat them
+restore-serve-hint = or, if the directory belongs to a site of `quorumcall serve`, start the site: quorumcall serve --data { $dir }
 restore-state-summary = state as of log entry { $entry }, hash { $hash }
 restore-succeeded = cluster { $name } ({ $id }) restored with node { $node } at { $site }
 start-deadline-cause = the time is more than { $max } h ahead, so a lost disk could bootstrap a second cluster

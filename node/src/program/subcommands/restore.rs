@@ -99,6 +99,7 @@ fn try_restore(arguments: &RestoreArguments) -> Result<(), Failure> {
     };
     let restored = build_runtime(None)?.block_on(restore_backup(request, &mut rng))?;
     let (name, id, node) = (&restored.name, restored.cluster, restored.node.0);
+    let site_dir = served_site_dir(data);
     let (data, taken) = (data.display(), format_time(restored.taken_ms));
     say(&tr!("restore-succeeded", name, id, node, site));
     let (entry, hash) = (restored.last_index, format!("{:032x}", restored.state_hash));
@@ -115,6 +116,9 @@ fn try_restore(arguments: &RestoreArguments) -> Result<(), Failure> {
         detail(&tr!("restore-unknown-site-warning", site, sites = join(&restored.sites)));
     }
     detail(&tr!("recover-start-hint", data));
+    if let Some(dir) = site_dir {
+        detail(&tr!("restore-serve-hint", dir = dir.display()));
+    }
     if erased.is_none() {
         detail(&tr!("restore-erased-customers-warning", taken));
         detail(tr!("restore-erase-again"));
@@ -169,4 +173,24 @@ fn print_reapplied(reapplied: &Reapplied, taken: &str) {
 
 fn join(items: impl IntoIterator<Item = impl ToString>) -> String {
     items.into_iter().map(|item| item.to_string()).collect::<Vec<_>>().join(", ")
+}
+
+/// Returns the directory with which `quorumcall serve` would run the node in `data`, if any.
+fn served_site_dir(data: &Path) -> Option<&Path> {
+    let parent = data.parent().filter(|_| data.ends_with("node"))?;
+    Some(if parent.as_os_str().is_empty() { Path::new(".") } else { parent })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_directory_named_node_belongs_to_a_served_site() {
+        let cases =
+            [("/srv/desk/node/", Some("/srv/desk")), ("node", Some(".")), ("a/my-node", None)];
+        for (data, site) in cases {
+            assert_eq!(served_site_dir(Path::new(data)), site.map(Path::new), "{data}");
+        }
+    }
 }

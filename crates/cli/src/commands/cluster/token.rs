@@ -227,7 +227,11 @@ pub(crate) fn issue(
         addresses.retain(|address| *address != old.address);
     }
     let losses = fault_tolerance_advice(&cluster, &site, role, replaces);
-    let is_for_itself = !addresses.is_empty() && addresses.iter().all(|a| is_loopback(a));
+    // If the token has only loopback addresses, this node needs a reachable one.
+    let local_node = (cluster.nodes.iter())
+        .find(|row| row.member && addresses.first() == Some(&row.address))
+        .filter(|_| addresses.iter().all(|address| is_loopback(address)))
+        .map(|row| row.node);
     let planned = TokenPlan {
         site: site.to_string(),
         role: role.word(),
@@ -274,8 +278,8 @@ pub(crate) fn issue(
         if let Some(why) = losses {
             terminal.say(&localise_received(&why));
         }
-        if is_for_itself {
-            terminal.say(tr!("token-local-only-warning"));
+        if let Some(node) = local_node {
+            terminal.say(&tr!("token-local-only-warning", node));
         }
         let own = conversation.identity();
         let text = secret.token(own, addresses, site, stored_role, expires.0);

@@ -302,15 +302,19 @@ fn node_moves_only_to_unused_address() {
 #[test]
 fn join_token_for_loopback_cluster_includes_advice() {
     let node = node();
-    let is_reported = || {
+    let advises = |id: &str| {
         let (_, messages) = run_unattended(&node, "cluster join-token --site lviv", || {});
-        messages.iter().any(|line| line.contains("first run `quorumcall node address 1 HOST:PORT`"))
+        let advice = format!("first run `quorumcall node address {id} HOST:PORT`");
+        messages.iter().any(|line| line.contains(&advice))
     };
-    assert!(!is_reported());
+    assert!(!advises("1"));
     for row in &mut node.state().canned.cluster.as_mut().expect("there").nodes {
         row.address = node.address.to_string();
     }
-    assert!(is_reported());
+    assert!(advises("1"));
+    // After a restore, node 1 is no longer a member.
+    node.state().canned.cluster.as_mut().expect("there").nodes[0].member = false;
+    assert!(advises("2"));
 }
 
 #[test]
