@@ -52,7 +52,9 @@ impl<RT: AsyncRuntime> Shared<RT> {
         let reclaim = move || {
             if let Ok(Ok(())) = futures::executor::block_on(unlinked) {
                 // Closing a file frees whatever a failed truncation has left.
-                files.into_iter().for_each(|file| _ = truncate_gradually(&file));
+                for error in files.into_iter().filter_map(|file| truncate_gradually(&file).err()) {
+                    tracing::warn!(%error, "failed to truncate a purged log file; freeing it at once");
+                }
             }
         };
         if let Err(error) = thread::Builder::new().name("log-reclaim".into()).spawn(reclaim) {

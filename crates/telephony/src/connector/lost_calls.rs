@@ -171,7 +171,7 @@ impl Connector {
             match directory.calls_of(&name, &site).await {
                 Ok(calls) => Some(BackgroundResult::ClusterCalls(calls)),
                 Err(error) => {
-                    tracing::debug!(%error, "failed to list the cluster's calls");
+                    tracing::warn!(%error, "failed to list the cluster's calls");
                     None
                 }
             }
