@@ -18,8 +18,10 @@ fn add_network_interface() {
     for command in [
         "link add lan type veth peer name unused",
         &format!("address add {INTERFACE_ADDRESS}/24 dev lan"),
-        "link set lan up",
-        "link set unused up",
+        // A link-local IPv6 address would appear seconds later. Chromium aborts its requests
+        // whenever an address changes.
+        "link set lan addrgenmode none up",
+        "link set unused addrgenmode none up",
         "route add default dev lan",
     ] {
         let status = Command::new("ip").args(command.split(' ')).status().expect("ip starts");
